@@ -11,7 +11,7 @@ import { ClientServices } from "./client-services.js";
 import type { NodeInputs } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
 import { Enrollment, needsEnrollment } from "./node/bootstrap/enrollment.js";
-import { establishIdentity, knownIdentity, recordStart, started } from "./node/bootstrap/identity.js";
+import { establishIdentity, loadIdentity, recordStart, withNewStart } from "./node/bootstrap/identity.js";
 import { Node } from "./node/node.js";
 import type { NodeOptions, WatchedHeap } from "./node/node-options.js";
 import { NodeStartup } from "./node/node-startup.js";
@@ -133,7 +133,7 @@ class Server implements RunningServer {
     this.#parts = parts;
     this.#directoryExisted = existsSync(options.dataDir);
     this.#directory = openDataDirectory(options.dataDir);
-    this.#known = knownIdentity(this.#directory, options);
+    this.#known = loadIdentity(this.#directory, options);
     this.#http = createHttpServer(
       {
         readiness: () => this.#readiness,
@@ -157,7 +157,7 @@ class Server implements RunningServer {
       const stored =
         (await this.#enroll()) ??
         (await establishIdentity(directory, this.#known, options, logger, ports.joining));
-      const identity = started(stored);
+      const identity = withNewStart(stored);
       const node = this.#openNode(identity);
       recordStart(directory, stored, identity);
       if (this.#known === undefined) this.#created = identity;

@@ -328,7 +328,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Configuration",
-      `${configBounds.documentsMax} documents and ${count(configBounds.unitsMax)} characters of JSON`,
+      `${configBounds.documentsMax} documents and ${count(configBounds.jsonLengthMax)} characters of JSON`,
       TOO_LARGE,
     ],
     ["Messages in a queue", `about ${count(sdk.queueLengthMax)} by default`, "`QUOTA_EXCEEDED`"],

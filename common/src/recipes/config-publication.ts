@@ -13,7 +13,7 @@ export interface ConfigTransaction {
 export type Change = ReadonlyMap<string, unknown>;
 
 /** Returns the documents that result from applying a change, omitting any that are not valid JSON. */
-export function changed(stored: StoredState, change: Change = new Map()): Map<string, unknown> {
+export function valuesAfter(stored: StoredState, change: Change = new Map()): Map<string, unknown> {
   const values = new Map([...stored.documents].map(([name, { value }]) => [name, value]));
   for (const [name, value] of change) values.set(name, value);
   return new Map([...values].filter(([, value]) => value !== undefined));
@@ -30,12 +30,12 @@ export function publication(
   change: Change,
   note: string | undefined,
 ): ConfigTransaction | { readonly tooLarge: string } {
-  const { documentsMax, unitsMax, versionsMax } = configBounds;
-  const after = changed(stored, change);
+  const { documentsMax, jsonLengthMax, versionsMax } = configBounds;
+  const after = valuesAfter(stored, change);
   const names = new Set([...stored.documents.keys(), ...change.keys()]);
   const kept = stateText(after, note);
   if (names.size > documentsMax) return tooLarge(`${names.size} documents`, documentsMax);
-  if (kept.length > unitsMax) return tooLarge(`${kept.length} characters`, unitsMax);
+  if (kept.length > jsonLengthMax) return tooLarge(`${kept.length} characters`, jsonLengthMax);
   const writes = [...change].map(([name, value]): [string, string | undefined] => [
     paths.document(name),
     documentText(value),
@@ -51,7 +51,7 @@ export function publication(
     );
   const keepsPresent = isValid && !isSaved;
   if (keepsPresent) {
-    writes.push([paths.version(stored.nextNumber), stateText(changed(stored), undefined)]);
+    writes.push([paths.version(stored.nextNumber), stateText(valuesAfter(stored), undefined)]);
   }
   // Delete the oldest versions to make room.
   const added = keepsPresent ? 2 : 1;

@@ -1,5 +1,5 @@
 import type { SchemaIssue } from "./config-schema.js";
-import { type ConfigPaths, documentName } from "./configurations.js";
+import { type ConfigPaths, documentNamePattern } from "./configurations.js";
 
 /** A key of a configuration's subtree. */
 export interface ConfigEntry {
@@ -104,7 +104,7 @@ function versionOf(entry: ConfigEntry, revision: number | undefined): ConfigVers
   try {
     const stored = entry.json();
     if (!isStoredVersion(stored)) return undefined;
-    const documents = Object.entries(stored.documents).filter(([name]) => documentName.test(name));
+    const documents = Object.entries(stored.documents).filter(([name]) => documentNamePattern.test(name));
     return { revision, note: stored.note, documents: Object.fromEntries(documents) };
   } catch {
     // Ignore a malformed version, which was written manually and cannot be used for a rollback.

@@ -13,11 +13,11 @@ export const configBounds = {
    * The maximum total size of the documents as JSON, in UTF-16 units. They must fit in one request together
    * with the saved version.
    */
-  unitsMax: 512 * 1024,
+  jsonLengthMax: 512 * 1024,
 } as const;
 
 /** A document's name: valid as a part of a path, and never `__proto__`. */
-export const documentName = /^[a-zA-Z0-9][\w-]{0,63}$/;
+export const documentNamePattern = /^[a-zA-Z0-9][\w-]{0,63}$/;
 
 const successorPrefix = "after-";
 
@@ -44,7 +44,7 @@ export class ConfigPaths {
   /** Returns the name of the document stored at `path`, or undefined if the key is not a document. */
   documentAt(path: string): string | undefined {
     const name = path.slice(this.#prefix.length);
-    return documentName.test(name) ? name : undefined;
+    return documentNamePattern.test(name) ? name : undefined;
   }
 
   /** The path under which the state at an earlier `revision` is saved as a version. */
@@ -109,5 +109,5 @@ export function configDirectoryOf(path: string): string | undefined {
   const schemaSuffix = new ConfigPaths("/").schema;
   if (path.endsWith(schemaSuffix)) return path.slice(0, -schemaSuffix.length) || "/";
   const slash = path.lastIndexOf("/");
-  return documentName.test(path.slice(slash + 1)) ? path.slice(0, slash) || "/" : undefined;
+  return documentNamePattern.test(path.slice(slash + 1)) ? path.slice(0, slash) || "/" : undefined;
 }

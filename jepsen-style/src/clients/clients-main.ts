@@ -10,7 +10,7 @@ const clients = new Map<number, Client>();
 
 async function handle(request: ChildRequest): Promise<ChildResponse> {
   const { client } = request;
-  const present = clients.get(client);
+  const opened = clients.get(client);
   switch (request.kind) {
     case "open": {
       const workload =
@@ -24,13 +24,13 @@ async function handle(request: ChildRequest): Promise<ChildResponse> {
       }
     }
     case "perform": {
-      if (present === undefined) throw new Error("received an operation before the client was opened");
-      const completion = await present.perform(request.invoke);
-      return { client, kind: "performed", completion, isOver: present.isOver };
+      if (opened === undefined) throw new Error("received an operation before the client was opened");
+      const completion = await opened.perform(request.invoke);
+      return { client, kind: "performed", completion, isOver: opened.isOver };
     }
     case "close":
       clients.delete(client);
-      await present?.close();
+      await opened?.close();
       return { client, kind: "closed" };
   }
 }

@@ -16,13 +16,13 @@ export class ExistingCluster implements Subject {
   readonly clientProcesses = new ClientProcesses();
   readonly #endpoints: Endpoints;
   /** Undefined if the run uses only the etcd API: the store need not be Quorate then. */
-  readonly #observer: Quorate | undefined;
+  readonly #client: Quorate | undefined;
 
-  private constructor(endpoints: Endpoints, credentials: Credentials, observer: Quorate | undefined) {
-    this.names = observer === undefined ? endpoints.etcd : endpoints.native;
+  private constructor(endpoints: Endpoints, credentials: Credentials, client: Quorate | undefined) {
+    this.names = client === undefined ? endpoints.etcd : endpoints.native;
     this.credentials = credentials;
     this.#endpoints = endpoints;
-    this.#observer = observer;
+    this.#client = client;
   }
 
   /** Connects to the nodes at these endpoints. Rejects with InputError for an invalid one. */
@@ -31,8 +31,8 @@ export class ExistingCluster implements Subject {
       return new ExistingCluster(endpoints, credentials, undefined);
     }
     try {
-      const observer = await connect([...endpoints.native], { ...credentials, session: false });
-      return new ExistingCluster(endpoints, credentials, observer);
+      const client = await connect([...endpoints.native], { ...credentials, session: false });
+      return new ExistingCluster(endpoints, credentials, client);
     } catch (error) {
       throw error instanceof InvalidArgument ? new InputError(`--endpoints: ${error.message}`) : error;
     }
@@ -64,15 +64,15 @@ export class ExistingCluster implements Subject {
   }
 
   async statuses(): Promise<NodeStatus[]> {
-    const observer = this.#observer;
-    if (observer === undefined) return [];
-    const calls = this.names.map((endpoint) => observer.status(endpoint, { timeoutMs: PROBE_TIMEOUT_MS }));
+    const client = this.#client;
+    if (client === undefined) return [];
+    const calls = this.names.map((endpoint) => client.status(endpoint, { timeoutMs: PROBE_TIMEOUT_MS }));
     return (await Promise.allSettled(calls)).flatMap((result) =>
       result.status === "fulfilled" ? result.value : [],
     );
   }
 
   async close(): Promise<void> {
-    await this.#observer?.close();
+    await this.#client?.close();
   }
 }

@@ -104,7 +104,10 @@ export abstract class StartedCluster implements Subject {
     return server;
   }
 
-  /** Unexpected exits, such as "n1 exited by itself with code 1", and the problems recorded by `recordViolation`. */
+  /**
+   * Unexpected exits, such as "n1 exited by itself with code 1", and the problems recorded by
+   * `recordViolation`.
+   */
   get problems(): string[] {
     return [...[...this.servers, ...this.#newcomers].flatMap(({ crashes }) => crashes), ...this.#violations];
   }

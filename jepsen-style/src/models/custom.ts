@@ -20,31 +20,31 @@ export function customModel(custom: NondeterministicModel): Model<CustomCall> {
   const readsOnly = ({ f }: CustomCall): boolean => custom.readOnly?.includes(f) === true;
   const initial = guarded(
     () => "init",
-    () => textOf(custom.init()),
+    () => encodeState(custom.init()),
   );
   /** The functions whose results the model has compared or rejected. */
   const checked = new Set<string>();
   const describe = (call: CustomCall): string => describeCall(call, checked.has(call.f));
   const resultOf = (before: string, { f, input, output }: CustomCall): StepResult<unknown> =>
-    custom.step(stateOf(before), { f, input: copyOf(input), output: copyOf(output) });
+    custom.step(decodeState(before), { f, input: copyOf(input), output: copyOf(output) });
   const apply = (before: string, call: CustomCall): string[] => {
     const { f, output } = call;
     const transitions = transitionsOf(resultOf(before, call));
     if (transitions.length === 0 || transitions.some((next) => "output" in next)) checked.add(f);
     return transitions.flatMap((next) => {
       if (output !== undefined && "output" in next && !matches(next.output, output)) return [];
-      if (!readsOnly(call)) return [textOf(next.state)];
-      if (isDeepStrictEqual(next.state, stateOf(before))) return [before];
+      if (!readsOnly(call)) return [encodeState(next.state)];
+      if (isDeepStrictEqual(next.state, decodeState(before))) return [before];
       throw new Error(`${f} is listed in readOnly, but changed the state`);
     });
   };
   const step = (before: string, call: CustomCall): string | undefined =>
     guarded(
       () => `step for "${describe(call)}"`,
-      () => setOf(membersOf(before).flatMap((state) => apply(state, call))),
+      () => encodeSet(decodeSet(before).flatMap((state) => apply(state, call))),
     );
   const statesAfter = (calls: readonly CustomCall[]): string[] =>
-    membersOf(calls.reduce((state, call) => step(state, call) ?? state, initial));
+    decodeSet(calls.reduce((state, call) => step(state, call) ?? state, initial));
   return modelOf<CustomCall>({
     name: "custom",
     behaviour: () => ({ initial, step }),
@@ -53,7 +53,7 @@ export function customModel(custom: NondeterministicModel): Model<CustomCall> {
     describe,
     describeStateAfter: (calls) =>
       statesAfter(calls)
-        .map((state) => jsonOf(stateOf(state)))
+        .map((state) => jsonOf(decodeState(state)))
         .join(" or "),
     mismatch: (before, call) => {
       const results = statesAfter(before).map((state) => resultOf(state, call));
@@ -90,24 +90,24 @@ const SEVERAL = "[";
  * Equal states may get different strings, but that only slows the search. Correctness requires only that
  * different states get different strings.
  */
-function textOf(state: unknown): string {
+function encodeState(state: unknown): string {
   const isNumber = Number.isFinite(state) && !Object.is(state, -0);
   // JSON is ten times as fast.
   if (isNumber || state === null || typeof state === "string") return PRIMITIVE + JSON.stringify(state);
   return serialize(state).toString("latin1");
 }
 
-function stateOf(text: string): unknown {
+function decodeState(text: string): unknown {
   return text.startsWith(PRIMITIVE) ? JSON.parse(text.slice(1)) : deserialize(Buffer.from(text, "latin1"));
 }
 
 /** Encodes a set of encoded states, or returns undefined if it is empty. */
-function setOf(states: readonly string[]): string | undefined {
+function encodeSet(states: readonly string[]): string | undefined {
   const distinct = states.length > 1 ? [...new Set(states)].sort() : states;
   return distinct.length > 1 ? JSON.stringify(distinct) : distinct[0];
 }
 
-function membersOf(set: string): string[] {
+function decodeSet(set: string): string[] {
   return set.startsWith(SEVERAL) ? JSON.parse(set) : [set];
 }
 

@@ -24,7 +24,7 @@ interface OwnView {
   /** The transaction's own appends to the key. */
   readonly appended: Append[];
   /** The length of the longest list that the transaction read, excluding its own appends. */
-  others: number | undefined;
+  prefixLength: number | undefined;
 }
 
 /**
@@ -71,14 +71,14 @@ export class ListLogs {
       const log = this.#logOf(invoke.key, key, atLine);
       let view = views.get(log);
       if (view === undefined) {
-        view = { appended: [], others: undefined };
+        view = { appended: [], prefixLength: undefined };
         views.set(log, view);
       }
       if (f === "append" || f === ":append") {
-        const one = append(log, elementOf(value, atLine), transaction, view, atLine);
-        steps.push(one);
-        if ((log.places.get(one.element) ?? Number.POSITIVE_INFINITY) < (view.others ?? 0)) {
-          const why = `it read ${log.name} with ${one.element}, which it appended only later`;
+        const write = append(log, elementOf(value, atLine), transaction, view, atLine);
+        steps.push(write);
+        if ((log.places.get(write.element) ?? Number.POSITIVE_INFINITY) < (view.prefixLength ?? 0)) {
+          const why = `it read ${log.name} with ${write.element}, which it appended only later`;
           this.#anomalies.push({ kind: "read", name: "internal", transaction, why });
         }
       } else if (f !== "r" && f !== ":r") {
@@ -126,8 +126,8 @@ export class ListLogs {
     view: OwnView,
   ): Read | undefined {
     const own = view.appended.length;
-    const others = elements.length - own;
-    const wrong = (name: Extract<Anomaly, { kind: "read" }>["name"], why: string): undefined => {
+    const prefixLength = elements.length - own;
+    const reportAnomaly = (name: Extract<Anomaly, { kind: "read" }>["name"], why: string): undefined => {
       this.#anomalies.push({ kind: "read", name, transaction, why });
       transaction.invalidReads ??= [];
       transaction.invalidReads.push({
@@ -137,25 +137,29 @@ export class ListLogs {
       return undefined;
     };
     const shown = (): string => `read ${log.name} as ${describeList(elements)}`;
-    if (others < 0 || view.appended.some(({ element }, at) => elements[others + at] !== element)) {
-      return wrong("internal", `it ${shown()}, missing its own earlier appends`);
+    if (
+      prefixLength < 0 ||
+      view.appended.some(({ element }, at) => elements[prefixLength + at] !== element)
+    ) {
+      return reportAnomaly("internal", `it ${shown()}, missing its own earlier appends`);
     }
-    if (view.others !== undefined && view.others !== others) {
+    if (view.prefixLength !== undefined && view.prefixLength !== prefixLength) {
       const why = `it ${shown()}, after it had read another list (a non-repeatable read)`;
       this.nonRepeatableRead ??= { kind: "read", name: "internal", transaction, why };
     }
-    view.others = Math.max(others, view.others ?? 0);
+    view.prefixLength = Math.max(prefixLength, view.prefixLength ?? 0);
     const { order } = log;
     const common = Math.min(order.length, elements.length);
     for (let at = 0; at < common; at++) {
       if (elements[at] === order[at]) continue;
-      return wrong(
+      return reportAnomaly(
         "incompatible-order",
         `it ${shown()}, but another transaction read it as ${describeList(order)}`,
       );
     }
     if (elements.length > order.length) {
-      if (new Set(elements).size < elements.length) return wrong("duplicate-elements", `it ${shown()}`);
+      if (new Set(elements).size < elements.length)
+        return reportAnomaly("duplicate-elements", `it ${shown()}`);
       for (const element of elements.slice(common)) {
         log.places.set(element, order.length);
         order.push(element);
@@ -214,10 +218,10 @@ function append(
   }
   const previous = appended.at(-1);
   if (previous !== undefined) previous.isIntermediate = true;
-  const one: Append = { log, element, transaction, previous: previous?.element, isIntermediate: false };
-  log.appends.set(element, one);
-  appended.push(one);
-  return one;
+  const write: Append = { log, element, transaction, previous: previous?.element, isIntermediate: false };
+  log.appends.set(element, write);
+  appended.push(write);
+  return write;
 }
 
 function elementOf(value: unknown, line: number): Element {

@@ -52,8 +52,8 @@ export function unexpected(expected: string, value: unknown): BadArgument {
 }
 
 /**
- * Converts any error thrown during validation to a BadArgument, including errors from the argument's getters and
- * proxy traps.
+ * Converts any error thrown during validation to a BadArgument, including errors from the argument's getters
+ * and proxy traps.
  */
 export function badArgumentOf(thrown: unknown): BadArgument {
   if (thrown instanceof BadArgument) return thrown;

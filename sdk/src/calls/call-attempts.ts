@@ -165,7 +165,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     if (this.#parts.isClosed()) this.#fail(new Closed("the client is closed"));
     else if (signal?.aborted) this.#fail(new Cancelled(`${this.#name}: aborted`, { cause: signal.reason }));
     else if (this.#deadline.passed) {
-      this.#dialler.reportPending(0, Math.min(timeoutMs, bounds.redialMs));
+      this.#dialler.reportSlow(0, Math.min(timeoutMs, bounds.redialMs));
       this.#fail(this.#errors.gaveUp(`${this.#name}: gave up after ${duration(timeoutMs)}`));
     }
     return !this.#isOver;
@@ -233,7 +233,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     if (this.#isOver) return;
     if (attempt.kind === "answered") {
       pool.succeeded(endpoint);
-      if (needsQuorum) health.served();
+      if (needsQuorum) health.markServing();
       else health.responded({ isBackground });
       this.#responded(endpoint, attempt, history);
       return;

@@ -4,7 +4,7 @@ import type { CallOptions } from "../process/call-options.js";
 import type { Departures } from "../process/departures.js";
 import { pauseUnlessAborted, RejectionBackoff } from "../process/retry.js";
 import { unlessAborted } from "../process/timeout.js";
-import type { CachedClient } from "../recipes/cache/subtree-feed.js";
+import type { CacheSource } from "../recipes/cache/subtree-feed.js";
 import { PersistentKey } from "../recipes/discovery/persistent-key.js";
 import type { SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
 import type { Session } from "../session/session.js";
@@ -23,7 +23,7 @@ export class RegistrationSessions implements SessionSource {
   readonly closed: AbortSignal;
   readonly requestTimeoutMs: number;
   readonly departures: Departures;
-  readonly #client: CachedClient;
+  readonly #client: CacheSource;
   readonly #routesOfLatest: () => Promise<CallRoutes>;
   readonly #followsHistory: boolean;
   #source: CallRoutes;
@@ -35,7 +35,7 @@ export class RegistrationSessions implements SessionSource {
 
   /** `routesOfLatest` gives the sessions of `client.latest`, and opens one if that client has none. */
   constructor(
-    client: CachedClient,
+    client: CacheSource,
     routesOfLatest: () => Promise<CallRoutes>,
     own: CallRoutes,
     followsHistory: boolean,
@@ -68,7 +68,7 @@ export class RegistrationSessions implements SessionSource {
    * Ends a lapsed session once its client follows a new history. By itself, a session waits for as long as
    * most of its endpoints are silent, which they remain after a recovery from one survivor.
    */
-  #supervise(client: CachedClient, { session }: CallRoutes): void {
+  #supervise(client: CacheSource, { session }: CallRoutes): void {
     if (!this.#followsHistory || session === undefined || this.#supervised.has(session)) return;
     this.#supervised.add(session);
     const check = async (): Promise<void> => {

@@ -1,7 +1,7 @@
 import { Handle } from "../process/handle.js";
 import { RejectionWarning } from "../process/rejection-warning.js";
 import { Barrier } from "../recipes/barriers/barrier.js";
-import type { CachedClient } from "../recipes/cache/subtree-feed.js";
+import type { CacheSource } from "../recipes/cache/subtree-feed.js";
 import { Leadership } from "../recipes/election/leadership.js";
 import { Lock } from "../recipes/locks/lock.js";
 import { MultiLock } from "../recipes/locks/multi-lock.js";
@@ -24,14 +24,14 @@ import type { Quorate } from "./quorate.js";
 /**
  * The client's recipe methods, whose keys are attached to the current session or recreated on each new one.
  */
-export abstract class SessionRecipes extends Handle implements CachedClient {
+export abstract class SessionRecipes extends Handle implements CacheSource {
   /** Routes each call to the session that should run it. */
   protected abstract get routes(): CallRoutes;
   // Required by the recipes that cache a subtree.
-  abstract readonly readers: CachedClient["readers"];
+  abstract readonly readers: CacheSource["readers"];
   abstract get historyId(): string | undefined;
-  abstract get latest(): CachedClient;
-  abstract readonly histories: CachedClient["histories"];
+  abstract get latest(): CacheSource;
+  abstract readonly histories: CacheSource["histories"];
   abstract get requestTimeoutMs(): number;
 
   async lock(...given: Parameters<Quorate["lock"]>): Promise<Lock> {

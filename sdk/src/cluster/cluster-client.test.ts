@@ -116,7 +116,7 @@ it("a snapshot request that the server does not implement reports that the serve
 });
 
 it("does not count an automatic refresh of the members as the application's activity", async () => {
-  const served = vi.spyOn(ConnectionHealth.prototype, "served");
+  const served = vi.spyOn(ConnectionHealth.prototype, "markServing");
   await client.removeMember("n4");
   // Only a ping's response, which a slow machine may add, names the next deadline.
   const responses = () =>

@@ -41,7 +41,7 @@ it("waits for the announced interval, which an event neither shortens nor extend
   const { health, beat, failsAfter } = waiting();
   beat(7_000);
   vi.advanceTimersByTime(3_000);
-  health.served({ nextMs: 0 });
+  health.markServing({ nextMs: 0 });
   expect([4_450, 50].map(failsAfter)).toEqual([false, true]);
 });
 
@@ -69,13 +69,13 @@ it("only evidence of a quorum ends a verdict", () => {
   beat(500, { noQuorum: true });
   health.responded();
   expect(health.failure).toMatchObject({ code: "NO_QUORUM" });
-  health.served();
+  health.markServing();
   expect(health.failure).toBeUndefined();
 });
 
 it("a request brings a distant deadline forward", () => {
   const { health, failsAfter } = waiting();
-  health.served({ nextMs: 60_000, isBackground: true });
+  health.markServing({ nextMs: 60_000, isBackground: true });
   health.expectResponse();
   expect([950, 50].map(failsAfter)).toEqual([false, true]);
 });
@@ -127,7 +127,7 @@ describe("without heartbeats", () => {
     const { health, sent } = waiting(0);
     for (let i = 0; i < 20; i++) {
       vi.advanceTimersByTime(400);
-      health.served();
+      health.markServing();
     }
     expect(sent).toEqual([]);
   });

@@ -24,7 +24,7 @@ export interface ConnectionUser {
 }
 
 /** Details of a message that shows that the node serves. */
-interface Evidence {
+interface MessageInfo {
   /** Milliseconds within which the next message is due, if the user still waits. */
   readonly nextMs?: number | undefined;
   /** Whether the application has not requested it, as with a heartbeat or a keepalive. */
@@ -75,7 +75,7 @@ export class ConnectionHealth {
   readonly #user: ConnectionUser;
   #state: State = { name: "idle" };
   /** The time for which the node has announced its next heartbeat. */
-  #nextHeartbeatMs = 0;
+  #heartbeatAtMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
   #cancelPing: (() => void) | undefined;
@@ -98,7 +98,7 @@ export class ConnectionHealth {
   /** Called when the user has sent a request, whose response or heartbeat is due within `withinMs`. */
   expectResponse(withinMs = this.#pool.pacing.responseMs): void {
     const state = this.#state;
-    const dueAtMs = Math.max(performance.now() + withinMs, this.#nextHeartbeatMs);
+    const dueAtMs = Math.max(performance.now() + withinMs, this.#heartbeatAtMs);
     if (state.name === "idle" || (state.name === "waiting" && dueAtMs < state.dueAtMs))
       this.#waitUntil(dueAtMs);
   }
@@ -114,19 +114,22 @@ export class ConnectionHealth {
   }
 
   /** Called for evidence of a quorum, or for any response if the user needs none. */
-  served({ nextMs = this.#pool.pacing.responseMs, isBackground = false }: Evidence = {}): void {
+  markServing({ nextMs = this.#pool.pacing.responseMs, isBackground = false }: MessageInfo = {}): void {
     const connection = this.#connection;
     const pool = this.#pool;
     const before = this.#state;
     const nowMs = performance.now();
     connection.responded();
     this.#reset();
-    const earliestDueMs = Math.max(this.#nextHeartbeatMs, before.name === "waiting" ? before.dueAtMs : 0);
+    const earliestDueMs = Math.max(this.#heartbeatAtMs, before.name === "waiting" ? before.dueAtMs : 0);
     // Setting a timer costs less than its wake-up, but too much for each response of a busy client.
     if (isBackground) this.#timerAtMs = Number.POSITIVE_INFINITY;
     if (this.#user.isWaiting()) this.#waitUntil(Math.max(nowMs + nextMs, earliestDueMs));
     const { surveyMs } = pool.pacing;
-    if (pool.hasSeveral && pool.proximity.takeSurvey(connection.endpoint, nowMs, surveyMs, isBackground))
+    if (
+      pool.hasAlternatives &&
+      pool.proximity.claimSurvey(connection.endpoint, nowMs, surveyMs, isBackground)
+    )
       void survey(pool, connection);
     if (before.name === "failing") this.#user.onChange();
   }
@@ -134,18 +137,18 @@ export class ConnectionHealth {
   /**
    * Called for a response that a node without a quorum could have sent too. It suffices if none is needed.
    */
-  responded(evidence?: Evidence): void {
+  responded(info?: MessageInfo): void {
     const state = this.#state;
-    if (state.name !== "failing" && !this.#user.needsQuorum()) this.served(evidence);
+    if (state.name !== "failing" && !this.#user.needsQuorum()) this.markServing(info);
     // Reset the byte count, so that this response does not pass for progress of the awaited one.
     else if ("hasProgressed" in state) state.hasProgressed();
   }
 
   /** `isServing` is false if the node is alive, but does not receive or accept the user's requests. */
   heartbeat({ nextMs, noQuorum }: StreamHeartbeat, isServing: boolean): void {
-    this.#nextHeartbeatMs = performance.now() + nextMs;
+    this.#heartbeatAtMs = performance.now() + nextMs;
     if (noQuorum) this.#fail(this.#noQuorumError);
-    else if (isServing) this.served({ nextMs, isBackground: true });
+    else if (isServing) this.markServing({ nextMs, isBackground: true });
   }
 
   /** Called when a node rejects a request for lack of a quorum. It has shown none since `sinceMs`. */
@@ -208,9 +211,8 @@ export class ConnectionHealth {
     const done = (clients: number | undefined): void => {
       this.#cancelPing = undefined;
       if (clients === undefined) return;
-      this.#nextHeartbeatMs =
-        performance.now() + bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(clients);
-      this.served({ nextMs: 0, isBackground: true });
+      this.#heartbeatAtMs = performance.now() + bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(clients);
+      this.markServing({ nextMs: 0, isBackground: true });
     };
     this.#cancelPing = ping(this.#connection, this.#pool.history.id, done, () => {
       // The node is alive, and probably waits for an election.

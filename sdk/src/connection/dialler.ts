@@ -82,7 +82,7 @@ export class Dialler {
   }
 
   /** Reports the attempts that have been pending for `minMs`, as having no response within `limitMs`. */
-  reportPending(minMs: number, limitMs = minMs): void {
+  reportSlow(minMs: number, limitMs = minMs): void {
     for (const { endpoint, channel, pendingSinceMs } of this.#attempts) {
       if (pendingSinceMs !== undefined && performance.now() - pendingSinceMs >= minMs)
         this.#plan.onError(endpoint, silenceError(channel, endpoint, limitMs), true);
@@ -118,7 +118,7 @@ export class Dialler {
     this.#targets = undefined;
     this.#roundAtMs = performance.now() + pauseMs;
     this.#wait(pauseMs);
-    this.reportPending(bounds.redialMs);
+    this.reportSlow(bounds.redialMs);
   }
 
   async #awaitDial(connection: Connection): Promise<void> {

@@ -30,7 +30,7 @@ function connected(delaysMs: readonly number[]) {
   return async (seconds: number, what: "responses" | "heartbeats") => {
     for (let second = 0; second < seconds; second++) {
       await vi.advanceTimersByTimeAsync(1_000);
-      if (what === "responses") health.served();
+      if (what === "responses") health.markServing();
       else health.heartbeat(create(StreamHeartbeatSchema, { nextMs: 1_000 }), true);
     }
     return { isFar: pool.proximity.isFar("a:1"), dials: dials.length, sent };

@@ -83,7 +83,7 @@ export class EndpointPool {
     return [...this.#demotedUntilMs.keys()];
   }
 
-  get hasSeveral(): boolean {
+  get hasAlternatives(): boolean {
     return this.#demotedUntilMs.size > 1;
   }
 
@@ -95,7 +95,7 @@ export class EndpointPool {
 
   /** Whether another connection to the endpoint would reach the same node. An only address may not. */
   isOneNode(endpoint: string): boolean {
-    return this.hasSeveral && !this.isBalancer(endpoint);
+    return this.hasAlternatives && !this.isBalancer(endpoint);
   }
 
   /** How long an attempt may be pending before the endpoint is dialled again, in milliseconds. */

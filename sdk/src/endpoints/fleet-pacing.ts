@@ -128,7 +128,9 @@ export class FleetPacing {
     return this.reconnectWindowMs + (this.isLarge ? HOLDER_DELAY_MS : 0);
   }
 
-  /** Returns a watch stream's head start. Parallel dials of many holders would slow a busy cluster further. */
+  /**
+   * Returns a watch stream's head start. Parallel dials of many holders would slow a busy cluster further.
+   */
   watchHeadStartMs(isAwaited: boolean): number {
     return this.isLarge && !isAwaited ? this.redialMs : this.headStartMs();
   }

@@ -5,7 +5,7 @@ function inFleet(clusterSessions: number, place: number) {
   vi.spyOn(performance, "now").mockReturnValue(0);
   const pool = new EndpointPool(["a:1", "b:1"], () => 0);
   pool.pacing.joined({ nodeSessions: 1, clusterSessions }, 10_000, place);
-  return { pool, surveys: (nowMs: number) => pool.proximity.takeSurvey("a:1", nowMs, pool.pacing.surveyMs) };
+  return { pool, surveys: (nowMs: number) => pool.proximity.claimSurvey("a:1", nowMs, pool.pacing.surveyMs) };
 }
 
 it("starts no survey while a fleet recovers from a fault", () => {
@@ -21,7 +21,7 @@ it("spreads the first surveys of a fleet", () => {
 it("lets an idle client repeat an inconclusive survey once a node has failed", () => {
   const { pool } = inFleet(1, 0);
   pool.proximity.inconclusive();
-  expect(pool.proximity.takeSurvey("a:1", 5_000, 0, true)).toBe(false);
+  expect(pool.proximity.claimSurvey("a:1", 5_000, 0, true)).toBe(false);
   pool.failed("b:1", 5_000);
-  expect(pool.proximity.takeSurvey("a:1", 10_000, 0, true)).toBe(true);
+  expect(pool.proximity.claimSurvey("a:1", 10_000, 0, true)).toBe(true);
 });

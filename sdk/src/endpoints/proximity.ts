@@ -78,7 +78,7 @@ export class Proximity {
    * Whether the user of a node should start a survey. `delayMs` spreads the surveys of a fleet. An idle user
    * does not repeat an inconclusive survey, because a fleet's pings can be what keeps a proxy busy.
    */
-  takeSurvey(endpoint: string, nowMs: number, delayMs: number, isIdle = false): boolean {
+  claimSurvey(endpoint: string, nowMs: number, delayMs: number, isIdle = false): boolean {
     if (this.isLocal(endpoint) || (isIdle && this.#wasInconclusive)) return false;
     if (nowMs < Math.max(this.#surveyAtMs, this.#resurveyAtMs.get(endpoint) ?? 0) + delayMs) return false;
     this.#resurveyAtMs.set(endpoint, nowMs + bounds.moveRetryMs);

@@ -72,7 +72,7 @@ export class Rejections {
   /**
    * Whether this code was returned by at least half of all known endpoints, or half of the configured ones.
    */
-  isFromHalf(code: Code): boolean {
+  halfReturned(code: Code): boolean {
     return [this.#known.endpoints, this.#known.given].some(
       (endpoints) =>
         2 * endpoints.filter((endpoint) => this.#last.get(endpoint)?.error.code === code).length >=

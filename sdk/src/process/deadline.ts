@@ -22,22 +22,22 @@ export const CATCH_UP_MAX_MS = 1_000;
  */
 export class Deadline {
   readonly #timeoutMs: number;
-  readonly #onPass: () => void;
+  readonly #onExpire: () => void;
   readonly #hasProgressed: (() => boolean) | undefined;
   #atMs: number;
   #timer: LongTimer;
-  #reading: NodeJS.Immediate | undefined;
-  #caughtUp = false;
+  #immediate: NodeJS.Immediate | undefined;
+  #wasExtended = false;
   #passed = false;
 
   /**
    * The deadline expires after `timeoutMs`, or never for Infinity. It keeps the process alive until it
    * expires or is cancelled. If `hasProgressed` returns true at that time, the timeout restarts instead.
    */
-  constructor(timeoutMs: number, onPass: () => void = () => undefined, hasProgressed?: () => boolean) {
+  constructor(timeoutMs: number, onExpire: () => void = () => undefined, hasProgressed?: () => boolean) {
     this.#timeoutMs = timeoutMs;
     this.#hasProgressed = hasProgressed;
-    this.#onPass = onPass;
+    this.#onExpire = onExpire;
     this.#atMs = performance.now() + timeoutMs;
     this.#timer = after(timeoutMs, () => this.#due());
   }
@@ -54,27 +54,27 @@ export class Deadline {
   /** Cancels the deadline. */
   cancel(): void {
     this.#timer.cancel();
-    clearImmediately(this.#reading);
+    clearImmediately(this.#immediate);
   }
 
   #due(): void {
     const nowMs = performance.now();
     const lateMs = nowMs - this.#atMs;
-    if (!this.#caughtUp && lateMs >= PROCESS_PAUSE_MS) {
-      this.#caughtUp = true;
+    if (!this.#wasExtended && lateMs >= PROCESS_PAUSE_MS) {
+      this.#wasExtended = true;
       const moreMs = Math.min(lateMs, CATCH_UP_MAX_MS);
       this.#atMs = nowMs + moreMs;
       this.#timer = after(moreMs, () => this.#due());
       return;
     }
-    this.#reading = immediately(() => {
+    this.#immediate = immediately(() => {
       if (this.#hasProgressed?.()) {
         this.#atMs = performance.now() + this.#timeoutMs;
         this.#timer = after(this.#timeoutMs, () => this.#due());
         return;
       }
       this.#passed = true;
-      this.#onPass();
+      this.#onExpire();
     });
   }
 }

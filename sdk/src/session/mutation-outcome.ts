@@ -61,7 +61,7 @@ export async function outcomeOf(
   );
   const outcome = outcomeFrom(response);
   // The outcome is now known, so the servers can discard the result.
-  own?.settleDoubt(mutation.sequence);
+  own?.forgetOutcome(mutation.sequence);
   return outcome;
 }
 

@@ -65,7 +65,7 @@ describe("the operation queue", () => {
     expect(harness.take(stream)).toEqual([1, 2]);
     harness.queue.streamEnded(stream);
     harness.take(stream);
-    harness.receive(stream, first, wireError(ErrorCode.CANCELLED));
+    harness.answer(stream, first, wireError(ErrorCode.CANCELLED));
     expect([first.sequence, harness.errors]).toEqual([3, []]);
     expect(harness.queue.lowestPending).toBe(2);
     expect(harness.take(stream)).toEqual([3]);
@@ -103,7 +103,7 @@ describe("the operation queue", () => {
     expect(harness.queue.lowestPending).toBe(1);
     harness.queue.giveUp(first, new Cancelled("enough"));
     expect(harness.queue.lowestPending).toBe(1);
-    harness.queue.settleDoubt(first.sequence);
+    harness.queue.forgetOutcome(first.sequence);
     expect(harness.queue.lowestPending).toBe(3);
     harness.succeed(stream, third);
     expect(harness.queue.lowestPending).toBe(4);
@@ -147,7 +147,7 @@ describe("the operation queue", () => {
     const refused = harness.add(put);
     harness.take(stream);
     harness.queue.giveUp(doubtful, new Cancelled("enough"));
-    harness.receive(stream, refused, wireError(ErrorCode.SESSION_FULL), 100);
+    harness.answer(stream, refused, wireError(ErrorCode.SESSION_FULL), 100);
     expect(harness.queue.lowestPending).toBe(2);
     harness.queue.releaseRetries(200);
     expect(harness.take(stream)).toEqual([2]);
@@ -160,7 +160,7 @@ describe("the operation queue", () => {
       const stream = {};
       const operation = harness.add(put);
       harness.take(stream);
-      harness.receive(stream, operation, wireError(code));
+      harness.answer(stream, operation, wireError(code));
       harness.queue.expire(1_000, undefined);
       const unknown = [ErrorCode.OUTCOME_UNKNOWN, ErrorCode.INTERNAL, ErrorCode.SEQUENCE_FORGOTTEN].includes(
         code,
@@ -180,7 +180,7 @@ describe("the operation queue", () => {
       harness.take(first);
       harness.queue.streamEnded(first);
       harness.take(second);
-      harness.receive(second, operation, wireError(code));
+      harness.answer(second, operation, wireError(code));
       expect(harness.errors.map(({ outcome }) => outcome)).toEqual(["unknown"]);
     },
   );
@@ -219,7 +219,7 @@ describe("the operation queue", () => {
     const stream = {};
     const operation = harness.add(put);
     harness.take(stream);
-    harness.receive(stream, operation, wireError(ErrorCode.NO_QUORUM), 100);
+    harness.answer(stream, operation, wireError(ErrorCode.NO_QUORUM), 100);
     harness.queue.releaseRetries(101);
     expect(harness.take(stream)).toEqual([]);
     harness.queue.releaseRetries(105);
@@ -240,7 +240,7 @@ describe("the operation queue", () => {
     const stream = {};
     const operation = harness.add(put);
     harness.take(stream);
-    harness.receive(stream, operation, wireError(ErrorCode.NO_QUORUM));
+    harness.answer(stream, operation, wireError(ErrorCode.NO_QUORUM));
     harness.queue.expire(1_000, undefined);
     expect(harness.errors).toEqual([expect.objectContaining({ code: "NO_QUORUM" })]);
   });
@@ -250,7 +250,7 @@ describe("the operation queue", () => {
     const stream = {};
     const operation = harness.add(put);
     harness.take(stream);
-    harness.receive(stream, operation, wireError(ErrorCode.NO_QUORUM), 400);
+    harness.answer(stream, operation, wireError(ErrorCode.NO_QUORUM), 400);
     expect(harness.errors).toEqual([
       expect.objectContaining({ code: "NO_QUORUM", outcome: "did-not-happen" }),
     ]);
@@ -274,7 +274,7 @@ describe("the operation queue", () => {
     harness.take(first);
     harness.queue.streamEnded(first);
     harness.take(second);
-    harness.receive(second, operation, wireError(ErrorCode.NO_QUORUM));
+    harness.answer(second, operation, wireError(ErrorCode.NO_QUORUM));
     harness.queue.expire(1_000, undefined);
     expect(harness.errors).toEqual([
       expect.objectContaining({ code: "OUTCOME_UNKNOWN", outcome: "unknown" }),
@@ -289,7 +289,7 @@ describe("the operation queue", () => {
     harness.take(first);
     harness.queue.streamEnded(first);
     harness.take(second);
-    harness.receive(second, operation, wireError(ErrorCode.FENCED));
+    harness.answer(second, operation, wireError(ErrorCode.FENCED));
     expect(harness.errors).toEqual([expect.objectContaining({ code: "FENCED" })]);
   });
 
@@ -301,7 +301,7 @@ describe("the operation queue", () => {
     harness.take(first);
     harness.queue.streamEnded(first);
     harness.take(second);
-    harness.receive(second, operation, wireError(ErrorCode.SESSION_EXPIRED));
+    harness.answer(second, operation, wireError(ErrorCode.SESSION_EXPIRED));
     expect(harness.errors).toEqual([expect.objectContaining({ code: "OUTCOME_UNKNOWN" })]);
   });
 
@@ -324,7 +324,7 @@ describe("the operation queue", () => {
     harness.take(old);
     harness.queue.streamEnded(old);
     harness.take(present);
-    harness.receive(old, operation, wireError(ErrorCode.UNAVAILABLE));
+    harness.answer(old, operation, wireError(ErrorCode.UNAVAILABLE));
     harness.queue.releaseRetries(10_000);
     expect(harness.take(present)).toEqual([]);
     harness.succeed(old, operation);
@@ -348,7 +348,7 @@ describe("a withdrawn write", () => {
     harness.take(stream);
     harness.queue.withdraw(write, reason);
     expect(harness.errors).toEqual([]);
-    harness.receive(stream, write, wireError(ErrorCode.NO_QUORUM));
+    harness.answer(stream, write, wireError(ErrorCode.NO_QUORUM));
     harness.queue.releaseRetries(100);
     expect([harness.take(stream), harness.errors]).toEqual([[], [reason]]);
   });
@@ -380,14 +380,14 @@ describe("write order", () => {
     const harness = new Harness();
     const [first, second] = [harness.add(put), harness.add(put)];
     harness.take(stream);
-    harness.receive(stream, first, overloaded);
+    harness.answer(stream, first, overloaded);
     harness.add(put);
     harness.add(get);
     expect(harness.take(stream)).toEqual([4]);
     harness.queue.releaseRetries(100);
     // The first attempt of the second write is still in flight, and will be rejected.
     expect(harness.take(stream)).toEqual([1]);
-    harness.receive(stream, second, overloaded);
+    harness.answer(stream, second, overloaded);
     expect(harness.take(stream)).toEqual([2, 3]);
   });
 
@@ -395,7 +395,7 @@ describe("write order", () => {
     const harness = new Harness();
     const first = harness.add(put);
     harness.take(stream);
-    harness.receive(stream, first, overloaded);
+    harness.answer(stream, first, overloaded);
     harness.add(put);
     harness.queue.giveUp(first, new Cancelled("aborted"));
     expect(predecessors(harness)).toEqual([0n]);
@@ -416,7 +416,7 @@ describe("write order", () => {
     const harness = new Harness();
     const [first] = [harness.add(put), harness.add(put)];
     harness.take(stream);
-    harness.receive(stream, first, wireError(ErrorCode.CANCELLED));
+    harness.answer(stream, first, wireError(ErrorCode.CANCELLED));
     expect(harness.errors).toMatchObject([{ code: "UNAVAILABLE", outcome: "did-not-happen" }]);
   });
 
@@ -424,7 +424,7 @@ describe("write order", () => {
     const harness = new Harness();
     const writes = Array.from({ length: bounds.writeWindowMin + 1 }, () => harness.add(put));
     harness.take(stream);
-    for (const write of writes) harness.receive(stream, write, overloaded);
+    for (const write of writes) harness.answer(stream, write, overloaded);
     harness.queue.releaseRetries(100);
     expect(harness.take(stream)).toHaveLength(bounds.writeWindowMin);
     harness.queue.expire(1_000, undefined);

@@ -63,8 +63,8 @@ export interface ReplySummary {
  * never resent.
  *
  * Invariant: `lowestPending` never exceeds a pending or in-doubt sequence. An abandoned mutation that may
- * have been applied is in doubt until `settleDoubt` is called or `doubtSpanMax` operations have followed, so
- * the servers keep its result while it may be queried. The servers reject every sequence below
+ * have been applied is in doubt until `forgetOutcome` is called or `doubtSpanMax` operations have followed,
+ * so the servers keep its result while it may be queried. The servers reject every sequence below
  * `lowestPending`, so a delayed copy of such an operation has no effect.
  */
 export class OperationQueue {
@@ -140,7 +140,7 @@ export class OperationQueue {
   /**
    * Records that a mutation's outcome will not be queried any more, so `lowestPending` may advance past it.
    */
-  settleDoubt(sequence: number): void {
+  forgetOutcome(sequence: number): void {
     this.#doubts.delete(sequence);
   }
 

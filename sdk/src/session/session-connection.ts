@@ -58,8 +58,9 @@ export const reconnecting = new Set<SessionConnection>();
  * The first three try all nodes, and the last two only selected ones. A search has three steps:
  *
  * 1. `Dialler` connects to the endpoints from `#targets`, in rounds with pauses between them.
- * 2. `#sendHello` sends a hello, which creates or resumes the session. The next node gets one if this fails or
- *    takes longer than `#hedgeDelayMs`. Hellos are staggered because each creates a session while `opening`.
+ * 2. `#sendHello` sends a hello, which creates or resumes the session. The next node gets one if this fails
+ *    or takes longer than `#hedgeDelayMs`. Hellos are staggered because each creates a session while
+ *    `opening`.
  * 3. The first node to respond with a welcome wins. `#adopt` cancels the other attempts, and then passes the
  *    stream to the session. The old stream stays in use until then, so a false alarm interrupts nothing.
  *
@@ -117,7 +118,7 @@ export class SessionConnection {
   }
 
   /** Whether the session is trying all nodes to replace its stream. A welcome from any of them renews it. */
-  get isSearching(): boolean {
+  get isFailingOver(): boolean {
     return this.#reason === "disconnected" || this.#reason === "failing";
   }
 
@@ -144,8 +145,8 @@ export class SessionConnection {
   }
 
   /** Reports the slow attempts to the owner without waiting for the end of their round. */
-  reportPending(): void {
-    this.#dialler.reportPending(bounds.redialMs);
+  reportSlow(): void {
+    this.#dialler.reportSlow(bounds.redialMs);
   }
 
   /** Handles a reply on the current stream. */
@@ -167,13 +168,13 @@ export class SessionConnection {
   }
 
   /** Called when the session may have expired, by the client's clock. */
-  lapsed(): void {
+  onLapse(): void {
     const error = this.#rejections.find("HISTORY_CHANGED");
     if (!this.#isConnected && error !== undefined && this.#isHistoryLost(error)) this.end(error);
   }
 
   /** Called when the application closes the session, which needs a stream at once to release its locks. */
-  close(): void {
+  beginClose(): void {
     if (this.#state === "ended") return;
     this.#state = "closing";
     if (this.#reason === "disconnected") this.#dialler.start();
@@ -213,7 +214,7 @@ export class SessionConnection {
     const current = this.#stream?.endpoint;
     const placement = this.#placement;
     if (current === undefined) return this.#pool.candidates(performance.now());
-    if (this.isSearching) return placement.replacementsOf(current);
+    if (this.isFailingOver) return placement.replacementsOf(current);
     // The session works, so it does not add to the load of a slow cluster.
     if (this.#dialler.hasAttempts) return [];
     return this.#reason === "better" ? placement.betterThan(current) : placement.alternativesTo(current);
@@ -272,12 +273,12 @@ export class SessionConnection {
     pool.learn(endpoint);
     pool.pacing.joined(fleetOf(welcome), Number(welcome.ttlMs), Math.random(), roundTripMs > bounds.nearMs);
     this.#placement.received(welcome.leaderEndpoint, false);
-    const hasFailed = this.#stream?.health.isFailing;
+    const wasFailing = this.#stream?.health.isFailing;
     this.#stream = stream;
     this.#renewByMs = NEVER;
     this.#leaveByMs = stream.isStopping ? performance.now() + pool.pacing.leaveMs : NEVER;
     this.#owner.adopt(opened);
-    if (hasFailed) pool.notify("failover");
+    if (wasFailing) pool.notify("failover");
     this.update();
   }
 
@@ -299,14 +300,14 @@ export class SessionConnection {
     if (error.code === "PERMISSION_DENIED") return isOpening || hasLapsed;
     if (error.code === "UNAUTHENTICATED")
       return hasLapsed
-        ? this.#rejections.isFromHalf(error.code)
+        ? this.#rejections.halfReturned(error.code)
         : isOpening && this.#rejections.isFinal(error);
     if (error.code !== "HISTORY_CHANGED") return error.code === "INVALID_ARGUMENT";
     return this.#rejections.isFinal(error) || (hasLapsed && this.#isHistoryLost(error));
   }
 
   #isHistoryLost(error: QuorateError): boolean {
-    return isRollback(error) || this.#rejections.isFromHalf("HISTORY_CHANGED");
+    return isRollback(error) || this.#rejections.halfReturned("HISTORY_CHANGED");
   }
 
   #stopSearch(): void {

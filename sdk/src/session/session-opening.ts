@@ -12,11 +12,11 @@ export class SessionOpening {
   readonly #onError: ((error: QuorateError) => void) | undefined;
   #end = (_: QuorateError | undefined): void => undefined;
 
-  /** `onError` receives the error of each failed attempt. `reportPending` is called at the timeout. */
+  /** `onError` receives the error of each failed attempt. `reportSlow` is called at the timeout. */
   constructor(
     timeoutMs: number,
     signal: AbortSignal | undefined,
-    reportPending: () => void,
+    reportSlow: () => void,
     onError?: (error: QuorateError) => void,
   ) {
     this.#onError = onError;
@@ -24,7 +24,7 @@ export class SessionOpening {
       this.#end = (error) => (error === undefined ? resolve() : reject(error));
     });
     const deadline = new Deadline(timeoutMs, () => {
-      reportPending();
+      reportSlow();
       this.end(this.#errors.gaveUp(`connect: no session within ${duration(timeoutMs)}`));
     });
     const forget =

@@ -19,7 +19,7 @@ export class SessionStates {
   }
 
   /** Whether the session has expired or been closed. */
-  get over(): boolean {
+  get hasEnded(): boolean {
     return this.#state === "expired" || this.#state === "closed";
   }
 

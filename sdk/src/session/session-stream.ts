@@ -59,7 +59,7 @@ export interface StreamHandlers {
    * Checks the history ID in a node's response (`reported`) against the hello's (`named`); "" means none.
    * Returns an error if the client must not use that node.
    */
-  onHistory(reported: string, named: string, endpoint: string): QuorateError | undefined;
+  checkHistory(reported: string, named: string, endpoint: string): QuorateError | undefined;
   onReply(stream: SessionStream, reply: SessionReply): void;
   /** Called when the stream becomes writable again. */
   onDrain(stream: SessionStream): void;
@@ -322,7 +322,7 @@ export class SessionStream {
     // Later replies include the history ID only when it is new.
     const reported = reply.historyId;
     if (welcome !== undefined || reported !== "") {
-      const mismatch = this.#handlers.onHistory(reported, this.#historyId, this.endpoint);
+      const mismatch = this.#handlers.checkHistory(reported, this.#historyId, this.endpoint);
       if (mismatch !== undefined) {
         this.#finish({ error: mismatch, fromServer: false });
         return;
@@ -339,7 +339,7 @@ export class SessionStream {
     if (welcome !== undefined || needingQuorum.some(({ result }) => result.case !== "error")) {
       this.#isRejected = false;
       this.#setStalled(false);
-      this.health.served({ isBackground });
+      this.health.markServing({ isBackground });
     } else if (reply.results.some(isUnserved)) {
       this.#isRejected = true;
       this.health.rejectedNoQuorum(this.#waitingSinceMs);

@@ -75,7 +75,7 @@ export class Session implements OperationRunner, Renewer {
   /** The number of waiters, such as for a lock, that need the connection checked while it is idle. */
   #standbyCount = 0;
   #closing = false;
-  #closed: Promise<void> | undefined;
+  #closePromise: Promise<void> | undefined;
   /** The reason why the session ended, or undefined while it is active. */
   #endReason: QuorateError | undefined;
   readonly #closer: SessionCloser;
@@ -96,12 +96,12 @@ export class Session implements OperationRunner, Renewer {
     this.#queue = this.#sender.queue;
     this.#closer = new SessionCloser({
       isBusy: () => this.#queue.size > 0,
-      isOver: () => this.#states.over,
+      isOver: () => this.#states.hasEnded,
       sendClose: () => this.#stream?.sendClose(this.#queue.lowestPending),
       dropBacklog: () => this.#dropBacklog(),
     });
     const handlers: StreamHandlers = {
-      onHistory: (reported, named, endpoint) => pool.history.mismatch(reported, named, endpoint),
+      checkHistory: (reported, named, endpoint) => pool.history.mismatch(reported, named, endpoint),
       onReply: (stream, reply) => this.#onReply(stream, reply),
       onDrain: (stream) => {
         if (stream === this.#stream) this.#sender.flush();
@@ -146,8 +146,8 @@ export class Session implements OperationRunner, Renewer {
   ): Promise<Session> {
     throwIfAborted("connect", signal);
     const session = new Session(pool, options);
-    const reportPending = (): void => session.#connection.reportPending();
-    const opening = new SessionOpening(options.connectTimeoutMs, signal, reportPending, onAttemptError);
+    const reportSlow = (): void => session.#connection.reportSlow();
+    const opening = new SessionOpening(options.connectTimeoutMs, signal, reportSlow, onAttemptError);
     session.#opening = opening;
     session.#connection.update();
     try {
@@ -232,12 +232,12 @@ export class Session implements OperationRunner, Renewer {
     if (endError instanceof HistoryChanged)
       return { ttlMs: 0, sentAtMs: performance.now(), changed: endError };
     // While the client is closing, keep renewing: operations under way still need the session.
-    if (endError !== undefined && this.#states.over) throw endError;
+    if (endError !== undefined && this.#states.hasEnded) throw endError;
     // The session leaves a node that does not renew it. With many clients, a second search costs too much.
     const ownNodeOnly = (): boolean =>
       leaseId === this.sessionId &&
       this.#pool.pacing.isLarge &&
-      (this.#connection.isSearching || this.#queue.size === 0);
+      (this.#connection.isFailingOver || this.#queue.size === 0);
     return this.#renewals.renew(leaseId, { ...options, ownNodeOnly });
   }
 
@@ -269,8 +269,8 @@ export class Session implements OperationRunner, Renewer {
    * Records that an abandoned mutation's outcome will not be queried any more, so its result may be
    * discarded.
    */
-  settleDoubt(sequence: number): void {
-    this.#queue.settleDoubt(sequence);
+  forgetOutcome(sequence: number): void {
+    this.#queue.forgetOutcome(sequence);
   }
 
   /**
@@ -279,13 +279,13 @@ export class Session implements OperationRunner, Renewer {
    * its TTL instead. Never rejects.
    */
   close(): Promise<void> {
-    this.#closed ??= this.#close();
-    return this.#closed;
+    this.#closePromise ??= this.#close();
+    return this.#closePromise;
   }
 
   async #close(): Promise<void> {
     this.#closing = true;
-    this.#connection.close();
+    this.#connection.beginClose();
     this.#wakeDoubtWaiters();
     await this.#closer.close();
     this.#end("closed", new Closed("the client was closed"));
@@ -303,7 +303,7 @@ export class Session implements OperationRunner, Renewer {
   /** The error that makes the session permanently unusable; undefined while it is usable. */
   get endError(): QuorateError | undefined {
     if (this.#closing) return new Closed("the client is closed");
-    if (this.#states.over) {
+    if (this.#states.hasEnded) {
       const cause = this.#endReason;
       if (cause instanceof HistoryChanged) return new HistoryChanged(cause.message, { cause });
       return new SessionExpired(`session ${this.sessionId} expired`);
@@ -421,9 +421,9 @@ export class Session implements OperationRunner, Renewer {
 
   #notifyLapse(): void {
     if (this.#endReason === undefined) {
-      this.#connection.lapsed();
+      this.#connection.onLapse();
       // If the session has just ended, the listeners were already notified.
-      if (this.#states.over) return;
+      if (this.#states.hasEnded) return;
     }
     const reason =
       this.#endReason ??
@@ -439,7 +439,7 @@ export class Session implements OperationRunner, Renewer {
   }
 
   #expire(error: QuorateError): void {
-    if (this.#states.over) return;
+    if (this.#states.hasEnded) return;
     if (this.#closer.isRequested) {
       // A keepalive that crosses the close request finds the session gone.
       this.#closer.finished();
@@ -457,7 +457,7 @@ export class Session implements OperationRunner, Renewer {
   #end(state: "expired" | "closed", reason: QuorateError): void {
     this.#endReason = reason;
     this.#connection.end();
-    if (!this.#states.over) this.#pool.setSession(undefined);
+    if (!this.#states.hasEnded) this.#pool.setSession(undefined);
     this.#states.ended(state);
     this.#wakeDoubtWaiters();
     // Notify listeners again after an earlier lapse, since the session has now ended permanently.

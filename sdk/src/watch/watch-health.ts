@@ -57,8 +57,8 @@ export class WatchHealth extends ConnectionHealth {
     if (reply.case === "ended") all.delete(watchId);
     const isBackground = reply.case === "progress" || reply.case === "ended";
     if (reply.case === "ended") this.responded({ nextMs: PROGRESS_MS, isBackground });
-    else if (awaited.size === 0) this.served({ nextMs: PROGRESS_MS, isBackground });
+    else if (awaited.size === 0) this.markServing({ nextMs: PROGRESS_MS, isBackground });
     // An event does not postpone the next heartbeat, or all its watchers would notice a later fault together.
-    else if (!isBackground) this.served({ nextMs: this.#ids.hasHeartbeats ? 0 : undefined });
+    else if (!isBackground) this.markServing({ nextMs: this.#ids.hasHeartbeats ? 0 : undefined });
   }
 }

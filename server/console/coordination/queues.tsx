@@ -4,7 +4,7 @@ import { count } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { useFilter } from "../parts/use-filter.js";
 import { SearchSummary } from "./search-summary.js";
-import { useFound } from "./use-found.js";
+import { useDirectories } from "./use-found.js";
 
 interface Queue {
   readonly path: string;
@@ -20,7 +20,7 @@ interface Queue {
 /** The message queues, with how many messages are in each. */
 export function Queues({ me }: { readonly me: Me }) {
   const filter = useFilter("Filter queues", "Name, or the /path to search");
-  const queues = useFound<Queue>("queues", me, filter.text);
+  const queues = useDirectories<Queue>("queues", me, filter.text);
   const shown = queues.value?.found.filter(({ path }) => filter.matches(path)) ?? [];
   return (
     <>

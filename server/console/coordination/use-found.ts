@@ -9,7 +9,7 @@ const POLL_MS = 10_000;
  * Finds the directories of the given kind that the user may see. The search is bounded, so if `filter` is a
  * path, a second one starts there.
  */
-export function useFound<Of extends { readonly path: string }>(
+export function useDirectories<Of extends { readonly path: string }>(
   kind: "queues" | "configurations" | "work-groups" | "services",
   me: Me,
   filter: string,
@@ -29,22 +29,22 @@ export function useFound<Of extends { readonly path: string }>(
   );
   const path = /^(?:\/[^/]+)+/.exec(filter)?.[0];
   // `exact` makes any directory count as a service, even one that the search does not recognize.
-  const named = useLoaded(
+  const atPath = useLoaded(
     async () => (path === undefined ? undefined : await call<Found<Of>>(kind, { path, exact: true })),
     [kind, path],
     path === undefined ? undefined : everyMs,
   );
   const byPath = new Map(
-    [general, named].flatMap(({ value }) => value?.found ?? []).map((each) => [each.path, each]),
+    [general, atPath].flatMap(({ value }) => value?.found ?? []).map((each) => [each.path, each]),
   );
   const found = [...byPath.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
   return {
     // A complete search of the path is not enough, because the filter also matches directories outside it.
-    value: general.value && { found, isAll: general.value.isAll && named.value?.isAll !== false },
-    problem: general.problem ?? named.problem,
+    value: general.value && { found, isAll: general.value.isAll && atPath.value?.isAll !== false },
+    problem: general.problem ?? atPath.problem,
     reload() {
       general.reload();
-      named.reload();
+      atPath.reload();
     },
   };
 }

@@ -52,7 +52,9 @@ export class Tree {
     this.#rows ??= this.roots.flatMap((root) => {
       if (root === "/") return this.#below("/", 1);
       // Show the `etcd:` root only if there are keys without a leading slash, which most stores do not have.
-      return root === wholeStore && !this.#hasPathless ? [] : this.#line({ path: root, isDirectory: true }, 1);
+      return root === wholeStore && !this.#hasPathless
+        ? []
+        : this.#line({ path: root, isDirectory: true }, 1);
     });
     return this.#rows;
   }

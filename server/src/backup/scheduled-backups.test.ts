@@ -42,11 +42,11 @@ function start(name: string, options: Partial<ScheduledBackupsParts> = {}): Sche
       return { role } as ScheduledBackupsParts["node"]["status"];
     },
     read: (fresh: () => void) => fresh(),
-    entryApplied: () => whole(),
+    entryApplied: () => entryApplied(),
     renewLeases: (ids: readonly number[], _peek: boolean, done: (timesMs: number[]) => void) =>
       done(ids.map(() => 1_500)),
     heldHistory: {
-      readOn: () => undefined,
+      holdForPaging: () => undefined,
       hold(revision: number) {
         held.push(revision);
         return () => void held.splice(held.indexOf(revision), 1);

@@ -87,21 +87,21 @@ export interface NodeAssembly extends Parts {
   readonly log: LogStore;
   readonly logQueue: LogQueue;
   readonly state: StateKeeper;
-  readonly progress: StateProgress;
+  readonly stateProgress: StateProgress;
   readonly memberList: MemberList;
   readonly raft: Raft;
   readonly outbox: PeerOutbox;
   readonly requests: Requests;
-  readonly route: ProposalRoute;
+  readonly proposalRoute: ProposalRoute;
   readonly inbox: PeerInbox;
   readonly outgoingSnapshots: OutgoingSnapshots;
   readonly snapshotInstallation: SnapshotInstallation;
   readonly heldHistory: HeldHistory;
   readonly roundTrips: PeerRoundTrips;
   /** Undefined when tracing is off. */
-  readonly traced: TracedEntries | undefined;
+  readonly tracing: TracedEntries | undefined;
   /** Notifies the parts of events. */
-  readonly order: PartEvents;
+  readonly events: PartEvents;
 }
 
 /**
@@ -157,14 +157,14 @@ export function assemble(setting: NodeInputs): NodeAssembly {
       return disk.isLow || memory.isLow;
     },
   };
-  const traced = tracer === undefined ? undefined : new TracedEntries(tracer);
+  const tracing = tracer === undefined ? undefined : new TracedEntries(tracer);
   const heldHistory = new HeldHistory();
   const roundTrips = new PeerRoundTrips();
   const watches = new WatchHub(state);
-  const outbox = new PeerOutbox({ turns, capacity, watches, heldHistory, roundTrips, traced });
-  const logQueue = new LogQueue({ log, raft, turns, traced, send: (messages) => outbox.send(messages) });
-  const progress = new StateProgress({ raft, state, logger, tickMs, electionTimeoutMs });
-  const diskStall = new DiskStall({ raft, progress, memberList, logger, tickMs, electionTimeoutMs });
+  const outbox = new PeerOutbox({ turns, capacity, watches, heldHistory, roundTrips, tracing });
+  const logQueue = new LogQueue({ log, raft, turns, tracing, send: (messages) => outbox.send(messages) });
+  const stateProgress = new StateProgress({ raft, state, logger, tickMs, electionTimeoutMs });
+  const diskStall = new DiskStall({ raft, stateProgress, memberList, logger, tickMs, electionTimeoutMs });
 
   // Mutations and reads.
   const proposals = new Proposals({
@@ -192,7 +192,7 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     applyBarrier,
     unsafeSkipReadIndex,
   });
-  const route = new ProposalRoute({ self, raft, proposals, outbox, traced });
+  const proposalRoute = new ProposalRoute({ self, raft, proposals, outbox, tracing });
 
   // Parts that depend on the state machine.
   const leases = new Lessor({
@@ -316,11 +316,11 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     watches,
     applyBarrier,
   };
-  const order = orderOf(parts);
+  const events = orderOf(parts);
   const inbox = new PeerInbox({
     raft,
     logQueue,
-    route,
+    proposalRoute,
     leases,
     agreement,
     survey,
@@ -329,7 +329,7 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     roundTrips,
     notices: outbox.notices,
     logger,
-    traced,
+    tracing,
   });
   const receiver = new SnapshotReceiver(directory.incomingFile);
   const snapshotInstallation = new SnapshotInstallation({
@@ -337,13 +337,13 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     raft,
     log,
     state,
-    order,
+    events,
     turns,
     logger,
   });
   return {
     ...parts,
-    progress,
+    stateProgress,
     options,
     logger,
     turns,
@@ -354,14 +354,14 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     raft,
     outbox,
     requests,
-    route,
+    proposalRoute,
     inbox,
     outgoingSnapshots,
     snapshotInstallation,
     heldHistory,
     roundTrips,
-    order,
-    traced,
+    events,
+    tracing,
   };
 }
 

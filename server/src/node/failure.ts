@@ -54,7 +54,7 @@ export const stopping: Failure = {
   message: "this node is stopping: use another one",
 };
 
-export const unawaited: Failure = {
+export const readCancelled: Failure = {
   kind: "failure",
   code: "CANCELLED",
   message: "the read was dropped from the queue because the client cancelled it or its deadline expired",

@@ -96,7 +96,7 @@ export class NodeStartup {
           incarnation: memberList.incarnationOf(peer) ?? "",
         }),
         lastSeen: memberList,
-        onLost: (peer) => node.peerCalls.lost(peer),
+        onMessagesLost: (peer) => node.peerCalls.lost(peer),
         onBroken: (peer) => node.peerCalls.broken(peer),
         onDisconnected: (peer) => node.peerCalls.disconnected(peer),
         onRemoved: (peer, details) => node.peerCalls.removed(peer, details),

@@ -55,18 +55,18 @@ export class Node {
   /** The interface that other nodes call. */
   readonly peerCalls: PeerCalls;
   /** How long writes to the log took. */
-  readonly logWrites: Durations;
+  readonly logWriteTimes: Durations;
   /** How long each write of the state took. */
-  readonly stateWrites: Durations;
+  readonly stateWriteTimes: Durations;
   readonly roundTrips: Pick<PeerRoundTrips, "durations">;
   readonly watches: WatchHub;
   readonly memberList: MemberList;
   /** The history that is kept because somebody is still reading it. */
-  readonly heldHistory: Pick<HeldHistory, "hold" | "readOn">;
+  readonly heldHistory: Pick<HeldHistory, "hold" | "holdForPaging">;
   /** Copies of the state, for physical backups. */
   readonly stateCopies: Pick<NodeAssembly["state"], "copyTo" | "checkReserve">;
   /** How long entries wait to be applied, and to become durable in the state. */
-  readonly progress: Pick<NodeAssembly["progress"], "applyPendingMs" | "checkpointPendingMs">;
+  readonly stateProgress: Pick<NodeAssembly["stateProgress"], "applyPendingMs" | "checkpointPendingMs">;
   /** The free space on the disk of the data directory. */
   readonly disk: DiskSpace;
   /** The memory left for the state. */
@@ -103,12 +103,12 @@ export class Node {
     this.watches = parts.watches;
     this.memberList = parts.memberList;
     this.heldHistory = parts.heldHistory;
-    this.logWrites = parts.logQueue.writes;
-    this.stateWrites = parts.state.writes;
+    this.logWriteTimes = parts.logQueue.writes;
+    this.stateWriteTimes = parts.state.writes;
     this.roundTrips = parts.roundTrips;
     this.disk = parts.disk;
     this.memory = parts.memory;
-    this.progress = parts.progress;
+    this.stateProgress = parts.stateProgress;
     this.stateCopies = parts.state;
     this.leadership = parts.leadership;
     this.preference = parts.preference;
@@ -131,31 +131,31 @@ export class Node {
 
   /** Runs one iteration of the main loop. */
   #turn(): void {
-    const { route, reads, outbox, maintenance, state, applyBarrier } = this.#parts;
-    if (!applyBarrier.isApplied) {
+    const { proposalRoute, reads, outbox, maintenance, state, applyBarrier } = this.#parts;
+    if (!applyBarrier.isOpen) {
       this.#turnWhileApplying();
       return;
     }
-    if (this.#ticksDue > 0) this.#parts.order.tick(performance.now(), this.#ticksDue);
+    if (this.#ticksDue > 0) this.#parts.events.tick(performance.now(), this.#ticksDue);
     this.#ticksDue = 0;
     // Check for a leader change before proposing. A change fails the pending batches, and must not affect the
     // new ones.
     this.#checkLeaderChange();
     const nowMs = performance.now();
-    route.propose(nowMs);
+    proposalRoute.propose(nowMs);
     reads.request(nowMs);
     // One Ready per turn, and the next only when this one is done: socket I/O is handled in between.
     const { isBehind } = state.flusher;
     if (this.#canTakeReady) {
-      const pace = hasBacklog(this.#raft) ? bounds.applyCatchUpFactor : 1;
-      const bytesMax = isBehind || this.#unapplied.length > 0 ? 0 : pace * bounds.applyBytesMax;
-      this.#resumeWork(this.#processReady(this.#raft.ready(bytesMax), pace));
+      const catchUpFactor = hasBacklog(this.#raft) ? bounds.applyCatchUpFactor : 1;
+      const bytesMax = isBehind || this.#unapplied.length > 0 ? 0 : catchUpFactor * bounds.applyBytesMax;
+      this.#resumeWork(this.#processReady(this.#raft.ready(bytesMax), catchUpFactor));
     }
-    if (isBehind || this.#raft.awaitsDisk) this.#renewAhead();
+    if (isBehind || this.#raft.awaitsDisk) this.#renewBeforeApply();
     outbox.flush();
-    if (!applyBarrier.isApplied) return;
+    if (!applyBarrier.isOpen) return;
     this.#checkLeaderChange();
-    if (route.resume() || this.#canTakeReady) this.#turns.schedule();
+    if (proposalRoute.resume() || this.#canTakeReady) this.#turns.schedule();
     state.flusher.flushIfDue();
     maintenance.compactEarlyIfDue(nowMs);
   }
@@ -177,13 +177,13 @@ export class Node {
       // Keep a Ready only if needed, because it also references the entries that it wrote.
       if (ready.reads.length > 0 || ready.snapshotsTo.length > 0) this.#deferred.push(ready);
     }
-    this.#renewAhead();
+    this.#renewBeforeApply();
     this.#parts.outbox.flush();
   }
 
   /** Completes the keepalives that need not wait for entries to be applied. */
-  #renewAhead(): void {
-    if (this.#parts.leases.renewAhead()) this.#turns.schedule();
+  #renewBeforeApply(): void {
+    if (this.#parts.leases.renewBeforeApply()) this.#turns.schedule();
   }
 
   /** Whether the previous Ready is done, and there is a new one or entries are left to apply. */
@@ -200,9 +200,9 @@ export class Node {
    * Processes a Ready. Its committed entries are already durable, so this node never applies or acknowledges
    * an entry that it could lose in a crash.
    */
-  *#processReady(ready: Ready, pace: number): Generator<void, void> {
+  *#processReady(ready: Ready, catchUpFactor: number): Generator<void, void> {
     this.#dispatch(ready);
-    this.machine.beginStep(pace * bounds.applyStepKeysMax);
+    this.machine.beginStep(catchUpFactor * bounds.applyStepKeysMax);
     // An installed snapshot already covers the entries that were waiting to be applied, so drop them.
     if (ready.committed.length > 0 || ready.persist?.snapshot !== undefined)
       this.#unapplied = ready.committed;
@@ -212,7 +212,7 @@ export class Node {
       // Checked for each entry: its size in the log says nothing about the stored bytes that it changes.
       flusher.flushIfDue();
       if (flusher.isBehind || this.#ticksDue > 0 || this.#raft.hasSnapshotToInstall) break;
-      yield* this.#applying(entry);
+      yield* this.#applyEntry(entry);
       applied += 1;
     }
     this.#unapplied = this.#unapplied.slice(applied);
@@ -242,32 +242,32 @@ export class Node {
       snapshotInstallation.install(ready.persist.snapshot);
       this.onStateChange();
     }
-    membership.link();
+    membership.updateLinks();
     outbox.send(ready.messages);
     logQueue.add(ready.persist, ready.afterPersist);
-    reads.announce(ready.reads);
+    reads.reportIndexes(ready.reads);
   }
 
   /** Applies an entry, in steps if it is large, and then notifies the parts. */
-  *#applying({ index, term, kind, data }: LogEntry): Generator<void, void> {
+  *#applyEntry({ index, term, kind, data }: LogEntry): Generator<void, void> {
     const { machine } = this;
-    const { applyBarrier, watches, proposals, traced, options, order } = this.#parts;
+    const { applyBarrier, watches, proposals, tracing, options, events } = this.#parts;
     const isConfiguration = kind === "configuration";
     const batch = kind === "commands" ? decodeBatch(data, options.commandFormat) : undefined;
-    traced?.committed(index);
+    tracing?.committed(index);
     const isAwaited = batch !== undefined && proposals.applying(batch);
     const configuration = isConfiguration ? data : undefined;
     const entry = machine.begin(index, term, batch?.commands ?? [], configuration, isAwaited);
-    let done = during("apply", () => entry.step());
-    while (done === undefined) {
+    let result = during("apply", () => entry.step());
+    while (result === undefined) {
       applyBarrier.begin();
       yield;
-      done = during("apply", () => entry.step());
+      result = during("apply", () => entry.step());
     }
-    if (done.hasImported === true) watches.installed();
+    if (result.hasImported === true) watches.installed();
     // Notify watches before completing proposals, so that events are dispatched before the writer gets its
     // response.
-    const notifying = watches.changed(done.changes);
+    const notifying = watches.dispatch(result.changes);
     while (during("watches", () => notifying.next()).done !== true) {
       applyBarrier.begin();
       yield;
@@ -275,31 +275,31 @@ export class Node {
     this.onStateChange();
     this.#raft.applied(index);
     const { revision, hash } = machine;
-    order.applied({ index, revision, hash, batch, isConfiguration, ...done });
-    if (!applyBarrier.isApplied) yield* applyBarrier.ending();
+    events.applied({ index, revision, hash, batch, isConfiguration, ...result });
+    if (!applyBarrier.isOpen) yield* applyBarrier.ending();
   }
 
   #checkLeaderChange(): void {
-    const { leadership, leases, order, traced } = this.#parts;
-    leadership.notice(() => {
-      traced?.leaderChanged();
-      order.leaderChanged();
+    const { leadership, leases, events, tracing } = this.#parts;
+    leadership.checkChanges(() => {
+      tracing?.leaderChanged();
+      events.leaderChanged();
     });
-    if (this.#raft.leadsUpToDate) leases.lead();
+    if (this.#raft.isCaughtUpLeader) leases.lead();
   }
 
   /** Starts the ticks. Each advances Raft's clock; the parts are notified when the node wakes for one. */
   #startTicks(): void {
     const raft = this.#raft;
-    const { logQueue, progress, leases, survey, options } = this.#parts;
+    const { logQueue, stateProgress, leases, survey, options } = this.#parts;
     const tickMs = tickMsOf(options);
     this.#turns.drive({
       tickMs,
-      count: () => {
+      onTick: () => {
         if (raft.leader !== 0 || !logQueue.areVotesSyncing) raft.tick();
-        progress.measure();
+        stateProgress.measure();
       },
-      act: (ticks) => {
+      onWake: (ticks) => {
         this.#ticksDue = ticks;
         this.#turn();
       },
@@ -319,7 +319,7 @@ export class Node {
     const { outbox, membership } = this.#parts;
     this.#waitReason = undefined;
     outbox.open(peers);
-    membership.link();
+    membership.updateLinks();
     this.#raft.reportStarted();
     this.#startTicks();
     this.#turns.schedule();
@@ -348,7 +348,7 @@ export class Node {
   /** Stops participating in Raft, fails pending requests, and writes the state to disk. */
   async stop(): Promise<void> {
     if (!this.#turns.end()) return;
-    this.#parts.order.stop();
+    this.#parts.events.stop();
     for (const listener of this.#stopListeners) listener();
     this.#parts.outbox.close();
     await this.#parts.log.committing;
@@ -509,7 +509,7 @@ export class Node {
     if (this.#turns.isStopped) return { ready: false, reason: "stopping" };
     if (this.#waitReason !== undefined) return { ready: false, reason: this.#waitReason };
     if (this.hasConflict) return { ready: false, reason: CONFLICT_REASON };
-    const { isStalled, isWriterStalled } = this.#parts.progress;
+    const { isStalled, isWriterStalled } = this.#parts.stateProgress;
     if (isWriterStalled) return { ready: false, reason: "a write of this node's state has stalled" };
     if (this.#raft.isDiskStalled) return { ready: false, reason: "a sync of this node's log has stalled" };
     if (isStalled) return { ready: false, reason: "applying committed entries has stalled" };

@@ -1,5 +1,5 @@
 import type { AdministerResponse, PeerMessage, SendSnapshotRequest } from "@quorate/proto";
-import type { Admission, Caller } from "../transport/handshake.js";
+import type { AdmissionState, Caller } from "../transport/handshake.js";
 import type { PeerLink } from "../transport/peer-link.js";
 import type { PeerReceiver } from "../transport/peer-service.js";
 import type { SnapshotProgress } from "../transport/snapshot-service.js";
@@ -13,9 +13,9 @@ import { RollbackReport } from "./members/rollback-report.js";
 /** Handles RPCs from peers and peer connection events. */
 export class PeerCalls implements PeerReceiver {
   /** What the peer port needs to admit callers. */
-  readonly admission: Admission;
+  readonly admission: AdmissionState;
   /** Called when a member of another cluster mistakes this node for one of its own. */
-  onForeignCaller: Admission["onForeignCaller"] = () => undefined;
+  onForeignCaller: AdmissionState["onForeignCaller"] = () => undefined;
   readonly #parts: NodeAssembly;
   readonly #waitReason: () => string | undefined;
   readonly #rejections: Rejections;
@@ -98,9 +98,9 @@ export class PeerCalls implements PeerReceiver {
 
   /** Called when messages to a peer were lost, so pending requests may never get a response. */
   lost(peer: number): void {
-    const { raft, order } = this.#parts;
+    const { raft, events } = this.#parts;
     raft.reportUnreachable(peer);
-    if (peer === raft.leader) order.leaderUnreachable();
+    if (peer === raft.leader) events.leaderUnreachable();
   }
 
   /** Called when the connection that carries entries to a peer breaks. */

@@ -17,7 +17,7 @@ import type { TracedEntries } from "./traces/traced-entries.js";
 export interface PeerInboxParts {
   readonly raft: Raft;
   readonly logQueue: Pick<LogQueue, "isFull">;
-  readonly route: ProposalRoute;
+  readonly proposalRoute: ProposalRoute;
   readonly leases: Lessor;
   readonly agreement: StateAgreement;
   readonly survey: LinkSurvey;
@@ -27,7 +27,7 @@ export interface PeerInboxParts {
   readonly notices: Pick<CommitNotices, "recordRequest" | "recordHeartbeat">;
   readonly logger: Logger;
   /** Undefined when tracing is off. */
-  readonly traced: TracedEntries | undefined;
+  readonly tracing: TracedEntries | undefined;
 }
 
 /** Dispatches messages from peers: most of them to Raft, the rest to other parts. */
@@ -43,7 +43,7 @@ export class PeerInbox {
       const { message } = each;
       // Drop entries while the log write queue is full. The leader resends them, as after any lost message.
       if (message.case === "appendEntries" && this.#parts.logQueue.isFull) continue;
-      this.#parts.traced?.received(each);
+      this.#parts.tracing?.received(each);
       this.#receiveSenderStatus(from, message);
       if (message.case === "propose" || message.case === "readIndex")
         this.#parts.notices.recordRequest(from, performance.now());
@@ -69,10 +69,10 @@ export class PeerInbox {
   #receiveOther(from: number, message: PeerMessage["message"]): void {
     switch (message.case) {
       case "propose":
-        this.#parts.route.proposed(from, message.value);
+        this.#parts.proposalRoute.proposed(from, message.value);
         return;
       case "proposeRejected":
-        this.#parts.route.rejected(message);
+        this.#parts.proposalRoute.rejected(message);
         return;
       case "renewLeases":
       case "renewLeasesResult":

@@ -25,7 +25,7 @@ export interface PeerOutboxParts {
   readonly heldHistory: { own(nowMs: number): number; oldest(nowMs: number): number };
   readonly roundTrips: Pick<PeerRoundTrips, "sent">;
   /** Undefined when tracing is off. */
-  readonly traced: TracedEntries | undefined;
+  readonly tracing: TracedEntries | undefined;
 }
 
 /** Sends messages to peers. Messages are dropped until this node starts participating in the cluster. */
@@ -74,7 +74,7 @@ export class PeerOutbox {
       unwatched: this.#parts.watches.count === 0,
       heldRevision: this.#heldRevision(message.kind),
     });
-    this.#parts.traced?.addTo(sent);
+    this.#parts.tracing?.addTo(sent);
     if (message.kind === "heartbeat") this.#parts.roundTrips.sent(to, performance.now());
     this.#opened?.queue(to, sent);
   }

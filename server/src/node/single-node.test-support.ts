@@ -6,7 +6,7 @@ import type { CommandBody, Result } from "../state-machine/index.js";
 import type { DataDirectory } from "../storage/data-directory.js";
 import { diskStorage } from "../storage/disk-storage.js";
 import { plainDialling } from "../transport/dialling.js";
-import { establishIdentity, knownIdentity, recordStart, started } from "./bootstrap/identity.js";
+import { establishIdentity, loadIdentity, recordStart, withNewStart } from "./bootstrap/identity.js";
 import type { Failure } from "./failure.js";
 import { Node } from "./node.js";
 import { NodeStartup } from "./node-startup.js";
@@ -26,12 +26,12 @@ export async function startSingleNode(
   const options = await readOptions([...cluster, "--election-timeout-ms", "60000", ...flags], {});
   const read = await establishIdentity(
     directory,
-    knownIdentity(directory, options),
+    loadIdentity(directory, options),
     options,
     logger,
     plainDialling,
   );
-  const identity = started(read);
+  const identity = withNewStart(read);
   const node = Node.open({
     options: {
       ...options,

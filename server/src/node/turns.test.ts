@@ -17,8 +17,8 @@ function ticking(everyTicks: number, tickMs = 25) {
   });
   turns.drive({
     tickMs,
-    count: () => void node.counted++,
-    act: (ticks) => void node.wakes.push([Date.now() - startedAtMs, ticks]),
+    onTick: () => void node.counted++,
+    onWake: (ticks) => void node.wakes.push([Date.now() - startedAtMs, ticks]),
     idleTicks: () => node.everyTicks - (node.counted % node.everyTicks),
   });
   return { node, turns };

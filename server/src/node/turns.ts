@@ -19,9 +19,9 @@ export interface TurnsParts {
 export interface Ticked {
   readonly tickMs: number;
   /** Counts one tick. */
-  count(): void;
+  onTick(): void;
   /** Does the periodic work, `ticks` ticks after it was last done. */
-  act(ticks: number): void;
+  onWake(ticks: number): void;
   /** Returns the number of ticks until the first one that must be acted on. */
   idleTicks(): number;
 }
@@ -89,15 +89,15 @@ export class Turns {
     const sleep = this.#sleep;
     if (sleep.ticks === 1 || this.#ticked === undefined) return;
     const passed = Math.floor((performance.now() - sleep.sinceMs) / this.#ticked.tickMs);
-    for (; sleep.counted < Math.min(passed, sleep.ticks - 1); sleep.counted++) this.#ticked.count();
+    for (; sleep.counted < Math.min(passed, sleep.ticks - 1); sleep.counted++) this.#ticked.onTick();
   }
 
   #setTimer(ticked: Ticked, sleptMs: number): void {
     const { ticks } = this.#sleep;
     const wake = (): void => {
-      for (let tick = this.#sleep.counted; tick < ticks; tick++) ticked.count();
+      for (let tick = this.#sleep.counted; tick < ticks; tick++) ticked.onTick();
       this.drive(ticked);
-      ticked.act(ticks);
+      ticked.onWake(ticks);
     };
     clearTimeout(this.#tickTimer);
     this.#tickTimer = setTimeout(() => this.#run(wake), Math.max(1, ticks * ticked.tickMs - sleptMs));

@@ -283,17 +283,17 @@ export const metricDefinitions = {
   state_write_duration_seconds: {
     type: "histogram",
     help: "Duration of background writes to the state file, without their sync",
-    read: ({ node }) => [[{}, node.stateWrites]],
+    read: ({ node }) => [[{}, node.stateWriteTimes]],
   },
   apply_pending_seconds: {
     type: "gauge",
     help: "Seconds for which the oldest committed entry has waited to be applied; 0 if there is none",
-    read: ({ node }) => node.progress.applyPendingMs / 1_000,
+    read: ({ node }) => node.stateProgress.applyPendingMs / 1_000,
   },
   checkpoint_pending_seconds: {
     type: "gauge",
     help: "Seconds for which applied entries have waited for a complete checkpoint of state.db; 0 if there are none",
-    read: ({ node }) => node.progress.checkpointPendingMs / 1_000,
+    read: ({ node }) => node.stateProgress.checkpointPendingMs / 1_000,
   },
   log_pending_seconds: {
     type: "gauge",
@@ -303,7 +303,7 @@ export const metricDefinitions = {
   log_write_duration_seconds: {
     type: "histogram",
     help: "Duration of writes to the log, fdatasync included",
-    read: ({ node }) => [[{}, node.logWrites]],
+    read: ({ node }) => [[{}, node.logWriteTimes]],
   },
   longest_turn_seconds: {
     type: "gauge",

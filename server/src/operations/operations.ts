@@ -45,7 +45,7 @@ import type { UnpagedList } from "./reads/key-reads.js";
 import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
 import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
-import { withinMemory } from "./reads/within-memory.js";
+import { endWithinMemory } from "./reads/within-memory.js";
 import { RevisionTimes } from "./revision-times.js";
 import type { ReceivedResults } from "./sessions/acknowledgements.js";
 import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
@@ -183,8 +183,8 @@ export class Operations {
           const scope = { key: range.key, recursive: false };
           end(machine.auth.checkScope(client.user, "read", scope) ?? historyPage(machine, range, limit));
         };
-        const end = withinMemory(this.pace, client, historyBytes, serve, (page) => operation.end(page));
-        this.pace.make(serve, end, client);
+        const end = endWithinMemory(this.pace, client, historyBytes, serve, (page) => operation.end(page));
+        this.pace.run(serve, end, client);
       },
     );
   }
@@ -256,8 +256,8 @@ export class Operations {
         const serve = (): void =>
           end(leaseState(this.#node.machine, client.user, { ...request, lease }, outcome[0] ?? 0));
         const bytesOf = ({ keys }: LeaseState): number => keys.reduce((sum, key) => sum + key.length, 0);
-        const end = withinMemory(this.pace, client, bytesOf, serve, (state) => operation.end(state));
-        this.pace.make(serve, end, client);
+        const end = endWithinMemory(this.pace, client, bytesOf, serve, (state) => operation.end(state));
+        this.pace.run(serve, end, client);
       };
       this.#node.renewLeases([lease], true, found);
     });

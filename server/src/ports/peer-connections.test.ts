@@ -9,7 +9,7 @@ import { eventually } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import { FramedCall } from "../transport/frames/framed-call.js";
 import { frameOf, PREFACE } from "../transport/frames/frames.js";
-import { type Admission, handshakeMetadata } from "../transport/handshake.js";
+import { type AdmissionState, handshakeMetadata } from "../transport/handshake.js";
 import { PeerLink } from "../transport/peer-link.js";
 import { addPeerService, type PeerReceiver } from "../transport/peer-service.js";
 import { ConnectionBounds } from "./connection-bounds.js";
@@ -33,7 +33,7 @@ async function peerPort(proxy?: (frames: Socket) => void) {
   const at = (holder.address() as AddressInfo).port;
   await new Promise((resolve) => holder.close(resolve));
   const seen = { calls: 0, received: [] as unknown[], framed: [] as Socket[], isRemoved: false };
-  const admission: Admission = {
+  const admission: AdmissionState = {
     clusterId: 9,
     self: 2,
     timing: { heartbeatMs: 100, electionTimeoutMs: 1_000 },
@@ -72,7 +72,7 @@ async function peerPort(proxy?: (frames: Socket) => void) {
   });
   const link = () => {
     const listener = {
-      onLost: vi.fn(),
+      onMessagesLost: vi.fn(),
       onBroken: vi.fn(),
       onEnded: vi.fn(),
       onRemoved: vi.fn(),
@@ -109,7 +109,7 @@ it.each<[string, (frames: Socket) => void]>([
   await eventually(() => peer.seen.calls === 3);
   link.send([heartbeat, append]);
   await eventually(() => peer.seen.received.length === 2);
-  expect(listener.onLost).not.toHaveBeenCalled();
+  expect(listener.onMessagesLost).not.toHaveBeenCalled();
   expect(peer.seen.framed).toHaveLength(2);
 });
 

@@ -177,7 +177,7 @@ export class Raft {
    * Whether this node leads and has applied an entry of its own term, and so everything committed by earlier
    * leaders.
    */
-  get leadsUpToDate(): boolean {
+  get isCaughtUpLeader(): boolean {
     return this.isLeader && this.#core.log.applied >= this.#core.termStartIndex;
   }
 
@@ -342,7 +342,7 @@ export class Raft {
    */
   isConfirmedBy(from: number, term: number): boolean {
     const core = this.#core;
-    const isApplied = this.leadsUpToDate && core.log.applied >= core.log.committed;
+    const isApplied = this.isCaughtUpLeader && core.log.applied >= core.log.committed;
     return isApplied && term === core.term && confirmsItself(core, from);
   }
 

@@ -1,5 +1,5 @@
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
-import { knownIdentity } from "../node/bootstrap/identity.js";
+import { loadIdentity } from "../node/bootstrap/identity.js";
 import { isMarkMistaken } from "../node/bootstrap/mistaken-mark.js";
 import { checkLevel } from "../node/members/level-check.js";
 import { alignLog } from "../node/state/log-alignment.js";
@@ -34,7 +34,7 @@ export function startProblems(read: ReadDirectory): string[] {
     // An empty directory accepts any node name.
     const name = identity?.name ?? "n1";
     const options = optionValues((option) => (option === "name" ? { text: name } : undefined));
-    knownIdentity(directory, { ...options, unsafeSkipReadIndex: false });
+    loadIdentity(directory, { ...options, unsafeSkipReadIndex: false });
     new KnownPeers(directory.peersFile);
     if (state !== undefined) checkLevel(state.machine, NEWEST_LEVEL);
     if (

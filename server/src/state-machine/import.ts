@@ -66,7 +66,7 @@ export function* importing(
   for (const lease of leases) tables.leases.import(lease, index);
   mvcc.beginImport(revision);
   for (const change of changes) {
-    if (budget.ends(1)) yield;
+    if (budget.yieldsBefore(1)) yield;
     writer.import(change);
   }
   yield* mvcc.raising(revision + 1, budget);

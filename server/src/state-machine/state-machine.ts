@@ -76,10 +76,10 @@ export interface Applied {
  *
  * An entry may be applied in steps, between which the caller does other work ({@link begin}).
  *
- * Invariant: a partly applied entry is never visible. Reads go through `#afterApply`, which first finishes the
- * entry. That blocks, so readers that can wait should check {@link isApplied}. Only data that changes within a
- * single step is read directly: users and permissions, members, limits, the history ID, and whether a lease
- * exists.
+ * Invariant: a partly applied entry is never visible. Reads go through `#afterApply`, which first finishes
+ * the entry. That blocks, so readers that can wait should check {@link isApplied}. Only data that changes
+ * within a single step is read directly: users and permissions, members, limits, the history ID, and whether
+ * a lease exists.
  */
 export class StateMachine {
   /** The users and their rights. */
@@ -312,7 +312,7 @@ export class StateMachine {
     const applier = this.#applier;
     const results: Result[] = [];
     for (const command of commands) {
-      if (this.#budget.ends(COMMAND_UNITS)) yield;
+      if (this.#budget.yieldsBefore(COMMAND_UNITS)) yield;
       const outcome = applier.apply(command);
       results.push("kind" in outcome ? outcome : yield* outcome);
     }
@@ -615,7 +615,7 @@ export class StateMachine {
     const entries = new SharedEntries((key) => this.#mvcc.get(key));
     yield* this.#leases.restoring(image.leases, meta.nextLeaseId, budget, entries);
     for (const { key, lease } of onLeases) {
-      if (budget.ends(1)) yield;
+      if (budget.yieldsBefore(1)) yield;
       this.#leases.attach(key, lease);
     }
     this.#members.restore(image.members);
@@ -636,7 +636,7 @@ export class StateMachine {
     if (this.#quotas.isEmpty) return;
     const cursor = this.#mvcc.live.seek("");
     for (let key = cursor.key; key !== undefined; key = cursor.key) {
-      if (budget.ends(1)) yield;
+      if (budget.yieldsBefore(1)) yield;
       this.#quotas.changed(key, 1, key.length + valueLength(this.#mvcc.get(key)));
       cursor.next();
     }

@@ -26,7 +26,7 @@ export class StepBudget {
   }
 
   /** Charges `units` of upcoming work. Returns true if the caller should yield before doing it. */
-  ends(units: number): boolean {
+  yieldsBefore(units: number): boolean {
     const ended = this.#left <= 0;
     this.#left = (ended ? this.#size : this.#left) - units;
     return ended;
@@ -38,14 +38,14 @@ export class StepBudget {
   }
 
   /**
-   * Like `ends`, but for sorting `count` keys. A key costs a fraction of a unit, so keys are charged in
-   * batches of about a thousand.
+   * Like `yieldsBefore`, but for sorting `count` keys. A key costs a fraction of a unit, so keys are charged
+   * in batches of about a thousand.
    */
   endsBeforeKeys(count: number): boolean {
     this.#keys += count;
     if (this.#keys < KEYS_PER_LOOK) return false;
     const units = this.#keys / KEYS_PER_UNIT;
     this.#keys = 0;
-    return this.ends(units);
+    return this.yieldsBefore(units);
   }
 }

@@ -126,7 +126,7 @@ export class Writer {
         // Collected before they are deleted: an index must not change under its cursor.
         const keys = keysIn(this.#mvcc, range, COLLECTED_KEYS);
         for (const key of keys) {
-          if (budget.ends(1)) yield;
+          if (budget.yieldsBefore(1)) yield;
           const entry = this.deleteKey(key);
           if (entry === undefined) continue;
           deleted += 1;

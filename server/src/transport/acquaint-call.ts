@@ -10,7 +10,7 @@ import {
 } from "@quorate/proto";
 import type { Logger } from "pino";
 import type { Dialling } from "./dialling.js";
-import { type Admission, type Handshake, handshakeMetadata, identify } from "./handshake.js";
+import { type AdmissionState, type Handshake, handshakeMetadata, identify } from "./handshake.js";
 import { callOnce } from "./peer-channel.js";
 
 const { acquaint: method } = grpcServiceDefinition(PeerService);
@@ -24,7 +24,7 @@ const ACQUAINT_MAX_MS = 3_000;
  */
 export function addAcquaintanceService(
   server: Server,
-  admission: Admission,
+  admission: AdmissionState,
   logger: Logger,
   /**
    * Durably records the caller's incarnation (data directory ID) unless one is already recorded. Returns the
@@ -33,7 +33,7 @@ export function addAcquaintanceService(
   acquaint: (id: number, incarnation: string) => string,
 ): void {
   const handle: handleUnaryCall<AcquaintRequest, AcquaintResponse> = (call, callback) => {
-    const caller = identify(call, admission, { isEmpty: true });
+    const caller = identify(call, admission, { hasNoData: true });
     if ("code" in caller) {
       logger.warn({ caller: call.getPeer(), reason: caller.details }, "rejected a call on the peer port");
       callback(caller);

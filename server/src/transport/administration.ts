@@ -7,7 +7,7 @@ import {
   grpcServiceDefinition,
   PeerService,
 } from "@quorate/proto";
-import { type Admission, checkHandshake, handshakeMetadata } from "./handshake.js";
+import { type AdmissionState, checkHandshake, handshakeMetadata } from "./handshake.js";
 import type { PeerLink } from "./peer-link.js";
 
 const { administer: method } = grpcServiceDefinition(PeerService);
@@ -29,7 +29,7 @@ export function isNotUnderstood(error: unknown): boolean {
 /** Adds the RPC by which other nodes forward membership changes and leadership transfers to this node. */
 export function addAdministrationService(
   server: Server,
-  admission: Admission,
+  admission: AdmissionState,
   administer: (change: AdministeredChange, respond: (response: AdministerResponse) => void) => void,
 ): void {
   const handle: handleUnaryCall<AdministerRequest, AdministerResponse> = (call, callback) => {

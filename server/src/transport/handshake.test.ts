@@ -2,7 +2,7 @@ import type { PeerCertificate } from "node:tls";
 import { Metadata, status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
 import {
-  type Admission,
+  type AdmissionState,
   checkHandshake,
   type Handshake,
   handshakeMetadata,
@@ -15,7 +15,7 @@ import {
   timingMismatch,
 } from "./handshake.js";
 
-const admission: Admission = {
+const admission: AdmissionState = {
   clusterId: 9,
   self: 1,
   timing: { heartbeatMs: 100, electionTimeoutMs: 1_000 },
@@ -48,7 +48,7 @@ const plainCall = (handshake: Handshake): IncomingCall => ({
   getAuthContext: () => ({}),
 });
 
-const check = (changed: Partial<Handshake>, admitting: Partial<Admission> = {}) =>
+const check = (changed: Partial<Handshake>, admitting: Partial<AdmissionState> = {}) =>
   checkHandshake(plainCall({ ...right, ...changed }), { ...admission, ...admitting });
 
 it("the handshake admits a peer whose data directory ID matches the recorded one", () => {
@@ -83,7 +83,7 @@ it("refuses a member that came back with another data directory", () => {
 });
 
 const lineage = { number: 8, nonce: "88", before: [] };
-const refused = (changed: Partial<Handshake>, admitting: Partial<Admission> = {}): Error => {
+const refused = (changed: Partial<Handshake>, admitting: Partial<AdmissionState> = {}): Error => {
   const refusal = check(changed, admitting);
   expect(refusal).toMatchObject({ code: status.FAILED_PRECONDITION });
   return Object.assign(new Error(), refusal);
@@ -177,13 +177,13 @@ it("rechecks a provisionally accepted certificate once the member list is known"
     metadata: handshakeMetadata({ ...right, from: 5, address: "new:1" }),
     getAuthContext: () => ({ transportSecurityType: "ssl", sslPeerCertificate }),
   });
-  const joining: Admission = { ...admission, provisionalCallers: new Map() };
+  const joining: AdmissionState = { ...admission, provisionalCallers: new Map() };
   const caller = checkHandshake(callBy(certificate("aa", "DNS:new")), joining);
   if ("code" in caller) throw new Error(caller.details);
   expect(recheckCertificate(caller, joining)).toEqual(caller);
-  const right5: Admission = { ...joining, namesOf: () => ["n5", "new"] };
-  expect(recheckCertificate(caller, right5)).not.toHaveProperty("provisional");
-  const wrong5: Admission = { ...joining, namesOf: () => ["n5", "elsewhere"], knownLeader: 2 };
+  const right5: AdmissionState = { ...joining, namesOf: () => ["n5", "new"] };
+  expect(recheckCertificate(caller, right5)).not.toHaveProperty("provisionalCert");
+  const wrong5: AdmissionState = { ...joining, namesOf: () => ["n5", "elsewhere"], knownLeader: 2 };
   expect(recheckCertificate(caller, wrong5)).toMatchObject({ code: status.FAILED_PRECONDITION });
   expect(checkHandshake(callBy(certificate("bb", "DNS:n5")), wrong5)).toMatchObject({ id: 5 });
 });

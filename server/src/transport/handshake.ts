@@ -87,7 +87,7 @@ export interface Caller {
    * The caller's certificate, if this node cannot yet verify that it belongs to the member. It is rechecked
    * as this node catches up.
    */
-  readonly provisional?: PeerCertificate;
+  readonly provisionalCert?: PeerCertificate;
 }
 
 /** What identifies the caller of an incoming call: its metadata, and its connection. */
@@ -101,7 +101,7 @@ export interface PeerRejection {
 }
 
 /** What a node knows about its possible callers. */
-export interface Admission extends KnownNames, ClusterEvidence {
+export interface AdmissionState extends KnownNames, ClusterEvidence {
   readonly clusterId: number;
   readonly self: number;
   readonly timing: Timing;
@@ -134,7 +134,7 @@ export interface Admission extends KnownNames, ClusterEvidence {
 /** Maximum number of provisionally accepted certificates to remember. It exceeds the size of any cluster. */
 const PROVISIONAL_MAX = 64;
 
-const UNVERIFIED = "The caller may instead belong to another installation with the same names and token";
+const UNVERIFIED_HINT = "The caller may instead belong to another installation with the same names and token";
 
 /** Sent by versions that stop by themselves if they lack the cluster's feature level. */
 export const CHECKS_LEVEL_KEY = "quorate-checks-level";
@@ -145,7 +145,7 @@ const VERIFIED_KEY = "quorate-verified";
 const REMOVED_KEY = "quorate-removed";
 
 /** Returns the permanent rejection for a caller that was removed from the cluster. */
-export function removal(clusterId: number, id: number, isVerified = true): PeerRejection {
+export function removalRejection(clusterId: number, id: number, isVerified = true): PeerRejection {
   const metadata = new Metadata();
   if (isVerified) metadata.set(VERIFIED_KEY, "1");
   // A proxy may return the same status code. Only this metadata makes a member stop for good.
@@ -189,7 +189,7 @@ const DISOWNED_KEY = "quorate-estranged";
  * member to another directory, or has seen a newer copy of it.
  */
 export function disownedRejection(clusterId: number, caller: Caller, details: string): PeerRejection {
-  if (!caller.isVerified) return reject(`${details}. ${UNVERIFIED}`);
+  if (!caller.isVerified) return reject(`${details}. ${UNVERIFIED_HINT}`);
   const metadata = new Metadata();
   metadata.set(VERIFIED_KEY, "1");
   metadata.set(DISOWNED_KEY, disownedText(clusterId, caller.id, caller.incarnation, caller.lineage));
@@ -200,7 +200,7 @@ export function disownedRejection(clusterId: number, caller: Caller, details: st
  * The rejection for a caller whose process start was superseded by another, with a message for the operators
  * of both nodes.
  */
-export function superseded(clusterId: number, caller: Caller, newest: StartLineage): PeerRejection {
+export function supersededRejection(clusterId: number, caller: Caller, newest: StartLineage): PeerRejection {
   const number = caller.lineage?.number ?? 0;
   return disownedRejection(
     clusterId,
@@ -263,7 +263,7 @@ function scopeText(scope: string): string {
  * member known under a different incarnation is rejected, because it has lost its disk, including its votes
  * and acknowledged entries.
  */
-export function checkHandshake(call: IncomingCall, admission: Admission): Caller | PeerRejection {
+export function checkHandshake(call: IncomingCall, admission: AdmissionState): Caller | PeerRejection {
   const caller = identify(call, admission);
   if ("code" in caller) return caller;
   if (admission.waitReason !== undefined) return { code: status.UNAVAILABLE, details: admission.waitReason };
@@ -284,44 +284,46 @@ export function checkHandshake(call: IncomingCall, admission: Admission): Caller
  * accepted.
  */
 export function recordLineage(
-  admission: Admission,
+  admission: AdmissionState,
   caller: Caller,
   lineage: StartLineage,
 ): PeerRejection | undefined {
-  let newest: StartVerdict;
+  let verdict: StartVerdict;
   try {
-    newest = admission.recordStart(caller.id, lineage);
+    verdict = admission.recordStart(caller.id, lineage);
   } catch (error) {
     // For example, the disk is full. The caller tries again, and this node's other writes will report the
     // problem.
     return { code: status.UNAVAILABLE, details: `this node cannot record the caller: ${String(error)}` };
   }
-  if (newest === "undecided") {
+  if (verdict === "undecided") {
     const details = `an earlier process of member ${idText(caller.id)} is still connected: waiting for it to end`;
     return { code: status.UNAVAILABLE, details };
   }
-  return newest === undefined ? undefined : superseded(admission.clusterId, caller, newest);
+  return verdict === undefined ? undefined : supersededRejection(admission.clusterId, caller, verdict);
 }
 
 /**
  * Returns the caller's claimed identity after checking its cluster, the node that it addresses, and its
- * certificate, if any. Its data directory ID is not checked. `isEmpty` marks calls that only a node without
+ * certificate, if any. Its data directory ID is not checked. `hasNoData` marks calls that only a node without
  * data makes.
  */
 export function identify(
   call: IncomingCall,
-  admission: Admission,
-  { isEmpty = false } = {},
+  admission: AdmissionState,
+  { hasNoData = false } = {},
 ): Caller | PeerRejection {
-  const caller = checkClaim(call.metadata, admission, isEmpty);
+  const caller = checkClaim(call.metadata, admission, hasNoData);
   if ("code" in caller) return caller;
   const { sslPeerCertificate: certificate } = call.getAuthContext();
   return certificate === undefined ? caller : checkCertificate(caller, certificate, admission);
 }
 
 /** Rechecks a provisionally accepted certificate against the current membership. */
-export function recheckCertificate(caller: Caller, admission: Admission): Caller | PeerRejection {
-  return caller.provisional === undefined ? caller : checkCertificate(caller, caller.provisional, admission);
+export function recheckCertificate(caller: Caller, admission: AdmissionState): Caller | PeerRejection {
+  return caller.provisionalCert === undefined
+    ? caller
+    : checkCertificate(caller, caller.provisionalCert, admission);
 }
 
 /**
@@ -330,7 +332,7 @@ export function recheckCertificate(caller: Caller, admission: Admission): Caller
 function checkCertificate(
   caller: Caller,
   certificate: PeerCertificate,
-  admission: Admission,
+  admission: AdmissionState,
 ): Caller | PeerRejection {
   const { provisionalCallers } = admission;
   const wasAccepted = provisionalCallers.get(caller.id) === certificate.fingerprint256;
@@ -340,11 +342,15 @@ function checkCertificate(
   if (verdict === "unsettled") provisionalCallers.set(caller.id, certificate.fingerprint256);
   const [oldest] = provisionalCallers.keys();
   if (provisionalCallers.size > PROVISIONAL_MAX && oldest !== undefined) provisionalCallers.delete(oldest);
-  const { provisional: _, ...confirmed } = caller;
-  return verdict === "its own" ? confirmed : { ...confirmed, provisional: certificate };
+  const { provisionalCert: _, ...confirmed } = caller;
+  return verdict === "its own" ? confirmed : { ...confirmed, provisionalCert: certificate };
 }
 
-function checkClaim(metadata: Metadata, admission: Admission, isEmpty: boolean): Caller | PeerRejection {
+function checkClaim(
+  metadata: Metadata,
+  admission: AdmissionState,
+  hasNoData: boolean,
+): Caller | PeerRejection {
   const text = (key: string): string => String(metadata.get(key)[0] ?? "");
   const number = (key: string): number => Number(metadata.get(key)[0] ?? Number.NaN);
   if (number("quorate-protocol") !== PEER_PROTOCOL) {
@@ -373,7 +379,7 @@ function checkClaim(metadata: Metadata, admission: Admission, isEmpty: boolean):
     // Every member that a removed node knows may have been replaced since.
     const wasMember =
       isSameHistory(metadata, admission.historyId) && admission.incarnationOf(from) === incarnation;
-    if (wasMember && admission.isRemoved(from)) return removal(clusterId, from);
+    if (wasMember && admission.isRemoved(from)) return removalRejection(clusterId, from);
     return reject(
       `this node is member ${idText(self)}, but the caller wanted member ${idText(to)}: check the addresses and DNS`,
     );
@@ -390,8 +396,8 @@ function checkClaim(metadata: Metadata, admission: Admission, isEmpty: boolean):
   }
   const isVerified = evidence === "same" || admission.incarnationOf(from) === incarnation;
   if (admission.isRemoved(from)) {
-    const removed = removal(clusterId, from, isVerified);
-    return isVerified || isEmpty ? removed : reject(`${removed.details}. ${UNVERIFIED}`);
+    const removed = removalRejection(clusterId, from, isVerified);
+    return isVerified || hasNoData ? removed : reject(`${removed.details}. ${UNVERIFIED_HINT}`);
   }
   const sentLineage = text(LINEAGE_KEY);
   const lineage = parseLineage(sentLineage);
@@ -419,7 +425,10 @@ function parseTiming(text: string): Timing | undefined {
 }
 
 /** Returns the caller's timing settings if they differ from this node's. */
-export function timingMismatch({ timing: sent }: Caller, { timing: own }: Admission): Timing | undefined {
+export function timingMismatch(
+  { timing: sent }: Caller,
+  { timing: own }: AdmissionState,
+): Timing | undefined {
   const isSame = sent?.heartbeatMs === own.heartbeatMs && sent.electionTimeoutMs === own.electionTimeoutMs;
   return isSame ? undefined : sent;
 }

@@ -5,7 +5,7 @@ import {
   type InspectResponse,
   PeerService,
 } from "@quorate/proto";
-import { type Admission, handshakeMetadata, identify } from "./handshake.js";
+import { type AdmissionState, handshakeMetadata, identify } from "./handshake.js";
 import type { PeerLink } from "./peer-link.js";
 
 const { inspect: method } = grpcServiceDefinition(PeerService);
@@ -14,11 +14,11 @@ const { inspect: method } = grpcServiceDefinition(PeerService);
 export type Inspect = (request: InspectRequest) => Promise<InspectResponse>;
 
 /** Registers the read-only RPC with which other members' consoles query this node. */
-export function addInspectionService(server: Server, admission: Admission, inspect: Inspect): void {
+export function addInspectionService(server: Server, admission: AdmissionState, inspect: Inspect): void {
   const handle: handleUnaryCall<InspectRequest, InspectResponse> = (call, callback) => {
     const caller = identify(call, admission);
     if ("code" in caller) return callback(caller);
-    if (caller.provisional !== undefined) {
+    if (caller.provisionalCert !== undefined) {
       return callback({ code: status.UNAVAILABLE, details: "the caller is not a known member yet" });
     }
     inspect(call.request).then(

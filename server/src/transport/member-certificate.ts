@@ -35,8 +35,8 @@ export type Verdict = "its own" | "unsettled" | { readonly problem: string };
  *
  * A member that was added or moved by an entry that this node lacks may be the leader. If this node rejected
  * it, it would never get that entry (thesis, section 4.1). So while no known member leads, the address that
- * the caller itself gives is accepted. `wasAccepted` is set if the same certificate was accepted that way before,
- * and is now checked against what this node has learned since.
+ * the caller itself gives is accepted. `wasAccepted` is set if the same certificate was accepted that way
+ * before, and is now checked against what this node has learned since.
  */
 export function judgeCertificate(
   claim: Claim,

@@ -105,7 +105,7 @@ async function silent(): Promise<{ address: string; connected: Promise<unknown>;
 
 const handshake = { clusterId: 9, from: 1, to: 2, incarnation: "aa", address: "", readdressed: false };
 const unheard = {
-  onLost: () => undefined,
+  onMessagesLost: () => undefined,
   onBroken: () => undefined,
   onEnded: () => undefined,
   onRemoved: () => undefined,
@@ -244,7 +244,7 @@ it("a link redials on a new connection when its call is not accepted in time", a
   const address = server.address();
   if (address === null || typeof address === "string") throw new Error("no port");
   const losses: number[] = [];
-  const listener = { ...unheard, onLost: () => losses.push(sockets.length) };
+  const listener = { ...unheard, onMessagesLost: () => losses.push(sockets.length) };
   const link = new PeerLink([`127.0.0.1:${address.port}`], handshake, pino({ level: "silent" }), listener, {
     dialTimeoutMs: 50,
   });
@@ -277,7 +277,7 @@ it("a link skips its backoff and redials when the peer makes contact", async () 
   const broken = new Promise<void>((resolve) => {
     lost = resolve;
   });
-  const listener = { ...unheard, onLost: () => lost() };
+  const listener = { ...unheard, onMessagesLost: () => lost() };
   const link = new PeerLink([`127.0.0.1:${address.port}`], handshake, pino({ level: "silent" }), listener);
   try {
     await broken;
@@ -304,7 +304,7 @@ it("heartbeats and keepalives overtake queued messages, and are not dropped with
   const peer = new Peer();
   const address = `127.0.0.1:${await peer.listen(0)}`;
   let lost = 0;
-  const listener = { ...unheard, onLost: () => lost++ };
+  const listener = { ...unheard, onMessagesLost: () => lost++ };
   const link = new PeerLink([address], handshake, pino({ level: "silent" }), listener, longTimeout);
   try {
     await eventually(() => link.isConnected);

@@ -42,8 +42,10 @@ export type Addresses = readonly [string, ...string[]];
 /** Callbacks for what happens to a link. */
 export interface LinkListener {
   /** Called when messages may have been lost. */
-  readonly onLost: () => void;
-  /** The connection that carries entries broke, or could not be opened. `onLost` is called as well. */
+  readonly onMessagesLost: () => void;
+  /**
+   * The connection that carries entries broke, or could not be opened. `onMessagesLost` is called as well.
+   */
   readonly onBroken: () => void;
   /** An accepted call was ended by the peer or the network. */
   readonly onEnded: () => void;
@@ -241,7 +243,7 @@ export class PeerLink {
     clearTimeout(this.#redialTimer);
     this.#redialMs = REDIAL_MIN_MS;
     this.#dial();
-    this.#listener.onLost();
+    this.#listener.onMessagesLost();
   }
 
   /** Whether the peer has accepted the current call, so that other kinds of calls would reach it, too. */
@@ -275,7 +277,7 @@ export class PeerLink {
     const framed = this.#queue?.isBacklogged ? undefined : this.#framed;
     const areOthersQueued =
       others.length === 0 || (framed?.send(others) ?? this.#queue?.send(others)) === true;
-    if (areUrgentQueued === false || !areOthersQueued) this.#listener.onLost();
+    if (areUrgentQueued === false || !areOthersQueued) this.#listener.onMessagesLost();
   }
 
   /**
@@ -410,9 +412,9 @@ export class PeerLink {
       made.set(SIDE_KEY, "1");
       return made;
     };
-    const open = (onLost: () => void, ...ways: Transport[]): SideStream =>
-      new SideStream({ ways, dialTimeoutMs: this.#dialTimeoutMs, onLost });
-    const lost = (): void => this.#listener.onLost();
+    const open = (onMessagesLost: () => void, ...ways: Transport[]): SideStream =>
+      new SideStream({ ways, dialTimeoutMs: this.#dialTimeoutMs, onMessagesLost });
+    const lost = (): void => this.#listener.onMessagesLost();
     const broken = (): void => {
       this.#listener.onBroken();
       lost();
@@ -460,7 +462,7 @@ export class PeerLink {
       this.#logger.warn({ problem }, "the link to a peer is down");
     }
     this.#listener.onBroken();
-    this.#listener.onLost();
+    this.#listener.onMessagesLost();
     if (wasTaken) {
       // The target worked until now, so it stays the first choice.
       this.#currentTargets.succeeded();

@@ -11,14 +11,14 @@ import { idText } from "../raft/index.js";
 import { FramedService } from "./frames/framed-service.js";
 import { FRAMES_KEY } from "./frames/frames.js";
 import {
-  type Admission,
+  type AdmissionState,
   type Caller,
   CHECKS_LEVEL_KEY,
   checkHandshake,
   type PeerRejection,
   recheckCertificate,
   recordLineage,
-  removal,
+  removalRejection,
   timingMismatch,
 } from "./handshake.js";
 import type { Exchange, IncomingExchange } from "./incoming-exchange.js";
@@ -41,7 +41,7 @@ export interface PeerReceiver extends SnapshotPieces {
 function beginExchange(
   call: IncomingExchange,
   receiver: PeerReceiver,
-  admission: Admission,
+  admission: AdmissionState,
   logger: Logger,
   rejection?: PeerRejection,
 ): Exchange | undefined {
@@ -93,7 +93,7 @@ function beginExchange(
 export function addPeerService(
   server: Server,
   receiver: PeerReceiver,
-  admission: Admission,
+  admission: AdmissionState,
   logger: Logger,
   offersFrames = true,
   versions?: Pick<VersionGate, "check">,
@@ -144,9 +144,9 @@ export function addPeerService(
  * if another process of the same member has connected since, or if its certificate turned out to be another
  * member's.
  */
-function recheckCaller(caller: Caller, admission: Admission): Caller | PeerRejection {
+function recheckCaller(caller: Caller, admission: AdmissionState): Caller | PeerRejection {
   const { id, lineage } = caller;
-  if (admission.isRemoved(id)) return removal(admission.clusterId, id, caller.isVerified);
+  if (admission.isRemoved(id)) return removalRejection(admission.clusterId, id, caller.isVerified);
   return (
     (lineage === undefined ? undefined : recordLineage(admission, caller, lineage)) ??
     recheckCertificate(caller, admission)

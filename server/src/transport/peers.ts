@@ -38,7 +38,7 @@ export interface PeersOptions {
     recordIp(peer: number, ip: string): void;
   };
   /** Called when messages to the peer may have been lost. */
-  readonly onLost: (peer: number) => void;
+  readonly onMessagesLost: (peer: number) => void;
   /** The connection that carries entries to the peer broke, or could not be opened. */
   readonly onBroken: (peer: number) => void;
   /** The connections in both directions ended. Either the peer's process has ended, or they were cut. */
@@ -186,7 +186,7 @@ export class Peers {
     const first = isThere && reached !== undefined ? reached : address;
     const addresses = this.#addressesOf(id, first, ...(reached === undefined ? [] : [reached]));
     this.#dial(id, addresses, { reached, seenAt: link?.seenAt });
-    if (link !== undefined) this.#options.onLost(id);
+    if (link !== undefined) this.#options.onMessagesLost(id);
   }
 
   #dialGuest(id: number, address: string): void {
@@ -207,7 +207,7 @@ export class Peers {
   }
 
   #dial(id: number, addresses: Addresses, earlier: Pick<LinkOptions, "reached" | "seenAt">): void {
-    const { self, logger, dialling, onLost, onBroken, onRemoved, onDisowned } = this.#options;
+    const { self, logger, dialling, onMessagesLost, onBroken, onRemoved, onDisowned } = this.#options;
     const address = this.#ownAddress;
     const readdressed = this.#readdressed;
     const { evidenceOf, lastSeen } = this.#options;
@@ -217,7 +217,7 @@ export class Peers {
     };
     const handshake = { ...self, to: id, address, readdressed, evidence };
     const listener = {
-      onLost: () => onLost(id),
+      onMessagesLost: () => onMessagesLost(id),
       onBroken: () => onBroken(id),
       onEnded: () => this.#ended(id),
       onRemoved: (details: string) => onRemoved(id, details),

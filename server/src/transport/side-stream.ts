@@ -18,7 +18,7 @@ export interface SideStreamParts {
   /** Milliseconds in which the peer must accept a call. */
   readonly dialTimeoutMs: number;
   /** Called when messages may have been lost. */
-  readonly onLost: () => void;
+  readonly onMessagesLost: () => void;
 }
 
 /**
@@ -67,7 +67,7 @@ export class SideStream {
     this.close();
     this.#way = wasTaken ? 0 : (this.#way + 1) % this.#parts.ways.length;
     this.#timer = setTimeout(() => this.#open(), REOPEN_MS);
-    if (wasTaken) this.#parts.onLost();
+    if (wasTaken) this.#parts.onMessagesLost();
   }
 
   close(): void {

@@ -28,8 +28,8 @@ export const clientCallMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/process/deadline.ts",
-        find: "if (!this.#caughtUp && lateMs >= PROCESS_PAUSE_MS) {",
-        replace: "if (!this.#caughtUp && lateMs === Number.POSITIVE_INFINITY) {",
+        find: "if (!this.#wasExtended && lateMs >= PROCESS_PAUSE_MS) {",
+        replace: "if (!this.#wasExtended && lateMs === Number.POSITIVE_INFINITY) {",
       },
       {
         file: "sdk/src/process/deadline.ts",

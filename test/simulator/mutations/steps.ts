@@ -13,12 +13,12 @@ export const stepMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/requests/apply-barrier.ts",
-        find: "    if (this.#isApplied) read();",
+        find: "    if (this.#isOpen) read();",
         replace: "    if (this.#waiting.length === 0) read();",
       },
       {
         file: "server/src/node/requests/requests.ts",
-        find: "else if (!applyBarrier.isApplied)",
+        find: "else if (!applyBarrier.isOpen)",
         replace: "else if (applyBarrier === undefined)",
       },
     ],

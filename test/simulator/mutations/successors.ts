@@ -93,8 +93,8 @@ export const successorMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/config/config-reader.ts",
-        find: "new Map([...this.kept, ...changed(stored)])",
-        replace: "changed(stored)",
+        find: "new Map([...this.kept, ...valuesAfter(stored)])",
+        replace: "valuesAfter(stored)",
       },
     ],
   },
@@ -121,7 +121,7 @@ export const successorMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/cache/freshness.ts",
-        find: "[history, this.home].includes",
+        find: "[history, this.homeHistory].includes",
         replace: "[history].includes",
       },
     ],

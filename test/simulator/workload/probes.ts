@@ -27,9 +27,9 @@ const SURVEY_MS = 16_000;
 
 /** When each process last started to measure the distance to the nodes. */
 const surveysMs = new WeakMap<Process, number>();
-const { takeSurvey } = Proximity.prototype;
-Proximity.prototype.takeSurvey = function (this: Proximity, ...call) {
-  const starts = takeSurvey.apply(this, call);
+const { claimSurvey } = Proximity.prototype;
+Proximity.prototype.claimSurvey = function (this: Proximity, ...call) {
+  const starts = claimSurvey.apply(this, call);
   if (starts) surveysMs.set(currentProcess(), currentWorld().nowMs);
   return starts;
 };

@@ -8,7 +8,7 @@ import { reportRemoved } from "../../output/removal-note.js";
 import { tableLines } from "../../output/table.js";
 import { isRange, parseRules, patternWarning, rightNames, ruleSyntax, ruleText } from "./rules.js";
 
-const single = { session: "none" } as const;
+const noSession = { session: "none" } as const;
 const name = { describe: "The role's name: any text without control characters", required: true } as const;
 
 const set = defineCommand({
@@ -43,7 +43,7 @@ const set = defineCommand({
   async run(argv, context) {
     const rules = [...parseRules("allow", argv.allow), ...parseRules("deny", argv.deny)];
     const administrator = argv.administrator ?? false;
-    const notes = await withClient(context, single, async (client) => {
+    const notes = await withClient(context, noSession, async (client) => {
       const before = (await client.auth.listRoles()).filter((role) => role.name === argv.name);
       await client.auth.setRole(argv.name, { administrator, rules });
       reportRemoved(
@@ -52,7 +52,7 @@ const set = defineCommand({
         before.flatMap(flagsOf),
         flagsOf({ administrator, rules }),
       );
-      return await Promise.all(rules.map((rule) => patternWarning(rule) ?? warnIfSingleKey(client, rule)));
+      return await Promise.all(rules.map((rule) => patternWarning(rule) ?? singleKeyWarning(client, rule)));
     });
     for (const note of notes) if (note !== undefined) context.terminal.error(note);
     context.output.document({ name: argv.name, administrator, rules }, () => "");
@@ -74,7 +74,7 @@ function flagsOf(role: {
 /**
  * Warns when a rule covers a single key but not the keys below it, which suggests a missing trailing slash.
  */
-async function warnIfSingleKey(client: Quorate, rule: Required<RoleRule>): Promise<string | undefined> {
+async function singleKeyWarning(client: Quorate, rule: Required<RoleRule>): Promise<string | undefined> {
   if (rule.recursive || isRange(rule.path) || rule.path.includes("$")) return undefined;
   // A user who may change roles does not necessarily have read permission.
   const below = await client.list(rule.path, { limit: 1 }).catch(() => undefined);
@@ -89,7 +89,7 @@ const remove = defineCommand({
   positionals: { name },
   examples: [["quorate role rm staff", "Delete a role; its users keep their other roles"]],
   async run(argv, context) {
-    await withClient(context, single, async (client) => {
+    await withClient(context, noSession, async (client) => {
       const roles = await client.auth.listRoles();
       // A typo must not look like a successful revocation.
       if (!roles.some(({ name: each }) => each === argv.name)) {
@@ -109,7 +109,7 @@ const list = defineCommand({
   summary: "List all roles and their rules",
   examples: [["quorate role ls", "Print one line per rule"]],
   async run(_, context) {
-    const roles = await withClient(context, single, (client) => client.auth.listRoles());
+    const roles = await withClient(context, noSession, (client) => client.auth.listRoles());
     const rows = roles.flatMap((role) => [
       ...(role.administrator ? [[role.name, "allow", "everything"]] : []),
       ...role.rules.map((rule) => [role.name, rule.deny ? "deny" : "allow", ruleText(rule)]),

@@ -1,11 +1,11 @@
 import { keptValues, type Values } from "@quorate/common/recipes/config-state";
-import { documentName } from "@quorate/common/recipes/configurations";
+import { documentNamePattern } from "@quorate/common/recipes/configurations";
 import type { Entry } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { forEachState, runForState } from "../../programs/each-state.js";
 import { untilInterrupted } from "../../signals/interruption.js";
-import { readHeldCommand } from "../lock/hold-options.js";
+import { readOptionalCommand } from "../lock/hold-options.js";
 import { configPathArgument } from "./documents.js";
 
 /** `quorate config watch PATH`: prints the configuration whenever it changes, until interrupted. */
@@ -19,7 +19,7 @@ export const configWatch = defineCommand({
   examples: [["quorate config watch /config/shop -- ./reload.sh", "Run a command for each version"]],
   async run({ path }, context) {
     const { output, terminal } = context;
-    const command = readHeldCommand(context.afterDashes);
+    const command = readOptionalCommand(context.afterDashes);
     const show = async (revision: number, documents: object, signal: AbortSignal): Promise<void> => {
       const line = `${JSON.stringify(documents)}\n`;
       if (command === undefined) {
@@ -73,7 +73,7 @@ function presentState(path: string, entries: readonly Entry[]) {
     try {
       documents.set(name, entry.json());
     } catch (error) {
-      if (documentName.test(name)) problems.push(`${name}: ${error}`);
+      if (documentNamePattern.test(name)) problems.push(`${name}: ${error}`);
     }
   }
   return { revision, documents, problems };

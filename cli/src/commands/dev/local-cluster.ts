@@ -16,7 +16,7 @@ const POLL_INTERVAL_MS = 500;
 export class LocalCluster {
   readonly #plan: ClusterPlan;
   readonly #display: Display;
-  readonly #call: string;
+  readonly #invocation: string;
   readonly #onReady: () => void;
   readonly #nodes = new Map<string, NodeProcess>();
   readonly #stopping = new AbortController();
@@ -24,13 +24,13 @@ export class LocalCluster {
   #failure: CommandFailure | undefined;
 
   /**
-   * `call` is the CLI invocation shown in printed advice. `onReady` is called before the cluster is reported
-   * as ready.
+   * `invocation` is the CLI invocation shown in printed advice. `onReady` is called before the cluster is
+   * reported as ready.
    */
-  constructor(plan: ClusterPlan, display: Display, call: string, onReady: () => void) {
+  constructor(plan: ClusterPlan, display: Display, invocation: string, onReady: () => void) {
     this.#plan = plan;
     this.#display = display;
-    this.#call = call;
+    this.#invocation = invocation;
     this.#onReady = onReady;
   }
 
@@ -100,11 +100,11 @@ export class LocalCluster {
       if (this.#stopping.signal.aborted) return;
       const how = exit.signal ?? `exit code ${exit.code}`;
       // A node killed from outside had no chance to log why.
-      const words = exit.lastLogMessage === "" || exit.signal !== null ? "" : `: ${exit.lastLogMessage}`;
+      const detail = exit.lastLogMessage === "" || exit.signal !== null ? "" : `: ${exit.lastLogMessage}`;
       if (this.#plan.inMemory) {
         this.#failure = new CommandFailure(
           exitCode.failed,
-          `${plan.name} exited (${how}), and its data is lost${words}`,
+          `${plan.name} exited (${how}), and its data is lost${detail}`,
         );
         return;
       }
@@ -112,14 +112,14 @@ export class LocalCluster {
       if (!this.#ready && exit.code === exitCode.usage) {
         this.#failure = new CommandFailure(
           exitCode.usage,
-          `${plan.name} failed to start${words} (log: ${plan.logPath})`,
+          `${plan.name} failed to start${detail} (log: ${plan.logPath})`,
         );
         return;
       }
-      this.#display.print(`${plan.name} exited (${how})${words}`);
+      this.#display.print(`${plan.name} exited (${how})${detail}`);
       this.#display.print(`  log: ${plan.logPath}`);
       this.#display.print(
-        `  to restart it: press r, or run  ${this.#call} server ${plan.flags.map(shellWord).join(" ")}`,
+        `  to restart it: press r, or run  ${this.#invocation} server ${plan.flags.map(shellWord).join(" ")}`,
       );
     });
   }

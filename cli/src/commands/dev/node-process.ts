@@ -42,8 +42,8 @@ export class NodeProcess {
       closeSync(log);
     }
     this.ended = new Promise((resolve) => {
-      const end = (code: number | null, signal: NodeJS.Signals | null, words?: string): void => {
-        this.#exit ??= { code, signal, lastLogMessage: words ?? lastLogMessage(plan.logPath) };
+      const end = (code: number | null, signal: NodeJS.Signals | null, message?: string): void => {
+        this.#exit ??= { code, signal, lastLogMessage: message ?? lastLogMessage(plan.logPath) };
         resolve(this.#exit);
       };
       this.#child.once("exit", end);
@@ -77,12 +77,12 @@ export class NodeProcess {
  * not inherit.
  */
 export function nodeEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  const own = new Set(
+  const excluded = new Set(
     ["NAME", "DATA_DIR", "INITIAL_CLUSTER", "CLIENT_LISTEN", "PEER_LISTEN", "HTTP_LISTEN", "CLIENT_ADVERTISE"]
       .concat("ENDPOINTS", "DEBUG")
       .map((name) => `QUORATE_${name}`),
   );
-  return Object.fromEntries(Object.entries(env).filter(([name]) => !own.has(name)));
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !excluded.has(name)));
 }
 
 /** Extracts the message from the last line of a JSON or plain-text log. */

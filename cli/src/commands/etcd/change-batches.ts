@@ -1,4 +1,4 @@
-import { PARTS_MAX, TXN_BYTES_MAX } from "../keys/bounds.js";
+import { TXN_BYTES_MAX, TXN_OPS_MAX } from "../keys/bounds.js";
 import type { EtcdChange } from "./etcd-watch.js";
 
 /** The encoding overhead of one change in bytes, which counts towards etcd's request size limit. */
@@ -21,7 +21,7 @@ export function changeBatches(changes: readonly EtcdChange[], partsFree = 0): Et
     bytes = 0;
   };
   const fits = (some: readonly EtcdChange[]): boolean =>
-    batch.size + some.length <= PARTS_MAX - partsFree &&
+    batch.size + some.length <= TXN_OPS_MAX - partsFree &&
     bytes + bytesOf(some) <= TXN_BYTES_MAX - RESERVED_BYTES;
   for (const together of byRevision(changes)) {
     if (!fits(together)) next();

@@ -1,5 +1,5 @@
 import type { RangeRequest, RequestOp, TxnResponse } from "@quorate/proto/etcd";
-import { PARTS_MAX } from "../keys/bounds.js";
+import { TXN_OPS_MAX } from "../keys/bounds.js";
 import { ChangeInbox } from "./change-inbox.js";
 import type { CopyLease } from "./copy-lease.js";
 import { type EtcdClient, rangeRequest } from "./etcd-client.js";
@@ -45,8 +45,8 @@ export class EtcdSide implements MirrorSide, Disposable {
 
   async read(keys: readonly Uint8Array[]): Promise<readonly (EtcdChange | undefined)[]> {
     const present: (EtcdChange | undefined)[] = [];
-    for (let at = 0; at < keys.length; at += PARTS_MAX) {
-      const success = keys.slice(at, at + PARTS_MAX).map((key) => rangeOf(rangeRequest(single(key))));
+    for (let at = 0; at < keys.length; at += TXN_OPS_MAX) {
+      const success = keys.slice(at, at + TXN_OPS_MAX).map((key) => rangeOf(rangeRequest(single(key))));
       for (const { response } of (await this.#txn(success)).responses) {
         const entry = response.case === "responseRange" ? response.value.kvs[0] : undefined;
         present.push(entry && putOf(entry));

@@ -1,4 +1,4 @@
-import { PARTS_MAX, TXN_BYTES_MAX } from "./bounds.js";
+import { TXN_BYTES_MAX, TXN_OPS_MAX } from "./bounds.js";
 import type { ExportedKey } from "./exported-key.js";
 
 /**
@@ -13,7 +13,7 @@ export async function* batches<Key extends ExportedKey>(
   const inBatch = new Set<string>();
   for await (const key of keys) {
     const size = key.value.byteLength + key.key.length;
-    const isFull = batch.length === PARTS_MAX || (batch.length > 0 && bytes + size > TXN_BYTES_MAX);
+    const isFull = batch.length === TXN_OPS_MAX || (batch.length > 0 && bytes + size > TXN_BYTES_MAX);
     if (isFull || inBatch.has(key.key)) {
       yield batch;
       batch = [];

@@ -1,7 +1,7 @@
 /**
  * The maximum number of compares and operations per transaction that both current and older servers accept.
  */
-export const PARTS_MAX = 128;
+export const TXN_OPS_MAX = 128;
 
 /**
  * The maximum size of the keys and values in one transaction: three quarters of the 2 MiB request limit, to

@@ -10,7 +10,7 @@ async function keysIn(text: string): Promise<string[]> {
     yield* text.split("\n");
   }
   const found: string[] = [];
-  for await (const { exported, flagged } of exportedKeys(lines())) {
+  for await (const { exported, hasFlags: flagged } of exportedKeys(lines())) {
     const { key, value, leased } = exported;
     found.push(`${key}=${Buffer.from(value)}${leased ? "*" : ""}${flagged ? " (flags)" : ""}`);
   }

@@ -9,7 +9,7 @@ export interface PlacedKey {
   readonly exported: ExportedKey;
   readonly line: number;
   /** Whether it had flags in Consul. */
-  readonly flagged: boolean;
+  readonly hasFlags: boolean;
 }
 
 /**
@@ -48,8 +48,8 @@ export async function* exportedKeys(lines: AsyncIterable<string>): AsyncGenerato
 }
 
 function* keysIn(parsed: unknown, line: number): Generator<PlacedKey> {
-  for (const { record, flagged } of normalizedRecords(parsed, line)) {
-    yield { exported: exportedRecord(record, line), line, flagged };
+  for (const { record, hasFlags } of normalizedRecords(parsed, line)) {
+    yield { exported: exportedRecord(record, line), line, hasFlags };
   }
 }
 

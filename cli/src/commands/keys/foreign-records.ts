@@ -5,7 +5,7 @@ import { nameOfBytes } from "./foreign-names.js";
 export interface NormalizedRecord {
   readonly record: unknown;
   /** Whether the key had Consul flags, which the import discards. */
-  readonly flagged: boolean;
+  readonly hasFlags: boolean;
 }
 
 /**
@@ -16,18 +16,18 @@ export interface NormalizedRecord {
  */
 export function normalizedRecords(parsed: unknown, line: number): readonly NormalizedRecord[] {
   if (Array.isArray(parsed)) return parsed.flatMap((record) => normalizedRecords(record, line));
-  const asItIs = [{ record: parsed, flagged: false }];
+  const asItIs = [{ record: parsed, hasFlags: false }];
   if (typeof parsed !== "object" || parsed === null) return asItIs;
   if ("header" in parsed) return "kvs" in parsed ? normalizedRecords(parsed.kvs, line) : [];
   const { key, value, flags, lease } = lowerCase(parsed);
   if (typeof key !== "string") return asItIs;
   if ("create_revision" in parsed)
-    return [{ record: record(bytesIn(key, line), value, lease), flagged: false }];
+    return [{ record: record(decodeKey(key, line), value, lease), hasFlags: false }];
   if (flags === undefined) return asItIs;
   // Skip an empty folder created in Consul's UI. In Quorate, a directory exists only while it contains a key.
   if (key.endsWith("/") && (value ?? "") === "") return [];
   // Consul keys never begin with "/". If one did, it would still map to a distinct key.
-  return [{ record: record(Buffer.from(`/${key}`), value), flagged: flags !== 0 }];
+  return [{ record: record(Buffer.from(`/${key}`), value), hasFlags: flags !== 0 }];
 }
 
 function record(key: Buffer, value: unknown, lease: unknown = 0): object {
@@ -39,7 +39,7 @@ function lowerCase(fields: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name.toLowerCase(), value]));
 }
 
-function bytesIn(base64: string, line: number): Buffer {
+function decodeKey(base64: string, line: number): Buffer {
   const bytes = Buffer.from(base64, "base64");
   // Validate by re-encoding: Node.js skips invalid base64 characters, so two different keys could decode to
   // the same bytes.

@@ -175,7 +175,7 @@ async function* wanted(
   read: Read,
   check: (key: ExportedKey) => unknown,
 ): AsyncGenerator<ExportedKey> {
-  for await (const { exported, line, flagged } of keys) {
+  for await (const { exported, line, hasFlags } of keys) {
     try {
       check(exported);
     } catch (cause) {
@@ -185,7 +185,7 @@ async function* wanted(
     if (exported.leased && !leased) read.leftOut += 1;
     else {
       read.keys += 1;
-      if (flagged) read.flagged += 1;
+      if (hasFlags) read.flagged += 1;
       if (pathWithSlash(exported.key) !== undefined) read.slashless += 1;
       yield exported;
     }

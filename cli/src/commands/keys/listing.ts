@@ -49,8 +49,12 @@ export async function listAll(
 }
 
 /** Checks whether any keys exist under a path. Used only for hints, so returns false if the read fails. */
-export async function hasKeysBelow(client: Quorate, path: string, read: ListOptions = {}): Promise<boolean> {
-  const below = await client.list(path, { ...read, keysOnly: true, limit: 1 }).catch(() => undefined);
+export async function hasKeysBelow(
+  client: Quorate,
+  path: string,
+  options: ListOptions = {},
+): Promise<boolean> {
+  const below = await client.list(path, { ...options, keysOnly: true, limit: 1 }).catch(() => undefined);
   return (below?.nodes.length ?? 0) > 0;
 }
 

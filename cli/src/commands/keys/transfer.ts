@@ -2,7 +2,7 @@ import type { Entry, MutationOptions, Quorate } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
-import { PARTS_MAX, TXN_BYTES_MAX } from "./bounds.js";
+import { TXN_BYTES_MAX, TXN_OPS_MAX } from "./bounds.js";
 import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
 import { notFound } from "./not-found.js";
 
@@ -73,7 +73,7 @@ async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
   const entries: Entry[] = [];
   let bytes = 0;
   // Each key uses two of the transaction's compares and operations, and up to three more are needed overall.
-  const entriesMax = Math.floor((PARTS_MAX - 3) / 2);
+  const entriesMax = Math.floor((TXN_OPS_MAX - 3) / 2);
   for await (const entry of client.walk(from)) {
     entries.push(entry);
     bytes += entry.value.byteLength + entry.path.length;

@@ -4,7 +4,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { untilInterrupted } from "../../signals/interruption.js";
 import { holdWhileRunning } from "./hold.js";
-import { type HoldTimes, holdOptions, readHeldCommand, readHoldTimes } from "./hold-options.js";
+import { type HoldTimes, holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.js";
 import { lockKeyOf } from "./lock-name.js";
 
 /**
@@ -53,7 +53,7 @@ function lead(key: string, name: string, times: HoldTimes, context: CommandConte
   return holdWhileRunning(context, times, {
     noun: "leadership",
     keyVariable: "QUORATE_ELECTION_KEY",
-    command: readHeldCommand(context.afterDashes),
+    command: readOptionalCommand(context.afterDashes),
     async acquire(client, queueing) {
       const leadership = await client.campaign(key, name, queueing);
       const { token, signal, releaseRequested } = leadership;

@@ -73,7 +73,7 @@ function waitMsOf(wait: string): number {
  * @throws CommandFailure (usage) when the command is missing or empty, which usually comes from an unset
  * shell variable.
  */
-export function readHeldCommand(
+export function readOptionalCommand(
   afterDashes: readonly string[] | undefined,
 ): readonly [program: string, ...args: string[]] | undefined {
   if (afterDashes === undefined) return undefined;
@@ -97,7 +97,7 @@ export function readRequiredCommand(
   name: string,
   usage: string,
 ): readonly [program: string, ...args: string[]] {
-  const command = readHeldCommand(afterDashes);
+  const command = readOptionalCommand(afterDashes);
   if (command !== undefined) return command;
   throw new CommandFailure(exitCode.usage, `${name}: specify the command to run: ${usage}`);
 }

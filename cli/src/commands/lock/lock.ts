@@ -4,7 +4,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { acquireDetached, renewDetached } from "./detached.js";
 import { holdWhileRunning } from "./hold.js";
-import { holdOptions, readHeldCommand, readHoldTimes } from "./hold-options.js";
+import { holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.js";
 import { lockKeyOf } from "./lock-name.js";
 import { ownerNote } from "./owner-note.js";
 
@@ -48,7 +48,7 @@ export const lock = defineCommand({
   ],
   async run(argv, context) {
     const times = readHoldTimes({ ...argv, ttl: argv.ttl ?? ttlDefault });
-    const command = readHeldCommand(context.afterDashes);
+    const command = readOptionalCommand(context.afterDashes);
     const renewed = wholeNumber("renew", argv.renew, 1);
     const modes = [argv.detach, renewed !== undefined, command !== undefined || argv.stopEarly];
     if (modes.filter(Boolean).length > 1) {

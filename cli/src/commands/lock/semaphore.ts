@@ -1,7 +1,7 @@
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { defineCommand } from "../../command.js";
 import { holdWhileRunning } from "./hold.js";
-import { holdOptions, readHeldCommand, readHoldTimes } from "./hold-options.js";
+import { holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.js";
 import { ownerNote } from "./owner-note.js";
 
 /** `quorate semaphore KEY --permits N -- command`: runs a command while holding one of N permits. */
@@ -29,7 +29,7 @@ export const semaphore = defineCommand({
     await holdWhileRunning(context, readHoldTimes(argv), {
       noun: "permit",
       keyVariable: "QUORATE_SEMAPHORE_KEY",
-      command: readHeldCommand(context.afterDashes),
+      command: readOptionalCommand(context.afterDashes),
       async acquire(client, queueing) {
         const permit = await client.semaphore(argv.key, permits, { ...queueing, value: ownerNote() });
         const { token, signal, releaseRequested } = permit;

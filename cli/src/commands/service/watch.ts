@@ -3,7 +3,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { forEachState, runForState } from "../../programs/each-state.js";
 import { untilInterrupted } from "../../signals/interruption.js";
-import { readHeldCommand } from "../lock/hold-options.js";
+import { readOptionalCommand } from "../lock/hold-options.js";
 
 /**
  * `quorate service watch SERVICE`: prints instances as they are added, changed or removed, until interrupted.
@@ -25,7 +25,7 @@ export const serviceWatch = defineCommand({
   ],
   async run(argv, context) {
     const { output, terminal } = context;
-    const command = readHeldCommand(context.afterDashes);
+    const command = readOptionalCommand(context.afterDashes);
     let shown: readonly ServiceInstance[] = [];
     await untilInterrupted(terminal, (signal) =>
       withClient(context, { session: "none", signal }, async (client) => {

@@ -14,7 +14,7 @@ import { type ProgramInput, runProgram } from "../../programs/run-program.js";
 import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
 import { wholeStore } from "../keys/foreign-names.js";
 import { warnOfEtcdPrefix } from "../keys/listing.js";
-import { readHeldCommand } from "../lock/hold-options.js";
+import { readOptionalCommand } from "../lock/hold-options.js";
 
 /** `quorate watch PATH`: prints changes as they happen, until Ctrl-C. */
 export const watch = defineCommand({
@@ -82,7 +82,7 @@ export const watch = defineCommand({
       throw new CommandFailure(exitCode.usage, "--initial and --from-revision cannot be combined");
     }
     const unservedTimeoutMs = argv.wait === undefined ? undefined : parseDurationMs("wait", argv.wait);
-    const command = readHeldCommand(context.afterDashes);
+    const command = readOptionalCommand(context.afterDashes);
     if (argv.recursive) warnOfEtcdPrefix(argv.path, context.terminal);
     if (argv.path.includes("*"))
       context.terminal.error(

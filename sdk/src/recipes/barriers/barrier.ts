@@ -8,7 +8,7 @@ import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { pause, RETRY_PAUSE_MS } from "../../process/retry.js";
 import { within } from "../../process/timeout.js";
 import { Cache } from "../cache/cache.js";
-import type { CachedClient } from "../cache/subtree-feed.js";
+import type { CacheSource } from "../cache/subtree-feed.js";
 import { leaveQueue, untilLeft } from "../ownership/departure.js";
 import type { AcquireOptions } from "../ownership/options.js";
 import { goneError } from "../ownership/own-entry.js";
@@ -65,7 +65,7 @@ export class Barrier extends Handle implements AsyncDisposable {
   /** Waits until enough parties have arrived; see `Quorate.barrier`. */
   static enter(
     client: SessionClient,
-    source: CachedClient,
+    source: CacheSource,
     key: string,
     parties: number,
     options: AcquireOptions,

@@ -14,7 +14,7 @@ import { CacheIndex, type KeysOf } from "./cache-index.js";
 import type { CacheOptions } from "./cache-options.js";
 import type { CacheChange, CacheUpdate } from "./cache-update.js";
 import { CachedEntries } from "./cached-entries.js";
-import { type CachedClient, type FeedEvent, feedSubtree, type Position } from "./subtree-feed.js";
+import { type CacheSource, type FeedEvent, feedSubtree, type Position } from "./subtree-feed.js";
 
 /** How long a reader with a fallback waits for the cluster by default, in milliseconds. */
 const FALLBACK_AFTER_MS = 2_000;
@@ -39,7 +39,7 @@ interface Waiter {
  * console.log(services.get("/services/api")?.text());
  */
 export class Cache extends Handle implements AsyncDisposable {
-  readonly #client: CachedClient;
+  readonly #client: CacheSource;
   readonly #path: string;
   /** Aborted with the reason when the cache ends, which also ends its watch. */
   readonly #ended = new AbortController();
@@ -50,7 +50,7 @@ export class Cache extends Handle implements AsyncDisposable {
   #position: Position = { revision: 0, history: undefined };
   #lastContactMs = Number.NEGATIVE_INFINITY;
 
-  private constructor(client: CachedClient, path: string) {
+  private constructor(client: CacheSource, path: string) {
     super();
     this.#client = client;
     this.#path = path;
@@ -61,7 +61,7 @@ export class Cache extends Handle implements AsyncDisposable {
    * unserved cache opens empty, with an infinite `silentMs`, and notifies its listeners when it has loaded.
    */
   static async open(
-    client: CachedClient,
+    client: CacheSource,
     path: string,
     options: CacheOptions,
     hasFallback = false,

@@ -6,7 +6,7 @@ const SILENT_MAX_MS = 15_000;
 /** Decides whether a reader takes the state of its cache or keeps its own, and tracks how old that is. */
 export class Freshness {
   /** The history ID of the reader's fallback, or else of its client. */
-  home: string | undefined;
+  homeHistory: string | undefined;
   readonly #cache: Cache;
   /** Since when the reader has kept its own state; undefined while it follows the cache. */
   #keptSinceMs: number | undefined;
@@ -17,16 +17,18 @@ export class Freshness {
 
   /**
    * Whether the cache tells all that has become of a state from `history`. Any other history is empty until
-   * its backup is restored. The reader's `home` is not, so nothing of another cluster outlasts a return to
-   * it.
+   * its backup is restored. The reader's `homeHistory` is not, so nothing of another cluster outlasts a
+   * return to it.
    */
   continues(history: string | undefined): boolean {
-    this.home ??= history;
-    return this.isLoaded && (history === undefined || [history, this.home].includes(this.#cache.history));
+    this.homeHistory ??= history;
+    return (
+      this.isLoaded && (history === undefined || [history, this.homeHistory].includes(this.#cache.history))
+    );
   }
 
   /** Records whether the reader keeps anything that the cache does not have. */
-  keeps(isKeeping: boolean): void {
+  setKeeping(isKeeping: boolean): void {
     this.#keptSinceMs = isKeeping ? (this.#keptSinceMs ?? performance.now()) : undefined;
   }
 

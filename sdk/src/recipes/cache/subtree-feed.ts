@@ -6,12 +6,12 @@ import type { CacheLimits } from "./cache-options.js";
 import { CachedEntries } from "./cached-entries.js";
 
 /** The client methods that a cache uses. */
-export interface CachedClient {
+export interface CacheSource {
   /** Unlike the client's own `watch`, this one accepts internal options. */
   readonly readers: { watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress> };
   readonly historyId: string | undefined;
   /** The client of the history that readers follow: this one, unless its cluster has been replaced. */
-  readonly latest: CachedClient;
+  readonly latest: CacheSource;
   /**
    * `consider` reports that this client met another history, and resolves once `latest` is decided:
    * with true if the client rejects that history.
@@ -53,7 +53,7 @@ export interface FeedOptions {
  * After that it retries every recoverable error, including a revoked permission.
  */
 export async function* feedSubtree(
-  client: CachedClient,
+  client: CacheSource,
   path: string,
   { unservedTimeoutMs, limits, signal, isOpen }: FeedOptions,
 ): AsyncGenerator<FeedEvent, void, undefined> {
@@ -71,10 +71,14 @@ export async function* feedSubtree(
         : { fromRevision: position.revision + 1, history: position.history };
     try {
       const options = { unservedTimeoutMs, signal, recursive: true, progress: true, mayMove: true } as const;
-      for await (const fed of grouped(source.readers.watch(path, { ...options, ...start }), path, limits)) {
-        position = fed;
+      for await (const update of grouped(
+        source.readers.watch(path, { ...options, ...start }),
+        path,
+        limits,
+      )) {
+        position = update;
         backoff.reset();
-        yield fed;
+        yield update;
       }
       return;
     } catch (error) {

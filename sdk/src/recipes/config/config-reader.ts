@@ -1,5 +1,5 @@
 import diff from "microdiff";
-import { changed } from "#common/recipes/config-publication";
+import { valuesAfter } from "#common/recipes/config-publication";
 import { keptValues, readStoredState, type StoredState, type Values } from "#common/recipes/config-state";
 import { ConfigPaths } from "#common/recipes/configurations";
 import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
@@ -32,8 +32,8 @@ export class ConfigReader<Of extends Schemas> {
   readonly #schemas: Of;
   /** The values that stand in for the documents that a new history lacks. */
   kept: Values = new Map();
-  #shown: ReadState<Of> | undefined;
-  /** Whether `#shown` was read from the cluster, rather than from a fallback. */
+  #current: ReadState<Of> | undefined;
+  /** Whether `#current` was read from the cluster, rather than from a fallback. */
   #hasRead = false;
   /** Whether a newer state is waiting to be processed. */
   #behind = false;
@@ -43,26 +43,30 @@ export class ConfigReader<Of extends Schemas> {
     this.#cache = cache;
     this.#path = path;
     this.#schemas = schemas;
-    this.#shown = fallback;
+    this.#current = fallback;
     this.freshness = new Freshness(cache);
   }
 
   /** Reads the first state, and rejects if there is none to show. `history` is the client's own. */
   async start(history: string | undefined): Promise<void> {
-    if (this.#shown === undefined && !this.freshness.continues(history) && this.stored.documents.size === 0) {
+    if (
+      this.#current === undefined &&
+      !this.freshness.continues(history) &&
+      this.stored.documents.size === 0
+    ) {
       throw new HistoryChanged(
         `config ${this.#path}: the cluster was replaced, and has no documents there yet; restore or publish them`,
       );
     }
     this.#cache.onChange(() => void this.#catchUp());
     await this.#catchUp();
-    if (this.#shown === undefined) throw this.problem ?? this.#cache.signal.reason;
+    if (this.#current === undefined) throw this.problem ?? this.#cache.signal.reason;
   }
 
   get current(): ReadState<Of> {
-    if (this.#shown === undefined)
+    if (this.#current === undefined)
       throw new Internal(`config ${this.#path}: the documents have not been loaded yet`);
-    return this.#shown;
+    return this.#current;
   }
 
   get stored(): StoredState {
@@ -84,18 +88,18 @@ export class ConfigReader<Of extends Schemas> {
   async #readStates(): Promise<void> {
     while (this.#behind && !this.#cache.signal.aborted) {
       this.#behind = false;
-      await endOf(this.#readState(this.stored, this.#cache.history), this.#cache.signal);
+      await doneOrAborted(this.#readState(this.stored, this.#cache.history), this.#cache.signal);
     }
     this.#catchingUp = undefined;
   }
 
   async #readState(stored: StoredState, history: string | undefined): Promise<void> {
     const { revision, versions } = stored;
-    const before = this.#shown;
+    const before = this.#current;
     if (!this.freshness.isLoaded) return;
-    this.#keep(stored, history);
+    this.#updateKept(stored, history);
     if (this.kept.size > 0 && stored.documents.size === 0) return;
-    const values = new Map([...this.kept, ...changed(stored)]);
+    const values = new Map([...this.kept, ...valuesAfter(stored)]);
     const { documents, issues } = await validated(this.#schemas, values, stored.issues);
     if (issues === undefined) {
       // Ignore changes to keys in the directory that are not documents.
@@ -107,7 +111,7 @@ export class ConfigReader<Of extends Schemas> {
       if (isSame && this.#hasRead && this.problem === undefined) return;
       this.problem = undefined;
       this.#warnOfDeletes(stored, documents);
-      this.#show({ documents, revision, history, values });
+      this.#setCurrent({ documents, revision, history, values });
       return;
     }
     const message = `config ${this.#path}: the version at revision ${revision} is not valid: ${issuesShown(issues)}`;
@@ -120,7 +124,7 @@ export class ConfigReader<Of extends Schemas> {
       const { documents: valid } = await validated(this.#schemas, earlier);
       if (valid === undefined) continue;
       // A version that was copied from another cluster can have a higher revision than this one has reached.
-      this.#show({
+      this.#setCurrent({
         documents: valid,
         revision: Math.min(version.revision, revision),
         history,
@@ -131,42 +135,42 @@ export class ConfigReader<Of extends Schemas> {
   }
 
   /** Updates `kept`, and warns when the reader starts to keep a value. */
-  #keep({ documents }: StoredState, history: string | undefined): void {
-    const isNew = !this.freshness.continues(this.#shown?.history);
-    const still = history === this.freshness.home ? undefined : this.kept;
-    const kept = keptValues(isNew ? this.#shown?.values : still, documents);
+  #updateKept({ documents }: StoredState, history: string | undefined): void {
+    const isNewHistory = !this.freshness.continues(this.#current?.history);
+    const stillKept = history === this.freshness.homeHistory ? undefined : this.kept;
+    const kept = keptValues(isNewHistory ? this.#current?.values : stillKept, documents);
     const lacks = `history ID ${history} lacks ${[...kept.keys()]}; the last values stay until you publish them`;
     if (kept.size > 0 && this.kept.size === 0)
       warn("QUORATE_DOCUMENT_MISSING", `config ${this.#path}: ${lacks}`);
-    this.freshness.keeps(kept.size > 0);
+    this.freshness.setKeeping(kept.size > 0);
     this.kept = kept;
   }
 
   /** Warns of each document that a default replaces, although no publication has removed it. */
   #warnOfDeletes({ documents: stored, versions: [last] }: StoredState, documents: Documents<Of>): void {
-    for (const name of this.#shown?.values.keys() ?? []) {
-      const isPublished = last !== undefined && !Object.hasOwn(last.documents, name);
-      if (stored.has(name) || this.kept.has(name) || isPublished || documents[name] === undefined) continue;
+    for (const name of this.#current?.values.keys() ?? []) {
+      const isIntended = last !== undefined && !Object.hasOwn(last.documents, name);
+      if (stored.has(name) || this.kept.has(name) || isIntended || documents[name] === undefined) continue;
       warn("QUORATE_DOCUMENT_DELETED", `${this.#path}: the key of ${name} was deleted; its default applies`);
     }
   }
 
-  #show(state: ReadState<Of>): void {
+  #setCurrent(state: ReadState<Of>): void {
     if (this.#cache.signal.aborted) return;
     const { documents, history } = state;
-    const before = this.#hasRead ? this.#shown : undefined;
+    const before = this.#hasRead ? this.#current : undefined;
     // Never lower the revision: after a document is deleted directly, the remaining ones may all be older.
     const revision =
       before?.history === history ? Math.max(before?.revision ?? 0, state.revision) : state.revision;
     const values = new Map([...state.values].filter(([name]) => Object.hasOwn(this.#schemas, name)));
-    this.#shown = { documents, revision, history, values };
+    this.#current = { documents, revision, history, values };
     this.#hasRead = true;
     notifyAll(this.changeListeners, { documents, revision, history });
   }
 }
 
 /** Resolves when `work` has ended, or `signal` is aborted. */
-function endOf(work: Promise<void>, signal: AbortSignal): Promise<void> {
+function doneOrAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const forget = onAbort(signal, resolve);
     work.then(resolve, reject).finally(forget);

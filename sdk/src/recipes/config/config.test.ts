@@ -150,7 +150,7 @@ describe("a configuration", () => {
     await expect(wrong).rejects.toMatchObject({ code: "INVALID_DOCUMENT", revision: undefined });
     await expect(config.publish({ database: undefined })).rejects.toThrow(/database/);
     await expect(config.publish(JSON.parse('{"databse":{}}'))).rejects.toThrow(/unknown document/);
-    const large = { url: "x".repeat(configBounds.unitsMax) };
+    const large = { url: "x".repeat(configBounds.jsonLengthMax) };
     await expect(config.publish({ database: large })).rejects.toBeInstanceOf(TooLarge);
     expect([config.documents.limits.requests, node.store.revision]).toEqual([6, 3]);
   });

@@ -2,10 +2,10 @@ import diff from "microdiff";
 import {
   type Change,
   type ConfigTransaction,
-  changed,
   publication,
   rollbackChange,
   schemaChange,
+  valuesAfter,
 } from "#common/recipes/config-publication";
 import { compileSchema } from "#common/recipes/config-schema";
 import type { ConfigVersion, StoredState } from "#common/recipes/config-state";
@@ -33,7 +33,7 @@ import { timeLeft } from "../../process/time-left.js";
 import { within } from "../../process/timeout.js";
 import { Cache } from "../cache/cache.js";
 import { fallbackOf, ignoreFallback } from "../cache/fallback.js";
-import type { CachedClient } from "../cache/subtree-feed.js";
+import type { CacheSource } from "../cache/subtree-feed.js";
 import { configCalls } from "./arguments.js";
 import type { ConfigOptions, PublishOptions } from "./config-options.js";
 import { ConfigReader, type ConfigState, type ReadState } from "./config-reader.js";
@@ -41,9 +41,9 @@ import type { JsonSchema } from "./schemas.js";
 import { type Documents, issuesShown, type PublishedDocuments, type Schemas, validated } from "./schemas.js";
 
 /** The client methods that a configuration uses. */
-export interface ConfigClient extends CachedClient {
+export interface ConfigClient extends CacheSource {
   /** `fail` reports and throws the error of a call that cannot follow a new history. */
-  readonly readers: CachedClient["readers"] & { fail(error: unknown): never };
+  readonly readers: CacheSource["readers"] & { fail(error: unknown): never };
   txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
 }
 
@@ -151,7 +151,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   /** The current documents as text, to save for a later `fallback`. */
   get snapshot(): string {
     // Under the new history's ID, the next start would take a missing document for a deleted one.
-    const history = this.#reader.kept.size > 0 ? this.#reader.freshness.home : this.history;
+    const history = this.#reader.kept.size > 0 ? this.#reader.freshness.homeHistory : this.history;
     return snapshotText({ path: this.#path, ...this.#current, history });
   }
 
@@ -226,7 +226,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       const check = await compileSchema(schema).catch((cause: Error) => {
         throw new InvalidArgument(`keepSchema: schema: not a valid JSON Schema: ${cause.message}`, { cause });
       });
-      this.#assertValid("keepSchema", check(Object.fromEntries(changed(stored))));
+      this.#assertValid("keepSchema", check(Object.fromEntries(valuesAfter(stored))));
     }
     const { revision, succeeded } = await this.#commit(schemaChange(this.#paths, stored, schema), options);
     if (!succeeded) this.#conflict("keepSchema", stored.revision, "another client published first");
@@ -239,7 +239,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     configCalls.versions(...given);
     const stored = this.#stored;
     const { revision, versions } = stored;
-    const documents = Object.fromEntries(changed(stored));
+    const documents = Object.fromEntries(valuesAfter(stored));
     const [last] = versions;
     // A direct delete does not raise the revision, and a copy writes documents and versions at the same one.
     if (last?.revision === revision && diff(last.documents, documents).length === 0) return [...versions];
@@ -324,7 +324,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     }
     const unreadable = stored.issues.filter(({ document }) => !change.has(document));
     const { issues } = await within(
-      validated(this.#schemas, changed(stored, change), unreadable),
+      validated(this.#schemas, valuesAfter(stored, change), unreadable),
       `publish ${this.#path}: schema validation did not finish`,
       mutation,
       this.#client.requestTimeoutMs,
@@ -334,7 +334,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     }
     if (stored.schema !== undefined) {
       const check = await compileSchema(parsed(stored.schema.text));
-      this.#assertValid("publish", check(Object.fromEntries(changed(stored, change))));
+      this.#assertValid("publish", check(Object.fromEntries(valuesAfter(stored, change))));
     }
     const published = publication(this.#paths, stored, change, note);
     if ("tooLarge" in published) throw new TooLarge(`publish: ${published.tooLarge}`);

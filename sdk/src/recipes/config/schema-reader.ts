@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import { configBounds, documentName } from "#common/recipes/configurations";
+import { configBounds, documentNamePattern } from "#common/recipes/configurations";
 import { BadArgument, unexpected } from "../../arguments/bad-argument.js";
 import { optional, readAt } from "../../arguments/readers.js";
 import type { JsonSchema } from "./schemas.js";
@@ -52,7 +52,7 @@ export function schemas(value: unknown): Readonly<Record<string, StandardSchemaV
   }
   return Object.fromEntries(
     named.map(([name, each]) => {
-      if (documentName.test(name)) return [name, readAt(schema, each, `.${name}`)];
+      if (documentNamePattern.test(name)) return [name, readAt(schema, each, `.${name}`)];
       throw new BadArgument(
         `expected names of up to 64 letters, digits, "_" and "-", got ${JSON.stringify(name.slice(0, 70))}`,
       );

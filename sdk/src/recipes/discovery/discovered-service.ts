@@ -9,7 +9,7 @@ import { Cache } from "../cache/cache.js";
 import type { CacheChange } from "../cache/cache-update.js";
 import { fallbackOf } from "../cache/fallback.js";
 import { Freshness } from "../cache/freshness.js";
-import type { CachedClient } from "../cache/subtree-feed.js";
+import type { CacheSource } from "../cache/subtree-feed.js";
 import { discoveredServiceCalls } from "./arguments.js";
 import { Ejections } from "./ejections.js";
 import { idOf, instanceFrom, type ServiceInstance } from "./instance.js";
@@ -80,14 +80,14 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
 
   /** See `Quorate.discover`. */
   static async open(
-    client: CachedClient,
+    client: CacheSource,
     service: string,
     options: DiscoverOptions,
   ): Promise<DiscoveredService> {
     const saved = fallbackOf(service, options);
     const cache = await Cache.open(client, service, options, saved !== undefined);
     const discovered = new DiscoveredService(service, cache, options.keepLastMs ?? 0, saved);
-    discovered.#freshness.home ??= client.historyId;
+    discovered.#freshness.homeHistory ??= client.historyId;
     return discovered;
   }
 
@@ -215,7 +215,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
     const found = this.#cache.entries().flatMap((entry) => this.#instanceIn(entry) ?? []);
     const isNew = !this.#freshness.continues(this.#history);
     this.#isInSync = !isNew || (this.#freshness.isLoaded && (found.length > 0 || this.#instances.size === 0));
-    this.#freshness.keeps(!this.#isInSync);
+    this.#freshness.setKeeping(!this.#isInSync);
     if (!this.#isInSync) return;
     if (isNew && areInUse) void this.#awaitReturn();
     // The instances of a cluster that the reader has left again have not expired: they were never its own.

@@ -6,7 +6,7 @@ import { Deadline } from "../../process/deadline.js";
 import { Handle } from "../../process/handle.js";
 import { throwIfAborted, within } from "../../process/timeout.js";
 import { Cache } from "../cache/cache.js";
-import type { CachedClient } from "../cache/subtree-feed.js";
+import type { CacheSource } from "../cache/subtree-feed.js";
 import { PersistentKey } from "../discovery/persistent-key.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
@@ -85,7 +85,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
 
   /** See `Quorate.partitions`. */
   static async join(
-    client: CachedClient,
+    client: CacheSource,
     sessions: SessionSource,
     root: string,
     partitions: number,

@@ -20,7 +20,7 @@ export async function children(request: JsonObject, reader: Reader): Promise<Jso
     uncounted: true,
   };
   const { nodes, more, revision } = await (directory === wholeStore
-    ? pathless(options, reader)
+    ? listPathless(options, reader)
     : reader.list(directory, options));
   return {
     nodes: nodes.map(({ path, entry, childCount }) => ({
@@ -34,7 +34,7 @@ export async function children(request: JsonObject, reader: Reader): Promise<Jso
   };
 }
 
-async function pathless(options: ListOptions, reader: Reader): Promise<Listed> {
+async function listPathless(options: ListOptions, reader: Reader): Promise<Listed> {
   let revision = 0;
   const list = async (after: string): Promise<Listed> => {
     const page = await reader.list(wholeStore, { ...options, recursive: true, after });

@@ -3,14 +3,14 @@ import { parseJson } from "@quorate/common/json";
 import {
   type Change,
   type ConfigTransaction,
-  changed,
   publication,
   rollbackChange,
   schemaChange,
+  valuesAfter,
 } from "@quorate/common/recipes/config-publication";
 import { parseEdited } from "@quorate/common/recipes/config-rules";
 import { type ConfigEntry, readStoredState, type StoredState } from "@quorate/common/recipes/config-state";
-import { ConfigPaths, configBounds, documentName } from "@quorate/common/recipes/configurations";
+import { ConfigPaths, configBounds, documentNamePattern } from "@quorate/common/recipes/configurations";
 import { KVService } from "@quorate/proto";
 import { RequestError } from "../../operations/errors.js";
 import { checkConfig } from "./config-check.js";
@@ -79,7 +79,7 @@ export async function publishConfig(request: JsonObject, reader: Reader): Promis
 }
 
 async function validate(stored: StoredState, change: Change, schema: string | undefined): Promise<void> {
-  const documents = Object.fromEntries(changed(stored, change));
+  const documents = Object.fromEntries(valuesAfter(stored, change));
   const replacedFlags = change.get("flags") === undefined ? undefined : stored.documents.get("flags")?.value;
   const blocks = (name: string): boolean => !change.has(name) && !stored.textKeys.includes(name);
   const unreadable = change.size === 0 ? [] : stored.issues.filter(({ document }) => blocks(document));
@@ -151,7 +151,7 @@ function editIn(given: JsonValue): Edit {
 function documentIn({ path, text }: Edit, paths: ConfigPaths): [name: string, value: unknown] {
   const name = path.slice(path.lastIndexOf("/") + 1);
   if (paths.document(name) !== path) throw invalid(`${path} is not in this configuration`);
-  if (!documentName.test(name)) {
+  if (!documentNamePattern.test(name)) {
     throw invalid(
       `the name of a document has up to 64 letters, digits, "_" and "-": ${JSON.stringify(name)}`,
     );
@@ -160,8 +160,8 @@ function documentIn({ path, text }: Edit, paths: ConfigPaths): [name: string, va
 }
 
 function parsed(what: string, text: string): unknown {
-  if (text.length > configBounds.unitsMax) {
-    throw new RequestError("TOO_LARGE", `${what} has more than ${configBounds.unitsMax} characters`);
+  if (text.length > configBounds.jsonLengthMax) {
+    throw new RequestError("TOO_LARGE", `${what} has more than ${configBounds.jsonLengthMax} characters`);
   }
   const result = parseEdited(what, text);
   if ("problem" in result) throw invalid(result.problem);

@@ -22,7 +22,7 @@ function sending() {
   vi.useFakeTimers();
   const output = new PassThrough().on("error", () => undefined);
   destroyWhenStalled(output);
-  const serving = new Serving({ leader: 1 }, {} as never, { makeLater: (step) => step() });
+  const serving = new Serving({ leader: 1 }, {} as never, { runLater: (step) => step() });
   const response = new LongResponse(WatchResponseSchema, {} as never, "events", []);
   const outcome = serving.send(response, slices, new RequestClient("", "", unlimited), output).then(
     () => "sent",

@@ -13,12 +13,12 @@ import { type Form, measuring, writing } from "./responses/long-writing.js";
 export class Serving {
   readonly #node: Pick<NodeInfo, "leader">;
   readonly #firstRevision: FirstRevision;
-  readonly #pace: Pick<ReadPace, "makeLater">;
+  readonly #pace: Pick<ReadPace, "runLater">;
 
   constructor(
     node: Pick<NodeInfo, "leader">,
     firstRevision: FirstRevision,
-    pace: Pick<ReadPace, "makeLater">,
+    pace: Pick<ReadPace, "runLater">,
   ) {
     this.#node = node;
     this.#firstRevision = firstRevision;
@@ -65,7 +65,7 @@ export class Serving {
             reject(thrown);
           }
         };
-        this.#pace.makeLater(next, (failure) => reject(errorOf(failure)), client);
+        this.#pace.runLater(next, (failure) => reject(errorOf(failure)), client);
       });
     while (!(await step())) {
       await drained(output);

@@ -45,7 +45,7 @@ export class SessionReplies {
     this.#queuedMs = queuedMs;
     this.#state = state;
     this.#sent = sent;
-    this.#outflow = new Outflow(stream, unsent, () => this.#readOn());
+    this.#outflow = new Outflow(stream, unsent, () => this.#holdForPaging());
   }
 
   /** Runs `read` now or, if the client has too many unread responses, once the stream drains. */
@@ -139,7 +139,7 @@ export class SessionReplies {
    * Runs the reads that waited for the stream to drain, for a few milliseconds per event-loop iteration,
    * until it is blocked again. The time limit is needed because a slow list can have a short response.
    */
-  #readOn(): void {
+  #holdForPaging(): void {
     if (this.#isReadingOn) return;
     const waiting = this.#waitingReads;
     const untilMs = performance.now() + bounds.readsTurnMs;
@@ -151,7 +151,7 @@ export class SessionReplies {
     this.#isReadingOn = true;
     setImmediate(() => {
       this.#isReadingOn = false;
-      this.#readOn();
+      this.#holdForPaging();
     });
   }
 }

@@ -238,7 +238,7 @@ it("replies sent to several clients in one iteration are not mixed up", async ()
   await eventually(() => begun === names.length);
   for (const name of names) {
     node.state.run(put(`/d/${name}`, name.repeat(100)));
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
   }
   await eventually(() => told.size === names.length);
   expect([...told].sort()).toEqual(names.map((name) => [name, name.repeat(100)]));
@@ -260,9 +260,9 @@ describe("a watch stream", () => {
     expect(replies.map(({ reply }) => reply.case)).toEqual(["ended", "created"]);
     expect(node.watches.count).toBe(1);
     node.state.run(put("/first/a"));
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
     node.state.run(put("/second/a"));
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
     await eventually(() => replies.length === 3);
     expect(replies.at(-1)?.reply).toMatchObject({
       case: "events",
@@ -335,7 +335,7 @@ describe("a watch stream", () => {
     expect(codes).toEqual(["UNAVAILABLE", "HISTORY_CHANGED", "created"]);
     expect(replies[2]?.historyId).toBe("aa");
     node.state.run(put("/d/b"));
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
     await eventually(() => replies.length === 4);
     expect(replies[3]).toMatchObject({ watchId: 3n, historyId: "aa" });
     call.cancel();
@@ -358,13 +358,13 @@ describe("a watch stream", () => {
     }
     await eventually(() => replies.length === watches.length);
     node.state.run(put("/d/a"));
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
     await eventually(() => replies.length >= watches.length + 3);
     const told = replies.slice(watches.length).map(({ watchId, alsoFor }) => [watchId, ...alsoFor]);
     expect(told).toEqual([[1n], [2n], [3n, 4n, 5n]]);
     // A cancelled watch receives its pending events before the cancellation.
     node.state.run(put("/d/a"));
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
     call.write(request({ case: "cancel", value: { watchId: 4n } }));
     await eventually(() => replies.length === watches.length + 7);
     const ofOne = replies.filter(({ watchId, alsoFor }) => watchId === 4n || alsoFor.includes(4n));
@@ -413,7 +413,7 @@ describe("a watch stream", () => {
     // "current".
     for (const fresh of node.waiting) fresh();
     node.state.run(put("/d/a"));
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
     await eventually(() => replies.length === 3);
     expect(replies.map(({ reply }) => [reply.case, reply.value])).toMatchObject([
       ["created", { revision: 0n }],
@@ -432,7 +432,7 @@ describe("a watch stream", () => {
     await eventually(() => replies.length === 1);
     node.state.turnOn("root");
     node.state.by("root", put("/d/a"));
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
     expect((await ended).metadata.get("quorate-error")).toEqual(["UNAUTHENTICATED"]);
     expect(replies.map(({ reply }) => reply.case)).toEqual(["created"]);
   });
@@ -494,7 +494,7 @@ describe("a watch stream", () => {
     );
     await eventually(() => replies.length === 1);
     node.state.run({ kind: "delete", key: "/d", end: undefined, subtree: true, returnPrevious: false });
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
     await eventually(() => {
       const last = replies.at(-1)?.reply;
       return last?.case === "events" && !last.value.more;
@@ -577,7 +577,7 @@ describe("a watch stream whose client does not read", () => {
     await eventually(() => replies.length === 1);
     expect(node.watches.count).toBe(2);
     node.state.run(put("/e/a"));
-    finish(node.watches.changed(node.state.applied.changes));
+    finish(node.watches.dispatch(node.state.applied.changes));
     await eventually(() => replies.length === 2);
     stalled.cancel();
     await eventually(() => node.watches.count === 1);

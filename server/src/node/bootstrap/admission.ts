@@ -1,4 +1,4 @@
-import type { Admission } from "../../transport/handshake.js";
+import type { AdmissionState } from "../../transport/handshake.js";
 import type { MemberList } from "../members/member-list.js";
 import type { NodeOptions } from "../node-options.js";
 import type { StartCheck } from "./start-check.js";
@@ -13,8 +13,8 @@ export function admissionOf(
   startCheck: StartCheck,
   waitReason: () => string | undefined,
   leader: () => number,
-  onForeignCaller: Admission["onForeignCaller"],
-): Admission {
+  onForeignCaller: AdmissionState["onForeignCaller"],
+): AdmissionState {
   const { clusterId, memberId } = identity;
   return {
     clusterId,

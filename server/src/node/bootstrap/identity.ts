@@ -49,13 +49,13 @@ function founderIdentity(options: ServerOptions): Identity {
  * Returns the identity stored in the data directory, or undefined if the directory is new.
  * @throws UnusableDataDirectory if the directory belongs to another node or can no longer be used.
  */
-export function knownIdentity(directory: DataDirectory, options: ServerOptions): Identity | undefined {
+export function loadIdentity(directory: DataDirectory, options: ServerOptions): Identity | undefined {
   const { path, identityFile } = directory;
   if (!identityFile.exists) return undefined;
   const identity = identityFile.read();
   const { name, initialCluster, clusterToken } = options;
   const member = memberLabel(identity);
-  const unused =
+  const emptyHint =
     identity.standing === "fresh"
       ? "; the node never joined that cluster, so you can also empty the directory"
       : "";
@@ -65,13 +65,13 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
     const clusterId = clusterIdOf(clusterToken, initialCluster);
     if (clusterId !== identity.clusterId) {
       throw new UnusableDataDirectory(
-        `${path} belongs to another cluster (${idText(identity.clusterId)}, this one is ${idText(clusterId)}), as its ${member}: check --initial-cluster names and --cluster-token, or use another --data-dir${unused}`,
+        `${path} belongs to another cluster (${idText(identity.clusterId)}, this one is ${idText(clusterId)}), as its ${member}: check --initial-cluster names and --cluster-token, or use another --data-dir${emptyHint}`,
       );
     }
   }
   if (identity.name !== name) {
     throw new UnusableDataDirectory(
-      `${path} belongs to node "${identity.name}", not to "${name}" (${member}): use another --data-dir${unused}`,
+      `${path} belongs to node "${identity.name}", not to "${name}" (${member}): use another --data-dir${emptyHint}`,
     );
   }
   switch (identity.standing) {
@@ -119,15 +119,15 @@ export async function establishIdentity(
     const { name, clientAdvertise: clientEndpoint, join: endpoints, commandFormat: level } = options;
     // If the node was first started with --initial-cluster instead of --join, the directory holds an initial
     // member's identity that was never used. Discard it.
-    const isFounders = known !== undefined && known.founders.length > 0;
-    if (isFounders) {
+    const wasFounder = known !== undefined && known.founders.length > 0;
+    if (wasFounder) {
       logger.warn(
         { directory: directory.path },
         `forgetting ${memberLabel(known)}, which never joined the cluster`,
       );
       emptyDataDirectory(directory, known);
     }
-    const before = isFounders ? undefined : known;
+    const before = wasFounder ? undefined : known;
     return await joinCluster({ name, clientEndpoint, endpoints, dialling, level }, directory, before, logger);
   }
   if (known !== undefined && known.founders.length > 0) return known;
@@ -176,10 +176,10 @@ function warnOfIgnoredOptions(
  * Returns the stored identity, updated for a new process start. A node opens a `disowned` directory only if
  * that mark is mistaken, so the start clears it.
  */
-export function started(read: Identity): Identity {
-  const nonces = [newNonce(), ...read.nonces].slice(0, NONCES_MAX);
-  const standing = read.standing === "disowned" ? "formed" : read.standing;
-  return { ...read, standing, starts: read.starts + 1, nonces };
+export function withNewStart(previous: Identity): Identity {
+  const nonces = [newNonce(), ...previous.nonces].slice(0, NONCES_MAX);
+  const standing = previous.standing === "disowned" ? "formed" : previous.standing;
+  return { ...previous, standing, starts: previous.starts + 1, nonces };
 }
 
 /**
@@ -200,10 +200,14 @@ export function latestStartOf({ identityFile }: DataDirectory): string {
  * any peer.
  * @throws UnusableDataDirectory if another process has used the directory since it was read.
  */
-export function recordStart({ path, identityFile }: DataDirectory, read: Identity, now: Identity): void {
+export function recordStart(
+  { path, identityFile }: DataDirectory,
+  previous: Identity,
+  updated: Identity,
+): void {
   const { incarnation, standing, starts } = identityFile.read();
-  if (incarnation !== read.incarnation || standing !== read.standing || starts !== read.starts) {
+  if (incarnation !== previous.incarnation || standing !== previous.standing || starts !== previous.starts) {
     throw new UnusableDataDirectory(`${path} was in use by another process until now: start this node again`);
   }
-  identityFile.write(now);
+  identityFile.write(updated);
 }

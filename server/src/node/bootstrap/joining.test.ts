@@ -14,7 +14,7 @@ import { pino } from "pino";
 import { afterEach, expect, it } from "vitest";
 import { openDataDirectory } from "../../storage/data-directory.js";
 import { plainDialling } from "../../transport/dialling.js";
-import { recordStart, started } from "./identity.js";
+import { recordStart, withNewStart } from "./identity.js";
 import { joinCluster } from "./joining.js";
 
 const logger = pino({ level: "silent" });
@@ -52,10 +52,10 @@ it("a node resumes joining after a crash between its first start and its partici
   };
   const first = openDataDirectory(folder);
   const joined = await joinCluster(options, first, undefined, logger);
-  recordStart(first, joined, started(joined));
+  recordStart(first, joined, withNewStart(joined));
 
   const noted = first.identityFile.read();
   const again = await joinCluster(options, first, noted, logger);
-  recordStart(first, again, started(again));
+  recordStart(first, again, withNewStart(again));
   expect(first.identityFile.read()).toMatchObject({ memberId: 4, standing: "fresh", starts: 2 });
 });

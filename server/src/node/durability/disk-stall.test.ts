@@ -11,7 +11,7 @@ function stalled(self: number, count = 3) {
   const transfer = vi.spyOn(raft, "transferLeadership");
   const progress = { isWriterStalled: false, applyPendingMs: 0 };
   const stall = new DiskStall({
-    progress,
+    stateProgress: progress,
     raft,
     memberList: { priorityOf: (id) => id },
     logger: pino({ level: "silent" }),

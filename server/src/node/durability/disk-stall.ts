@@ -30,7 +30,7 @@ export interface DiskStallParts {
     "status" | "applicableIndex" | "isLeader" | "followers" | "transferLeadership" | "reportDisk"
   >;
   readonly memberList: Pick<MemberList, "priorityOf">;
-  readonly progress: Pick<StateProgress, "isWriterStalled" | "applyPendingMs">;
+  readonly stateProgress: Pick<StateProgress, "isWriterStalled" | "applyPendingMs">;
   readonly logger: Logger;
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
@@ -61,10 +61,10 @@ export class DiskStall implements Part {
   }
 
   tick(_nowMs: number, ticks = 1): void {
-    const { raft, progress, tickMs, electionTimeoutMs } = this.#parts;
+    const { raft, stateProgress, tickMs, electionTimeoutMs } = this.#parts;
     this.#clockMs += ticks * tickMs;
     const lagMs = this.#measure();
-    const { isWriterStalled } = progress;
+    const { isWriterStalled } = stateProgress;
     raft.reportDisk(
       isWriterStalled || lagMs >= FOLLOWER_LAG_TIMEOUTS * electionTimeoutMs ? "stalled" : "working",
     );
@@ -72,7 +72,7 @@ export class DiskStall implements Part {
     if (!raft.isLeader) return;
     if (lagMs >= LEADER_LAG_TIMEOUTS * electionTimeoutMs) this.#handOver("a sync of the log", lagMs);
     else if (isWriterStalled && this.#clockMs >= this.#nextStateTransferMs) {
-      const successor = this.#handOver("a write of the state", Math.round(progress.applyPendingMs));
+      const successor = this.#handOver("a write of the state", Math.round(stateProgress.applyPendingMs));
       if (successor === undefined) return;
       this.#tried.add(successor);
       this.#nextStateTransferMs = this.#clockMs + LAG_TIMEOUTS_MAX * electionTimeoutMs;

@@ -13,7 +13,7 @@ export interface LogQueueParts {
   readonly turns: Pick<Turns, "guardAndSchedule">;
   readonly send: (messages: readonly Outgoing[]) => void;
   /** Undefined when tracing is off. */
-  readonly traced?: Pick<TracedEntries, "writing"> | undefined;
+  readonly tracing?: Pick<TracedEntries, "writing"> | undefined;
 }
 
 /** A group of changes made durable by one sync, and the messages waiting for it. */
@@ -131,8 +131,8 @@ export class LogQueue {
     const [group] = this.#groups;
     if (group === undefined || this.#syncing !== undefined) return;
     this.#syncing = group;
-    const { log, turns, traced } = this.#parts;
-    const written = traced?.writing(group.entries);
+    const { log, turns, tracing } = this.#parts;
+    const written = tracing?.writing(group.entries);
     const beganMs = performance.now();
     const done = (error: unknown): void =>
       turns.guardAndSchedule(() => {

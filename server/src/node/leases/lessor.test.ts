@@ -29,7 +29,7 @@ function leading(
   const proposed: Proposed[] = [];
   const keeper = new Lessor({
     self: 1,
-    raft: { leader: 1, term: 1, leadsUpToDate: true, isConfirmedBy: (_from, term) => term === 1 },
+    raft: { leader: 1, term: 1, isCaughtUpLeader: true, isConfirmedBy: (_from, term) => term === 1 },
     state: t,
     memberList: { understands: () => true },
     requests: { read, proposeOfLeases: (command, settled) => proposed.push({ command, settled }) },
@@ -253,9 +253,9 @@ test("a keepalive is answered early, and only once, if no unapplied entry up to 
   };
   const { keeper } = leading(t, read, { revocations: { scan: () => ++scannedIndex, has: () => false } });
   const answers = [renew(keeper, [other]), renew(keeper, [lease]), renew(keeper, [99])];
-  expect(keeper.renewAhead()).toBe(true);
+  expect(keeper.renewBeforeApply()).toBe(true);
   expect(answers).toEqual([[], [], []]);
-  expect(keeper.renewAhead()).toBe(false);
+  expect(keeper.renewBeforeApply()).toBe(false);
   // The other two must wait: clearing a checkpoint needs a log entry, and an unapplied entry may grant the
   // unknown lease.
   expect(answers).toEqual([[[50_000]], [], []]);
@@ -265,11 +265,11 @@ test("a keepalive is answered early, and only once, if no unapplied entry up to 
 
 test("a leader deposed while applying an entry does not answer keepalives early", () => {
   const { t, other } = checkpointed();
-  const raft = { leader: 1, term: 1, leadsUpToDate: true };
+  const raft = { leader: 1, term: 1, isCaughtUpLeader: true };
   const { keeper } = leading(t, (_fresh, _ofLeases, confirmed) => confirmed?.(0), { raft });
   const answers = renew(keeper, [other]);
-  Object.assign(raft, { leader: 2, term: 2, leadsUpToDate: false });
-  keeper.renewAhead();
+  Object.assign(raft, { leader: 2, term: 2, isCaughtUpLeader: false });
+  keeper.renewBeforeApply();
   expect(answers).toEqual([]);
 });
 

@@ -23,7 +23,7 @@ type Message = Extract<PeerMessage["message"], { case: "renewLeases" | "renewLea
 export interface LessorParts {
   /** This node's member ID. */
   readonly self: number;
-  readonly raft: Pick<Raft, "leader" | "term" | "leadsUpToDate" | "isConfirmedBy">;
+  readonly raft: Pick<Raft, "leader" | "term" | "isCaughtUpLeader" | "isConfirmedBy">;
   readonly state: Pick<StateKeeper, "machine">;
   readonly memberList: Pick<MemberList, "understands">;
   readonly requests: Pick<Requests, "read" | "proposeOfLeases">;
@@ -141,7 +141,7 @@ export class Lessor implements Part {
       if (!peek) this.#clock.renewalEnded(ids, term);
       // Start the lease timers if needed: a new leader may become up to date through the same read that
       // confirms its first renewals.
-      if (raft.leadsUpToDate) this.lead();
+      if (raft.isCaughtUpLeader) this.lead();
       if (failure !== undefined) done(failure);
       else if (!this.#clock.isRunning) done(noQuorum);
       else if (peek) done(ids.map((id) => this.#clock.remaining(id, performance.now())));
@@ -160,7 +160,7 @@ export class Lessor implements Part {
    * the keepalive arrived and knows every expiry of its term, so only a revocation can have ended the lease.
    * Any keepalive that is in doubt waits for its read index to be applied.
    */
-  renewAhead(): boolean {
+  renewBeforeApply(): boolean {
     if (this.#confirmed.size === 0) return false;
     const clock = this.#clock;
     const { raft, self, revocations } = this.#parts;

@@ -17,17 +17,17 @@ function told(revision: number): number {
 }
 
 it("holds a revision between page requests, and releases it when they stop", () => {
-  held.readOn(7, 0);
-  held.readOn(9, 0);
+  held.holdForPaging(7, 0);
+  held.holdForPaging(9, 0);
   expect(held.oldest(historyHeldMs - 1)).toBe(7);
-  held.readOn(9, historyHeldMs - 1);
+  held.holdForPaging(9, historyHeldMs - 1);
   expect(held.oldest(historyHeldMs)).toBe(9);
   expect(held.oldest(2 * historyHeldMs)).toBe(none);
 });
 
 it("holds the oldest revision being read, however many newer ones are read", () => {
-  held.readOn(1, 0);
-  for (let revision = 2; revision < 4 * historyHeldMax; revision++) held.readOn(revision, 1);
+  held.holdForPaging(1, 0);
+  for (let revision = 2; revision < 4 * historyHeldMax; revision++) held.holdForPaging(revision, 1);
   expect(held.oldest(2)).toBe(1);
 });
 
@@ -40,7 +40,7 @@ it("holds a revision without a time limit until its reader releases it", () => {
 
 it("the leader holds a revision that is read at a follower until the follower releases it", () => {
   const follower = new HeldHistory();
-  follower.readOn(7, 0);
+  follower.holdForPaging(7, 0);
   held.record(2, told(follower.own(0)), 0);
   held.record(3, 0, 0);
   expect(held.oldest(0)).toBe(7);

@@ -34,7 +34,7 @@ export class HeldHistory {
   }
 
   /** Records that a page was read at `revision` and that more pages will follow. */
-  readOn(revision: number, nowMs: number): void {
+  holdForPaging(revision: number, nowMs: number): void {
     this.#dropEnded(nowMs);
     this.#readings.set(revision, nowMs);
     // The newest hold can be dropped, because the older ones also protect its revision.

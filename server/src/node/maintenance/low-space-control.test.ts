@@ -28,7 +28,7 @@ function leader(voters: number) {
       }));
   const raft: LowSpaceParts["raft"] & LowSpaceHandOverParts["raft"] = {
     configuration: { members: ids.map((id) => ({ id, name: `n${id}`, address: "", role: "voter" })) },
-    leadsUpToDate: true,
+    isCaughtUpLeader: true,
     followers,
     isSilent: (id) => down.has(id),
     transferLeadership: (to): ReturnType<Raft["transferLeadership"]> => {

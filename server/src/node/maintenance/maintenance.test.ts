@@ -39,7 +39,7 @@ function leader(parts: Partial<MaintenanceParts> = {}): Maintenance {
       logEntriesKept: 1_000,
       logBytesKept: 1_000_000,
     },
-    raft: { leadsUpToDate: true },
+    raft: { isCaughtUpLeader: true },
     log: { start: () => position, startKeeping: () => 0, term: () => 1 },
     logQueue: { cut: () => undefined },
     state: {

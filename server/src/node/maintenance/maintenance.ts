@@ -20,7 +20,7 @@ import { RepeatedProposal } from "./repeated-proposal.js";
 export interface MaintenanceParts {
   readonly options: Pick<NodeOptions, "spaceBytesMax" | keyof HistoryRetention | keyof LogRetention> &
     Partial<Pick<NodeOptions, "txnOperationsMax" | "valueBytesMax">>;
-  readonly raft: Pick<Raft, "leadsUpToDate">;
+  readonly raft: Pick<Raft, "isCaughtUpLeader">;
   readonly log: Pick<LogStore, "start" | "startKeeping" | "term">;
   readonly logQueue: Pick<LogQueue, "cut">;
   readonly state: Pick<StateKeeper, "machine"> & {
@@ -82,7 +82,7 @@ export class Maintenance implements Part {
 
   tick(nowMs: number): void {
     this.#parts.sender.tick(nowMs);
-    if (this.#parts.raft.leadsUpToDate) {
+    if (this.#parts.raft.isCaughtUpLeader) {
       // Check on every tick. Until these proposals are applied, responses carry no history ID and the store's
       // limits are not enforced.
       this.#historyId.tick();
@@ -94,7 +94,7 @@ export class Maintenance implements Part {
       if (this.#parts.understood(levelOf("valueTable"))) flusher.separateValues();
       flusher.requestSync();
       this.#cutLog();
-      if (this.#parts.raft.leadsUpToDate) this.#compact(nowMs);
+      if (this.#parts.raft.isCaughtUpLeader) this.#compact(nowMs);
     }
   }
 
@@ -104,7 +104,7 @@ export class Maintenance implements Part {
     const { machine } = this.#parts.state;
     // Retry a failed compaction at the next interval, not in every event-loop iteration.
     if (machine.compactedRevision < this.#compactionTarget) return;
-    if (machine.compactedRevision < this.#compactionGoal && this.#parts.raft.leadsUpToDate) {
+    if (machine.compactedRevision < this.#compactionGoal && this.#parts.raft.isCaughtUpLeader) {
       this.#compact(nowMs);
       return;
     }
@@ -116,7 +116,7 @@ export class Maintenance implements Part {
     const isWorthIt =
       historyBytes >= (1 - bounds.spaceFullRatio) * spaceBytesMax ||
       machine.curableNoSpaceRevision > machine.compactedRevision;
-    if (isTight && isWorthIt && this.#parts.raft.leadsUpToDate) this.#compact(nowMs);
+    if (isTight && isWorthIt && this.#parts.raft.isCaughtUpLeader) this.#compact(nowMs);
   }
 
   /** Called when the leader or term changes, which may lose pending proposals. */

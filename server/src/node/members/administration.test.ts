@@ -1,7 +1,7 @@
 import type { AdministerResponse } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import type { Configuration, Raft } from "../../raft/index.js";
-import { removal } from "../../transport/handshake.js";
+import { removalRejection } from "../../transport/handshake.js";
 import type { PeerLink } from "../../transport/peer-link.js";
 import { noQuorum } from "../failure.js";
 import type { ReadCallback } from "../requests/reads.js";
@@ -204,7 +204,7 @@ describe("a removal", () => {
     expect(atLeader.answers).toHaveLength(1);
 
     const refused = asked(removalOf("n2"), { self: 2 });
-    const refusal = removal(CLUSTER, 2);
+    const refusal = removalRejection(CLUSTER, 2);
     refused.handleForwarded[0]?.(Object.assign(new Error(refusal.details), refusal));
     await turn();
     expect(refused.answers).toEqual([{ kind: "done", memberId: 2 }]);

@@ -28,7 +28,7 @@ class Leader {
   #nowMs = 0;
   readonly autopilot = new Autopilot({
     raft: {
-      leadsUpToDate: true,
+      isCaughtUpLeader: true,
       followers: () => [this.learner, ...this.#voters],
       configuration: this.#configuration,
     },

@@ -8,7 +8,7 @@ import { SteadyMembers } from "./steady-members.js";
 
 /** The dependencies of `Autopilot`. */
 export interface AutopilotParts {
-  readonly raft: Pick<Raft, "leadsUpToDate" | "followers" | "configuration">;
+  readonly raft: Pick<Raft, "isCaughtUpLeader" | "followers" | "configuration">;
   readonly memberList: Pick<MemberList, "seeksVote">;
   readonly administration: Pick<Administration, "change">;
   /** Milliseconds of silence after which a voter may be removed; 0 for never. */
@@ -58,7 +58,7 @@ export class Autopilot implements Part {
 
   tick(nowMs: number): void {
     const { raft, memberList, removeDeadAfterMs } = this.#parts;
-    if (!raft.leadsUpToDate) return;
+    if (!raft.isCaughtUpLeader) return;
     const followers = raft.followers();
     const those = (are: (follower: FollowerStatus) => boolean) => followers.filter(are).map(({ id }) => id);
     this.#ready.observe(

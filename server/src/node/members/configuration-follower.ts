@@ -38,7 +38,7 @@ export class ConfigurationFollower implements Part {
    * Links follow the configuration in effect, committed or not (thesis, section 4.1). A joining node has no
    * configuration yet, and learns of its peers from their calls.
    */
-  link(): void {
+  updateLinks(): void {
     const { raft, memberList, outbox } = this.#parts;
     const { peers } = outbox;
     if (peers === undefined) return;

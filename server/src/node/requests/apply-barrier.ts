@@ -12,21 +12,21 @@ const READS_AT_ONCE = 64;
  */
 export class ApplyBarrier implements Part {
   #waiting: ReadCallback[] = [];
-  #isApplied = true;
+  #isOpen = true;
 
   /** Whether the last entry is fully applied and all parts of the node have been notified. */
-  get isApplied(): boolean {
-    return this.#isApplied;
+  get isOpen(): boolean {
+    return this.#isOpen;
   }
 
   /** Marks an entry as partly applied. */
   begin(): void {
-    this.#isApplied = false;
+    this.#isOpen = false;
   }
 
   /** Called once the entry is applied. Runs the queued reads, in steps, before the next entry may begin. */
   *ending(): Generator<void, void> {
-    this.#isApplied = true;
+    this.#isOpen = true;
     while (this.#waiting.length > 0) {
       for (const read of this.#waiting.splice(0, READS_AT_ONCE)) read();
       yield;
@@ -35,7 +35,7 @@ export class ApplyBarrier implements Part {
 
   /** Runs a read now, or once the current entry is applied. */
   add(read: ReadCallback): void {
-    if (this.#isApplied) read();
+    if (this.#isOpen) read();
     else if (this.#waiting.length < bounds.pendingReadsMax) this.#waiting.push(read);
     else read(overloaded("reads waiting for a large change to finish", bounds.pendingReadsMax));
   }

@@ -23,7 +23,7 @@ export interface ProposalRouteParts {
   readonly proposals: Proposals;
   readonly outbox: Pick<PeerOutbox, "queue">;
   /** Undefined when tracing is off. */
-  readonly traced?: TracedEntries | undefined;
+  readonly tracing?: TracedEntries | undefined;
 }
 
 /**
@@ -56,7 +56,7 @@ export class ProposalRoute {
         if (!proposal.accepted) proposals.fail(id, failureOf(proposal.reason));
         else if (traces !== undefined) {
           const commits = traces.map((trace) => trace.step("commit"));
-          this.#parts.traced?.appended(proposal.index, commits);
+          this.#parts.tracing?.appended(proposal.index, commits);
         }
       }
     } else if (leader === 0) {
@@ -101,7 +101,7 @@ export class ProposalRoute {
     for (const [at, bytes] of batches.entries()) {
       const proposal = this.#parts.raft.propose(bytes);
       if (proposal.accepted) {
-        if (traces !== undefined && at === 0) this.#parts.traced?.appendedFor(proposal.index, traces);
+        if (traces !== undefined && at === 0) this.#parts.tracing?.appendedFor(proposal.index, traces);
         continue;
       }
       // Batches are appended without decoding. A rejected batch is decoded only to get its ID.

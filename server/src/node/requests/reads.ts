@@ -104,7 +104,7 @@ export class Reads implements Part {
    * Reports read indexes to the reads that have a `Confirmed` callback. It does not serve the reads, so
    * `receive` must be called afterwards.
    */
-  announce(states: readonly ReadState[]): void {
+  reportIndexes(states: readonly ReadState[]): void {
     for (const { context, index } of states) {
       if (index === undefined) continue;
       for (const confirmed of this.#attempts.get(context)?.listeners.splice(0) ?? []) confirmed(index);

@@ -98,7 +98,7 @@ export class Requests {
   readAt(revision: number, waitMs: number, done: ReadCallback): void {
     const { turns, state, revisionWaits, applyBarrier } = this.#parts;
     if (turns.isStopped) done(stopping);
-    else if (!applyBarrier.isApplied)
+    else if (!applyBarrier.isOpen)
       applyBarrier.add((failure) => (failure ? done(failure) : this.readAt(revision, waitMs, done)));
     else if (state.revision >= revision) done();
     else revisionWaits.add(revision, performance.now() + waitMs, done);

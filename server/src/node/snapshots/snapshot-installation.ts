@@ -20,7 +20,7 @@ export interface SnapshotInstallationParts {
    */
   readonly state: Pick<StateKeeper, "appliedIndex" | "historyId" | "machine" | "verify" | "prepareInstall">;
   /** Notifies the parts of the node. */
-  readonly order: Pick<PartEvents, "installed">;
+  readonly events: Pick<PartEvents, "installed">;
   readonly turns: Turns;
   readonly logger: Logger;
 }
@@ -98,7 +98,7 @@ export class SnapshotInstallation {
    * a crash midway leaves a log that ends before the state, and recovery must know that no entries were lost.
    */
   install(snapshot: LogPosition): void {
-    const { log, state, order, logger } = this.#parts;
+    const { log, state, events, logger } = this.#parts;
     const offered = this.#offered;
     if (offered === undefined) throw new Error("no snapshot was received");
     this.#offered = undefined;
@@ -107,7 +107,7 @@ export class SnapshotInstallation {
     offered.replaceState();
     log.reset(snapshot);
     const { revision, hash } = state.machine;
-    order.installed({ index: snapshot.index, revision, hash });
+    events.installed({ index: snapshot.index, revision, hash });
     const lacked = snapshot.index - appliedIndex;
     const reason = `this node lacked ${lacked} entries, and the leader's log begins later`;
     logger.info({ index: snapshot.index, reason }, "installed a snapshot");

@@ -111,7 +111,7 @@ it.each([false, true])(
     const hub = new WatchHub(state);
     const wanted = { recursive: true, previous: true, puts: true, deletes: true, progress: false };
     hub.add({ kind: "path", key: "/k", ...wanted }, KEYS + 1, sink);
-    Array.from(hub.changed(apply(del("/k", { subtree: true })).changes));
+    Array.from(hub.dispatch(apply(del("/k", { subtree: true })).changes));
     expect(events.length).toBeLessThan(KEYS);
     apply(put("/other"));
     if (compacts) apply({ kind: "compact", revision: state.revision });

@@ -139,7 +139,7 @@ export class CatchUp {
         if (watch.nextRevision < this.#history.compactedRevision) this.#exits.compacted(watch);
         else this.#assign(watch);
       }
-      if (sendsPart || budget.ends(1)) yield;
+      if (sendsPart || budget.yieldsBefore(1)) yield;
     }
   }
 

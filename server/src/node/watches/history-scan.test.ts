@@ -34,7 +34,7 @@ function store() {
     firsts.push(first);
     for (const key of keys)
       changes.push({ seq: changes.length + 1, revision, key, entry: undefined, previous: undefined });
-    finish(hub.changed(changes.slice(first)));
+    finish(hub.dispatch(changes.slice(first)));
   };
   const watch = (key: string, from: number) => {
     const spec = { key, recursive: true, previous: false, puts: true, deletes: true, progress: true };

@@ -110,7 +110,7 @@ export class HistoryScan {
     const budget = new StepBudget(bounds.watchCatchUpChangesMax);
     for (const watch of this.#watches.all()) {
       if (watch.nextRevision < compactedRevision) this.#exits.interrupted(watch);
-      if (budget.ends(1)) yield;
+      if (budget.yieldsBefore(1)) yield;
     }
     this.#moveTo(compactedRevision);
   }
@@ -162,11 +162,11 @@ export class HistoryScan {
     const budget = new StepBudget(bounds.watchReplyChangesMax);
     let untilMs = performance.now() + bounds.readsTurnMs;
     for (const watch of this.#due()) {
-      const { takenCount } = watch;
+      const { pendingCount } = watch;
       watch.seenTo(this.#next - 1);
       if (!watch.flush()) this.#exits.interrupted(watch);
       else if (this.#isAtEnd) this.#exits.caughtUp(watch);
-      if (!budget.ends(1 + takenCount) && performance.now() < untilMs) continue;
+      if (!budget.yieldsBefore(1 + pendingCount) && performance.now() < untilMs) continue;
       yield;
       untilMs = performance.now() + bounds.readsTurnMs;
     }

@@ -104,7 +104,7 @@ function hubOf(): { history: History; hub: WatchHub; apply: (changes: readonly C
   const hub = new WatchHub(history);
   const apply = (changes: readonly Change[]): void => {
     history.changes.push(...changes);
-    finish(hub.changed(changes));
+    finish(hub.dispatch(changes));
   };
   return { history, hub, apply };
 }
@@ -129,7 +129,7 @@ describe("an entry with very many changes", () => {
     hub.add({ ...everything, key: "/2/7", recursive: false }, 2, one);
     const large = revisionOf(2, 3 * bounds.watchCatchUpChangesMax);
     history.changes.push(...large);
-    const steps = hub.changed(large);
+    const steps = hub.dispatch(large);
     expect(steps.next().done).toBe(false);
     expect([early, gone, one].flatMap(({ deliveries }) => deliveries)).toEqual([]);
     hub.remove(leaving);

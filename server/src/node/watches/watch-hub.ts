@@ -26,7 +26,7 @@ export class WatchHub implements Part {
   /** Live watches were offered every change up to this revision. */
   #offeredRevision: number;
   #watchCount = 0;
-  #outlivingCount = 0;
+  #leaderOptionalCount = 0;
   #isEnding = false;
   #nextProgressMs = 0;
 
@@ -48,14 +48,14 @@ export class WatchHub implements Part {
 
   /** The number of watches that end when the node loses its leader. */
   get leaderBoundCount(): number {
-    return this.#watchCount - this.#outlivingCount;
+    return this.#watchCount - this.#leaderOptionalCount;
   }
 
   /** Adds a watch that has seen everything before `nextRevision`. */
   add(spec: WatchSpec, nextRevision: number, sink: WatchSink): Watch {
     const watch = new Watch(spec, nextRevision, sink, this.#previousOf);
     this.#watchCount++;
-    if (watch.outlivesLeader) this.#outlivingCount++;
+    if (watch.outlivesLeader) this.#leaderOptionalCount++;
     if (nextRevision > this.#history.revision) this.#goLive(watch);
     else this.#lagging.start(watch);
     return watch;
@@ -65,7 +65,7 @@ export class WatchHub implements Part {
     if (watch.removed) return;
     watch.removed = true;
     this.#watchCount--;
-    if (watch.outlivesLeader) this.#outlivingCount--;
+    if (watch.outlivesLeader) this.#leaderOptionalCount--;
     this.#lagging.delete(watch);
     this.#touched.delete(watch);
     this.#live.delete(watch);
@@ -75,18 +75,18 @@ export class WatchHub implements Part {
    * Dispatches the changes of one log entry, which are whole revisions, in steps. No other entry may be
    * applied until the last step.
    */
-  *changed(changes: readonly Change[]): Steps<void> {
+  *dispatch(changes: readonly Change[]): Steps<void> {
     // Use the store's revision rather than the last change's, because the revision can be raised without any
     // changes.
     this.#offeredRevision = this.#history.revision;
     if (changes.length === 0 || this.#live.isEmpty) return;
     const budget = new StepBudget(bounds.watchCatchUpChangesMax);
     for (const change of changes) {
-      if (budget.ends(1)) yield;
+      if (budget.yieldsBefore(1)) yield;
       this.#live.offer(change, this.#touched);
     }
     for (const watch of this.#touched) {
-      if (budget.ends(watch.takenCount)) yield;
+      if (budget.yieldsBefore(watch.pendingCount)) yield;
       // The watch need not rescan changes that did not match.
       watch.seenTo(this.#offeredRevision);
       if (!watch.flush()) this.#lag(watch);

@@ -95,7 +95,7 @@ export class Watch {
   }
 
   /** How many changes the next delivery has. */
-  get takenCount(): number {
+  get pendingCount(): number {
     return this.#taken.length;
   }
 

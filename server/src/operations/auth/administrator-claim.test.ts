@@ -31,7 +31,7 @@ class Claimed {
         return () => undefined;
       },
     } as unknown as ClaimParts["node"];
-    const sink = { note: (record: AuditRecord) => void this.records.push(record) };
+    const sink = { append: (record: AuditRecord) => void this.records.push(record) };
     return applyClaim(claim, {
       node,
       logger: pino({ level: "silent" }),

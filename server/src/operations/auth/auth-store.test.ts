@@ -10,8 +10,8 @@ import { nobody } from "./callers.js";
 /** Creates a store, and a helper that counts the event-loop iterations that an operation takes. */
 function storeOf(t: TestMachine) {
   const submit = ({ body }: Command, done: (outcome: unknown) => void) => done(t.run(body));
-  const whole = () => Promise.resolve();
-  const store = new AuthStore({ machine: t.machine, submit, whole } as unknown as AuthNode);
+  const entryApplied = () => Promise.resolve();
+  const store = new AuthStore({ machine: t.machine, submit, entryApplied } as unknown as AuthNode);
   const turnsOf = async (work: Promise<unknown>): Promise<number> => {
     let turns = 0;
     let isDone = false;

@@ -21,13 +21,14 @@ let logins: Logins;
 
 beforeEach(async () => {
   state = new TestMachine();
-  const node: Pick<AuthNode, "machine" | "read" | "whole"> & { submit: unknown; memberList: unknown } = {
-    machine: state.machine,
-    read: (fresh) => fresh(),
-    entryApplied: () => Promise.resolve(),
-    submit: (command: Command, done: Done) => done(state.command(command)),
-    memberList: { understands: () => true },
-  };
+  const node: Pick<AuthNode, "machine" | "read" | "entryApplied"> & { submit: unknown; memberList: unknown } =
+    {
+      machine: state.machine,
+      read: (fresh) => fresh(),
+      entryApplied: () => Promise.resolve(),
+      submit: (command: Command, done: Done) => done(state.command(command)),
+      memberList: { understands: () => true },
+    };
   logins = new Logins(node as AuthNode, new AuthStore(node as AuthNode));
   state.run(put(authKey("role", "all"), authValue<"role">({ administrator: true, rules: [] })));
   for (const [name, ...roles] of [["anna"], ["bert"], ["root", "all"]] as const) {

@@ -18,7 +18,7 @@ export interface LeasesPage {
  */
 export function findLeases(
   node: Pick<Node, "machine">,
-  pace: Pick<ReadPace, "make" | "makeLater">,
+  pace: Pick<ReadPace, "run" | "runLater">,
   client: Client,
   after: LeaseId,
   limit: number,
@@ -34,7 +34,7 @@ export function findLeases(
     const last = part[bounds.searchedLeasesMax - 1];
     if (last === undefined || found.length > limit) {
       done({ kind: "leases", leases: found.slice(0, limit), more: found.length > limit });
-    } else pace.makeLater(() => lookAfter(last.id), done, client);
+    } else pace.runLater(() => lookAfter(last.id), done, client);
   };
-  pace.make(() => lookAfter(after), done, client);
+  pace.run(() => lookAfter(after), done, client);
 }

@@ -39,7 +39,7 @@ export function isOwnerless({ auth }: Pick<StateMachine, "auth">, user: string, 
  */
 export function checkEnd(
   node: Pick<Node, "machine" | "read">,
-  pace: Pick<ReadPace, "make" | "makeLater">,
+  pace: Pick<ReadPace, "run" | "runLater">,
   client: Client,
   id: LeaseId,
   done: (problem?: Problem) => void,
@@ -59,11 +59,11 @@ export function checkEnd(
     const denial = checkKeys(machine, client.user, "delete", keys);
     const last = keys[STEP_KEYS - 1];
     if (denial !== undefined || last === undefined) done(denial);
-    else pace.makeLater(() => lookAfter(last), done, client);
+    else pace.runLater(() => lookAfter(last), done, client);
   };
   // A node that lags may not know the lease yet, or not all of its keys.
   node.read((failure) => {
-    if (failure === undefined) pace.make(() => lookAfter(""), done, client);
+    if (failure === undefined) pace.run(() => lookAfter(""), done, client);
     else done(failure);
   });
 }

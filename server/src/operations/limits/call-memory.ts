@@ -7,7 +7,7 @@ export class CallMemory {
   readonly #onEnd: (ended: () => void) => void;
   /** From the budget for large responses. Paged results have a separate budget. */
   #reservation: Reservation | undefined;
-  #kept: Reservation | undefined;
+  #pagedMemory: Reservation | undefined;
   #awaitsEnd = false;
 
   /**
@@ -25,25 +25,25 @@ export class CallMemory {
 
   /** Whether the response is counted in any budget. */
   get isCounted(): boolean {
-    return this.isReserved || this.#kept !== undefined;
+    return this.isReserved || this.#pagedMemory !== undefined;
   }
 
   /** Holds the memory of a paged result, in place of an earlier one, until the call ends. */
   keep(memory: Reservation): void {
-    this.#kept?.release();
-    this.#kept = memory;
+    this.#pagedMemory?.release();
+    this.#pagedMemory = memory;
     if (this.#awaitsEnd) return;
     this.#awaitsEnd = true;
     this.#onEnd(() => {
       this.#awaitsEnd = false;
-      this.#kept?.release();
+      this.#pagedMemory?.release();
     });
   }
 
   /** Frees the call's memory, so that it can wait for more, or for something else. */
   release(): void {
-    this.#kept?.release();
-    this.#kept = undefined;
+    this.#pagedMemory?.release();
+    this.#pagedMemory = undefined;
     this.#reservation?.release();
     this.#reservation = undefined;
   }

@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import { type Failure, stopping, unawaited } from "../../node/failure.js";
+import { type Failure, readCancelled, stopping } from "../../node/failure.js";
 import type { Client, WriteBacklog } from "../origin.js";
 import { FairQueue } from "./fair-queue.js";
 
@@ -198,7 +198,7 @@ export class RequestScheduler {
     // Only reads are dropped when their client disconnects. A queued write proceeds, just like one already in
     // the log.
     const isDropped = kind === "read" && next.client.isGone;
-    this.#take(queue, isLate ? shedding : isDropped ? unawaited : undefined);
+    this.#take(queue, isLate ? shedding : isDropped ? readCancelled : undefined);
     return true;
   }
 

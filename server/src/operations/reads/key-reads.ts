@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import { type Failure, unawaited } from "../../node/failure.js";
+import { type Failure, readCancelled } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { type Range, type RangeResult, resultBytes, type Steps } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
@@ -11,7 +11,7 @@ import { ListCache } from "./list-cache.js";
 import type { ReadPace } from "./read-pace.js";
 import { pagedBytes, readInSteps } from "./reserved-steps.js";
 import { readingUnpaged, type Selection } from "./unpaged-read.js";
-import { withinMemory } from "./within-memory.js";
+import { endWithinMemory } from "./within-memory.js";
 
 /**
  * The consistency level of a read. `linearizable` sees every previously acknowledged write. A number reads
@@ -38,10 +38,10 @@ export interface UnpagedList {
 /** Reads keys for clients. */
 export class KeyReads {
   readonly #parts: KeyReadsParts;
-  readonly #kept = new ListCache();
-  readonly #defer = deferringValues(
+  readonly #cache = new ListCache();
+  readonly #deferValues = deferringValues(
     () => this.#parts.node.machine,
-    (revision) => this.#parts.node.heldHistory.readOn(revision, performance.now()),
+    (revision) => this.#parts.node.heldHistory.holdForPaging(revision, performance.now()),
   );
 
   constructor(parts: KeyReadsParts) {
@@ -53,19 +53,23 @@ export class KeyReads {
     const { node, pace } = this.#parts;
     const get = (): void => {
       const { machine } = node;
-      end(machine.auth.check(client.user, range) ?? advised(machine.read(range), freshness));
+      end(machine.auth.check(client.user, range) ?? withHint(machine.read(range), freshness));
     };
     const read = (): void => this.#afterApply(end, get);
-    const end = withinMemory<RangeResult>(pace, client, resultBytes, read, (found) => operation.end(found));
-    const readUnlessGone = (): void => (client.isGone ? end(unawaited) : read());
+    const end = endWithinMemory<RangeResult>(pace, client, resultBytes, read, (found) =>
+      operation.end(found),
+    );
+    const readUnlessGone = (): void => (client.isGone ? end(readCancelled) : read());
     this.#whenReadable(operation, freshness, () => {
-      if (node.machine.mayReadStorage(range)) pace.make(read, end, client);
+      if (node.machine.mayReadStorage(range)) pace.run(read, end, client);
       else if (client.whenWritable === undefined) readUnlessGone();
       else client.whenWritable(readUnlessGone);
     });
   }
 
-  /** Reads a list incrementally. Returns as much as fits in one response, or everything if `unpaged` is set. */
+  /**
+   * Reads a list incrementally. Returns as much as fits in one response, or everything if `unpaged` is set.
+   */
   list(
     operation: InFlightOperation<RangeResult>,
     range: Range,
@@ -73,31 +77,31 @@ export class KeyReads {
     unpaged?: UnpagedList,
   ): void {
     const bytesMax = unpaged === undefined ? bounds.responseBytesMax : bounds.unpagedResponseBytesMax;
-    const isCached = unpaged?.selection === undefined;
-    const defer = unpaged?.streamsValues === true ? this.#defer : undefined;
+    const isCacheable = unpaged?.selection === undefined;
+    const defer = unpaged?.streamsValues === true ? this.#deferValues : undefined;
     const { node, pace } = this.#parts;
     const { client } = operation.origin;
     const read = (): void => this.#afterApply(end, list);
     const bytesOf = (found: RangeResult): number => pagedBytes(client, bytesMax, found);
-    const end = withinMemory(pace, client, bytesOf, read, (found) => operation.end(found));
+    const end = endWithinMemory(pace, client, bytesOf, read, (found) => operation.end(found));
     const list = (): void => {
       const denial = node.machine.auth.check(client.user, range);
       if (denial !== undefined) {
         end(denial);
         return;
       }
-      const kept = isCached ? this.#kept.find(node.machine, range, bytesMax) : undefined;
-      if (kept !== undefined) {
-        end(kept);
+      const cached = isCacheable ? this.#cache.find(node.machine, range, bytesMax) : undefined;
+      if (cached !== undefined) {
+        end(cached);
         return;
       }
       const done = (outcome: RangeResult | Problem): void => {
         // A client that lists as of a revision, and gets only part of the list, will ask for the rest as of
         // the same revision.
         const hasRest = outcome.kind === "range" && outcome.more && range.revision !== 0;
-        if (hasRest) node.heldHistory.readOn(range.revision, performance.now());
-        if (outcome.kind === "range" && isCached) this.#kept.keep(node.machine, range, bytesMax, outcome);
-        end(advised(outcome, freshness));
+        if (hasRest) node.heldHistory.holdForPaging(range.revision, performance.now());
+        if (outcome.kind === "range" && isCacheable) this.#cache.keep(node.machine, range, bytesMax, outcome);
+        end(withHint(outcome, freshness));
       };
       const begin = (bytes: number): Steps<RangeResult | Problem> =>
         unpaged === undefined
@@ -105,7 +109,7 @@ export class KeyReads {
           : readingUnpaged(() => node.machine, range, bytes, { selection: unpaged.selection, defer });
       readInSteps<RangeResult>(pace, { client, bytesMax, canGrow: true, begin, done });
     };
-    this.#whenReadable(operation, freshness, () => pace.make(read, end, client));
+    this.#whenReadable(operation, freshness, () => pace.run(read, end, client));
   }
 
   #whenReadable(operation: InFlightOperation<RangeResult>, freshness: Freshness, read: () => void): void {
@@ -133,7 +137,7 @@ export class KeyReads {
  * In a serializable read, a revision that appears to be in the future may already have been acknowledged by
  * another node.
  */
-function advised(outcome: RangeResult | Problem, freshness: Freshness): RangeResult | Problem {
+function withHint(outcome: RangeResult | Problem, freshness: Freshness): RangeResult | Problem {
   if (freshness === "linearizable" || outcome.kind !== "error" || outcome.code !== "FUTURE_REVISION")
     return outcome;
   return {

@@ -10,7 +10,7 @@ import type { ReadPace } from "./read-pace.js";
  */
 export async function inTurns<Result>(
   steps: Steps<Result>,
-  pace: Pick<ReadPace, "makeLater">,
+  pace: Pick<ReadPace, "runLater">,
   client?: Client,
 ): Promise<Result> {
   const first = steps.next();
@@ -25,7 +25,7 @@ export async function inTurns<Result>(
         reject(thrown);
       }
     };
-    const later = (): void => pace.makeLater(go, (failure) => reject(errorOf(failure)), client);
+    const later = (): void => pace.runLater(go, (failure) => reject(errorOf(failure)), client);
     later();
   });
 }

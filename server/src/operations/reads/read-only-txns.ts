@@ -7,7 +7,7 @@ import { expired } from "../session-secret.js";
 import type { ReadPace } from "./read-pace.js";
 import { pagedBytes, readInSteps } from "./reserved-steps.js";
 import { readingTxn, txnBytesMax } from "./txn-read.js";
-import { withinMemory } from "./within-memory.js";
+import { endWithinMemory } from "./within-memory.js";
 
 type ReadingNode = Pick<Node, "machine" | "read">;
 
@@ -44,7 +44,7 @@ export function readTxn(
   }
   const bytesMax = txnBytesMax(isUnpaged);
   const read = (): void => readInSteps<TxnResult>(pace, { client, bytesMax, begin, done: end });
-  const end = withinMemory<TxnResult>(
+  const end = endWithinMemory<TxnResult>(
     pace,
     client,
     (found) => pagedBytes(client, bytesMax, found),
@@ -52,7 +52,7 @@ export function readTxn(
     done,
   );
   node.read((failure) => {
-    if (failure === undefined) pace.make(read, end, client);
+    if (failure === undefined) pace.run(read, end, client);
     else done(failure);
   });
 }

@@ -1,13 +1,13 @@
 import { bounds } from "../../bounds.js";
-import { type Failure, stopping, unawaited } from "../../node/failure.js";
+import { type Failure, readCancelled, stopping } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { during } from "../../node/turn-shares.js";
 import type { Client } from "../origin.js";
 
 /** A potentially long-running read. */
 interface PacedRead {
-  readonly make: () => void;
-  /** Called instead of `make` if the node stops first, or the client no longer waits. */
+  readonly run: () => void;
+  /** Called instead of `run` if the node stops first, or the client no longer waits. */
   readonly reject: (failure: Failure) => void;
   readonly client: Client | undefined;
 }
@@ -39,22 +39,22 @@ export class ReadPace {
    * Runs a read now, or queues it behind the reads already waiting. If it cannot run, calls `reject` with the
    * reason.
    */
-  make(make: () => void, reject: PacedRead["reject"], client?: Client): void {
+  run(run: () => void, reject: PacedRead["reject"], client?: Client): void {
     if (this.#isOver) {
       reject(stopping);
       return;
     }
-    const read = { make, reject, client };
+    const read = { run, reject, client };
     if (this.#tookMs >= bounds.readsTurnMs || this.#waiting.length > 0) this.#waiting.push(read);
-    else this.#make(read);
+    else this.#run(read);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     setImmediate(() => this.#turn());
   }
 
   /** Schedules the next step of a long read for a later event-loop iteration. */
-  makeLater(read: () => void, reject: PacedRead["reject"], client?: Client): void {
-    setImmediate(() => this.make(read, reject, client));
+  runLater(read: () => void, reject: PacedRead["reject"], client?: Client): void {
+    setImmediate(() => this.run(read, reject, client));
   }
 
   /** Called when the node stops. */
@@ -63,37 +63,37 @@ export class ReadPace {
     for (const { reject } of this.#waiting.splice(0)) reject(stopping);
   }
 
-  #make(read: PacedRead): void {
-    if (read.client?.whenWritable === undefined) this.#makeNow(read);
-    else read.client.whenWritable(() => this.#makeNow(read));
+  #run(read: PacedRead): void {
+    if (read.client?.whenWritable === undefined) this.#runNow(read);
+    else read.client.whenWritable(() => this.#runNow(read));
   }
 
-  #makeNow({ make, reject, client }: PacedRead): void {
+  #runNow({ run, reject, client }: PacedRead): void {
     if (this.#isOver || client?.isGone) {
-      reject(this.#isOver ? stopping : unawaited);
+      reject(this.#isOver ? stopping : readCancelled);
       return;
     }
     this.#afterApply((failure) => {
-      if (failure === undefined) this.#count(make);
+      if (failure === undefined) this.#count(run);
       else reject(failure);
     });
   }
 
-  #count(make: () => void): void {
+  #count(run: () => void): void {
     const beganMs = performance.now();
-    during("reads", make);
+    during("reads", run);
     this.#tookMs += performance.now() - beganMs;
   }
 
   #turn(): void {
     this.#tookMs = 0;
-    let made = 0;
+    let started = 0;
     for (const read of this.#waiting) {
       if (this.#tookMs >= bounds.readsTurnMs) break;
-      made += 1;
-      this.#make(read);
+      started += 1;
+      this.#run(read);
     }
-    this.#waiting.splice(0, made);
+    this.#waiting.splice(0, started);
     this.#isScheduled = this.#waiting.length > 0;
     if (this.#isScheduled) setImmediate(() => this.#turn());
   }

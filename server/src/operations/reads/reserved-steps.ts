@@ -25,13 +25,13 @@ export interface SteppedRead<Found> {
  * the read restarts once more with the node's entire response memory.
  */
 export function readInSteps<Found extends RangeResult | TxnResult>(
-  pace: Pick<ReadPace, "makeLater">,
+  pace: Pick<ReadPace, "runLater">,
   { client, bytesMax: firstBytesMax, canGrow = false, begin, done }: SteppedRead<Found>,
 ): void {
   let bytesMax = firstBytesMax;
   const memory = bytesMax > bounds.responseBytesMax ? client.memory : undefined;
   const reject = (failure: Failure): void => done(failure);
-  const later = (read: () => void): void => pace.makeLater(read, reject, client);
+  const later = (read: () => void): void => pace.runLater(read, reject, client);
   const restart = (): void => later(() => go(begin(bytesMax)));
   const go = (steps: Steps<Found | Problem>): void => {
     const step = steps.next();
@@ -65,7 +65,7 @@ export function pagedBytes({ memory }: Client, bytesMax: number, found: RangeRes
 
 /** Completes a read if its result needs no reservation, and otherwise calls `tooLarge`. */
 function readIfSmall<Found extends RangeResult | TxnResult>(
-  pace: Pick<ReadPace, "makeLater">,
+  pace: Pick<ReadPace, "runLater">,
   { client, begin, done }: Omit<SteppedRead<Found>, "bytesMax">,
   tooLarge: () => void,
 ): void {
@@ -79,9 +79,9 @@ function readIfSmall<Found extends RangeResult | TxnResult>(
   const go = (steps: Steps<Found | Problem>): void => {
     const step = steps.next();
     if (step.done) end(step.value);
-    else pace.makeLater(() => go(steps), end, client);
+    else pace.runLater(() => go(steps), end, client);
   };
   const reservation = client.limiter.reserveSmall(() =>
-    pace.makeLater(() => go(begin(bytesMax)), end, client),
+    pace.runLater(() => go(begin(bytesMax)), end, client),
   );
 }

@@ -19,7 +19,7 @@ function walk(t: TestMachine, between: (pause: number) => void): unknown {
     (outcome) => {
       answer = outcome;
     },
-    { make: (part) => part(), makeLater: (part) => void pauses.push(part) },
+    { run: (part) => part(), runLater: (part) => void pauses.push(part) },
   );
   for (let next = pauses.shift(), count = 1; next !== undefined; next = pauses.shift(), count += 1) {
     between(count);

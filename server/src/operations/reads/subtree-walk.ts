@@ -25,7 +25,7 @@ export function statSubtree(
   machine: () => Counted,
   key: Key,
   done: (outcome: SubtreeStat | Problem) => void,
-  pace: Pick<ReadPace, "make" | "makeLater">,
+  pace: Pick<ReadPace, "run" | "runLater">,
   client?: Client,
   omitsRoot = false,
 ): void {
@@ -49,7 +49,7 @@ function countOnce(
   machine: () => Counted,
   key: Key,
   done: (outcome: SubtreeStat | Problem) => void,
-  pace: Pick<ReadPace, "make" | "makeLater">,
+  pace: Pick<ReadPace, "run" | "runLater">,
   client: Client | undefined,
   omitsRoot: boolean,
 ): void {
@@ -71,7 +71,7 @@ function countOnce(
     bytes += part.bytes;
     const { next } = part;
     if (next === undefined) done({ kind: "subtree", revision, keys, bytes });
-    else pace.makeLater(() => walk(next), done, client);
+    else pace.runLater(() => walk(next), done, client);
   };
-  pace.make(() => walk(omitsRoot ? subtreeStart(key) : undefined), done, client);
+  pace.run(() => walk(omitsRoot ? subtreeStart(key) : undefined), done, client);
 }

@@ -9,8 +9,8 @@ import type { ReadPace } from "./read-pace.js";
  * calls `again` as a paced read once that much is reserved. Reading first lets small responses pass, whose
  * size no request tells. `done` must respond synchronously.
  */
-export function withinMemory<Found extends { readonly kind: string }>(
-  pace: Pick<ReadPace, "make">,
+export function endWithinMemory<Found extends { readonly kind: string }>(
+  pace: Pick<ReadPace, "run">,
   client: Client,
   bytesOf: (found: Found) => number,
   again: () => void,
@@ -18,7 +18,7 @@ export function withinMemory<Found extends { readonly kind: string }>(
 ): (outcome: Found | Problem) => void {
   let reservation: Reservation | undefined;
   let reservedBytes = 0;
-  const granted = (): void => pace.make(again, end, client);
+  const granted = (): void => pace.run(again, end, client);
   const end = (outcome: Found | Problem): void => {
     const bytes = isProblem(outcome) ? 0 : bytesOf(outcome);
     // The reservation is exchanged for one of the real size. A result may have grown a little meanwhile.

@@ -26,7 +26,7 @@ function watchWithoutLeader(startRevision: number) {
       check: () => undefined,
       narrowed: (spec: unknown) => spec,
     },
-    pace: { make: (read: () => void) => read() },
+    pace: { run: (read: () => void) => read() },
     stream: { outlivesLeader: true },
   } as unknown as ClientWatchesParts);
   const sink = { created: vi.fn(), initial: vi.fn(), events: vi.fn(), progress: vi.fn(), ended: vi.fn() };

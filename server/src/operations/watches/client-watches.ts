@@ -166,7 +166,7 @@ export class ClientWatches {
     const begin = (): void => {
       if (this.#watches.has(watch)) this.#begin(watch, request);
     };
-    this.#parts.pace.make(begin, (failure) => this.end(watch, failure));
+    this.#parts.pace.run(begin, (failure) => this.end(watch, failure));
   }
 
   get outlivesLeader(): boolean {
@@ -262,7 +262,7 @@ export class ClientWatches {
       if (!stream.blocked) this.#pages.shift()?.();
       this.#schedulePage();
     };
-    pace.makeLater(sendPage, (failure) => stream.fail(failure));
+    pace.runLater(sendPage, (failure) => stream.fail(failure));
   }
 
   /** Sends one page of the entries as of `at`; the next one follows when the client has read enough. */

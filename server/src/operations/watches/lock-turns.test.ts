@@ -25,7 +25,7 @@ beforeEach(() => {
 
 function apply(body: CommandBody): number {
   state.run(body);
-  Array.from(watches.changed(state.applied.changes));
+  Array.from(watches.dispatch(state.applied.changes));
   return state.machine.revision;
 }
 

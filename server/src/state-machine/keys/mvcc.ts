@@ -283,7 +283,7 @@ export class Mvcc {
     for (;;) {
       const id = this.#superseded.takeBelow(revision);
       if (id === undefined) return;
-      if (budget.ends(1)) yield;
+      if (budget.yieldsBefore(1)) yield;
       const record = this.#records.at(id);
       this.#historyBytes -= this.#superseded.takenBytes;
       const seq = record.forgetOldest();
@@ -328,7 +328,7 @@ export class Mvcc {
     const onLease = new Set<number>();
     for (const change of changes) {
       // Charge each KiB of a value as one small change, which takes about as long.
-      if (budget.ends(1 + ((change.entry?.value.length ?? 0) >>> 10))) yield;
+      if (budget.yieldsBefore(1 + ((change.entry?.value.length ?? 0) >>> 10))) yield;
       invariant(change.seq > this.#lastSeq, `change ${change.seq} is out of order`);
       // Imported changes may be out of revision order, but they and all earlier changes are below the
       // compacted revision.

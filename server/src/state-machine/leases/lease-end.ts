@@ -14,11 +14,11 @@ export function* endingLease(
   writer: Writer,
   budget: StepBudget,
 ): Steps<void> {
-  if (budget.ends(1 + (lease.session?.results.size ?? 0))) yield;
+  if (budget.yieldsBefore(1 + (lease.session?.results.size ?? 0))) yield;
   leases.remove(lease);
   // The lease is already removed, so deletes do not modify its key set during this iteration.
   for (const key of lease.keys()) {
-    if (budget.ends(1)) yield;
+    if (budget.yieldsBefore(1)) yield;
     writer.deleteKey(key);
   }
 }

@@ -361,7 +361,7 @@ export class LeaseTable {
     entries: SharedEntries,
   ): Generator<undefined, void> {
     for (const image of images) {
-      if (budget.ends(1 + (image.session?.results.length ?? 0))) yield;
+      if (budget.yieldsBefore(1 + (image.session?.results.length ?? 0))) yield;
       const session = image.session === undefined ? undefined : new Session();
       const lease = new Lease(image, session);
       lease.remainingMs = image.remainingMs;

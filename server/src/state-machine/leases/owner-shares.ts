@@ -1,21 +1,21 @@
 /** A user's usage of the cluster-wide limits. */
-interface OwnerShare {
+interface OwnerUsage {
   /** The number of leases, including sessions. */
   leases: number;
   /** Bytes of results that the user's sessions keep. */
   resultBytes: number;
 }
 
-const none: Readonly<OwnerShare> = { leases: 0, resultBytes: 0 };
+const none: Readonly<OwnerUsage> = { leases: 0, resultBytes: 0 };
 
 /**
  * Tracks each user's lease count and stored result bytes. These totals are derived from the leases and are
  * not persisted.
  */
 export class OwnerShares {
-  readonly #shares = new Map<string, OwnerShare>();
+  readonly #shares = new Map<string, OwnerUsage>();
 
-  of(owner: string): Readonly<OwnerShare> {
+  of(owner: string): Readonly<OwnerUsage> {
     return this.#shares.get(owner) ?? none;
   }
 

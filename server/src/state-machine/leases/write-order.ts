@@ -5,9 +5,9 @@ import type { Session } from "./session.js";
 
 // Invariant: the ordered mutations of a session are executed in the order of their sequence numbers.
 //
-// `isOvertaken` enforces this by rejecting a mutation that arrives after a later one. `checkPredecessor` ensures
-// that this happens only to mutations that the client has abandoned: each mutation names the last earlier one
-// that the client was waiting for, and is executed only after that one.
+// `isOvertaken` enforces this by rejecting a mutation that arrives after a later one. `checkPredecessor`
+// ensures that this happens only to mutations that the client has abandoned: each mutation names the last
+// earlier one that the client was waiting for, and is executed only after that one.
 
 /** Whether a later mutation of the session has been executed, so that this one must never be. */
 export function isOvertaken(session: Session, sequence: number): boolean {
@@ -15,12 +15,12 @@ export function isOvertaken(session: Session, sequence: number): boolean {
 }
 
 /**
- * Rejects a mutation whose predecessor `after` has not been executed. The session does not store the
+ * Rejects a mutation whose predecessor `predecessor` has not been executed. The session does not store the
  * rejection, and the client sends both again.
  */
-export function checkPredecessor(session: Session, after: number): ErrorResult | undefined {
-  if (after < session.lowestPending) return undefined;
-  const result = session.results.get(after);
+export function checkPredecessor(session: Session, predecessor: number): ErrorResult | undefined {
+  if (predecessor < session.lowestPending) return undefined;
+  const result = session.results.get(predecessor);
   // A mutation cancelled by an outcome query did not wait for its own predecessor, so it does not prove that
   // earlier mutations were executed.
   if (result !== undefined && !isWithdrawn(result)) return undefined;

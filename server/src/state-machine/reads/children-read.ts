@@ -42,7 +42,7 @@ export function* readingChildren(
       break;
     }
     count += 1;
-    if (budget.ends(1)) yield;
+    if (budget.yieldsBefore(1)) yield;
     if (range.countOnly) continue;
     const entry = cursor.entry(key);
     const isLeaf =
@@ -157,7 +157,7 @@ function* countingChildren(mvcc: Mvcc, key: Key, revision: number, budget: StepB
     const part = countChildren(mvcc, key, revision, from, COUNTED_KEYS);
     count += part.children;
     from = part.next;
-    if (budget.ends(part.visits)) yield;
+    if (budget.yieldsBefore(part.visits)) yield;
   } while (from !== undefined);
   return count;
 }

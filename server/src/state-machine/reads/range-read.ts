@@ -74,7 +74,7 @@ function* readingFlat(
     const cursor = cursorAt(mvcc, revision);
     cursor.seek(range.key);
     for (let key = cursor.key; key !== undefined && (end === "" || key < end); key = cursor.key) {
-      if (budget.ends(1)) yield;
+      if (budget.yieldsBefore(1)) yield;
       if (!range.countOnly && !page.isFull && (range.limit === 0 || count < range.limit)) {
         const entry = cursor.entry(key);
         if (entry !== undefined) page.add(rangeEntry(entry, range, place));

@@ -24,7 +24,7 @@ export function* measuringSubtree(mvcc: Mvcc, root: Key, budget: StepBudget): St
   let bytes = 0;
   let from: Key | undefined;
   do {
-    if (budget.ends(MEASURED_KEYS)) yield;
+    if (budget.yieldsBefore(MEASURED_KEYS)) yield;
     const part = measureSubtree(mvcc, root, mvcc.revision, from, MEASURED_KEYS);
     keys += part.keys;
     bytes += part.bytes;

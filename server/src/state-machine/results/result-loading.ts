@@ -84,12 +84,12 @@ export class ResultLoader {
   *#loading(result: Result, byteBudget: ByteBudget): Steps<Result> {
     switch (result.kind) {
       case "put":
-        if (this.#budget.ends(1)) yield;
+        if (this.#budget.yieldsBefore(1)) yield;
         return { ...result, previous: result.previous && this.#load(result.previous, byteBudget) };
       case "delete": {
         const previous: Entry[] = [];
         for (const entry of result.previous) {
-          if (this.#budget.ends(1)) yield;
+          if (this.#budget.yieldsBefore(1)) yield;
           previous.push(this.#load(entry, byteBudget));
         }
         return { ...result, previous };
@@ -97,7 +97,7 @@ export class ResultLoader {
       case "range": {
         const entries: RangeEntry[] = [];
         for (const node of result.entries) {
-          if (this.#budget.ends(1)) yield;
+          if (this.#budget.yieldsBefore(1)) yield;
           entries.push({ ...node, entry: node.entry && this.#load(node.entry, byteBudget) });
         }
         return { ...result, entries };

@@ -101,7 +101,7 @@ export class SpaceGuard {
         continue;
       }
       for (const key of keysOf(this.#mvcc, write)) {
-        if (budget.ends(1)) yield;
+        if (budget.yieldsBefore(1)) yield;
         if (deleted.get(key)) continue;
         deleted.set(key, true);
         count(key, -1, -this.#bytesOf(key));

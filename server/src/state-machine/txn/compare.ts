@@ -65,7 +65,7 @@ function* comparingAll(
   const cursor = mvcc.live.seek(from);
   let found: true | undefined;
   for (let key = cursor.key; key !== undefined && (end === "" || key < end); key = cursor.key) {
-    if (budget.ends(1)) yield;
+    if (budget.yieldsBefore(1)) yield;
     if (!comparer.holdsFor(mvcc.get(key), compare)) return false;
     found = true;
     cursor.next();

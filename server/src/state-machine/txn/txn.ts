@@ -56,7 +56,7 @@ function* deciding(
   let succeeded = true;
   for (const compare of txn.compares) {
     // Comparing a value may read it from the storage.
-    if (budget.ends(0)) yield;
+    if (budget.yieldsBefore(0)) yield;
     const held = holds(mvcc, compare, budget, comparer);
     succeeded = typeof held === "boolean" ? held : yield* held;
     if (!succeeded) break;
@@ -144,7 +144,7 @@ class TxnRun {
     const succeeded = this.#decision();
     const results: Result[] = [];
     for (const operation of this.#branch(succeeded, txn)) {
-      if (this.#budget.ends(0)) yield;
+      if (this.#budget.yieldsBefore(0)) yield;
       const outcome = this.#applyOne(operation);
       results.push("kind" in outcome ? outcome : yield* outcome);
     }

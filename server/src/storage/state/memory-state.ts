@@ -46,12 +46,12 @@ export class MemoryState implements StateStorage {
   *writing(delta: StateDelta): Steps<Promise<void>> {
     const budget = new StepBudget(bounds.stateStepRowsMax);
     for (const change of delta.changes) {
-      if (budget.ends(1)) yield;
+      if (budget.yieldsBefore(1)) yield;
       // The state machine finds the previous version itself, as it does for changes from disk.
       this.#changes.set(change.seq, { ...change, previous: undefined });
     }
     for (const seq of delta.forgotten) {
-      if (budget.ends(1)) yield;
+      if (budget.yieldsBefore(1)) yield;
       this.#changes.delete(seq);
     }
     applyLeases(this.#leases, delta);

@@ -58,7 +58,7 @@ export function watchedStore() {
   const run = (body: CommandBody): void => {
     t.run(body);
     changes.push(...t.applied.changes);
-    finish(hub.changed(t.applied.changes));
+    finish(hub.dispatch(t.applied.changes));
   };
   const limits = { userRequestsPerSecondMax: 0, userRequestsInFlightMax: 0 };
   const limiter = new Limiters(limits, { machine }).of("", "127.0.0.1:1");

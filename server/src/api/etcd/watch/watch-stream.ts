@@ -217,7 +217,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
    */
   #progress(): void {
     if (this.#progressTimer !== undefined || this.#byId.size === 0) return;
-    this.#parts.operations.pace.make(
+    this.#parts.operations.pace.run(
       () => {
         if (this.#isOver || this.#isFailing || this.#progressTimer !== undefined) return;
         const revision = this.#watches.syncedRevision;

@@ -17,7 +17,7 @@ import { busySubtrees } from "./busy-subtrees.js";
 export interface Reported {
   readonly node: Pick<
     NodeInfo,
-    "disk" | "memory" | "logWrites" | "logPendingMs" | "progress" | "linkProblems" | "leadership"
+    "disk" | "memory" | "logWriteTimes" | "logPendingMs" | "stateProgress" | "linkProblems" | "leadership"
   >;
   readonly timing: Pick<ServerOptions, "heartbeatMs" | "electionTimeoutMs">;
   readonly operations: {
@@ -108,15 +108,15 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
       };
     }),
     failures: [...operations.failures].map(([code, count]) => ({ code, count: uint(count) })),
-    ...(node.progress.applyPendingMs > 0
-      ? { applyPendingMs: uint(Math.ceil(node.progress.applyPendingMs)) }
+    ...(node.stateProgress.applyPendingMs > 0
+      ? { applyPendingMs: uint(Math.ceil(node.stateProgress.applyPendingMs)) }
       : {}),
-    ...(node.progress.checkpointPendingMs > 0
-      ? { checkpointPendingMs: uint(Math.ceil(node.progress.checkpointPendingMs)) }
+    ...(node.stateProgress.checkpointPendingMs > 0
+      ? { checkpointPendingMs: uint(Math.ceil(node.stateProgress.checkpointPendingMs)) }
       : {}),
     ...(node.logPendingMs > 0 ? { logPendingMs: uint(Math.ceil(node.logPendingMs)) } : {}),
     ...(linkProblems.length > 0 ? { links: { problems: linkProblems } } : {}),
-    logWrites: durationsReport(node.logWrites),
+    logWrites: durationsReport(node.logWriteTimes),
     subtrees: subtrees.map(({ key, changes }) => ({ path: pathOf(key), changes: uint(changes) })),
     recentChanges: uint(recent.length),
     leaderships: node.leadership.recent.map(({ timeMs, term, leader, cause, reason }) => {

@@ -10,7 +10,7 @@ const TICK_MS = 1_000;
 
 /** A fake leader with priority 50. Tests override the status of its followers. */
 class Leader {
-  leadsUpToDate = true;
+  isCaughtUpLeader = true;
   accepts = true;
   #nowMs = 0;
   readonly transfers: number[] = [];
@@ -115,9 +115,9 @@ describe("leader priority", () => {
   });
 
   it("starts no priority transfer while the leader is not up to date or is already transferring", () => {
-    leader.leadsUpToDate = false;
+    leader.isCaughtUpLeader = false;
     leader.until(FIT_MS);
-    leader.leadsUpToDate = true;
+    leader.isCaughtUpLeader = true;
     leader.accepts = false;
     expect(leader.until(3 * FIT_MS)).toEqual([]);
     leader.accepts = true;

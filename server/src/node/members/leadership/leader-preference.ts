@@ -10,7 +10,7 @@ import { successorOf } from "./successor.js";
 /** Dependencies of {@link LeaderPreference}. */
 export interface LeaderPreferenceParts {
   readonly self: number;
-  readonly raft: Pick<Raft, "leadsUpToDate" | "followers" | "transferLeadership">;
+  readonly raft: Pick<Raft, "isCaughtUpLeader" | "followers" | "transferLeadership">;
   readonly memberList: Pick<MemberList, "priorityOf">;
   /** Whether a follower has enough free disk space and memory. */
   readonly hasSpace: (id: number) => boolean;
@@ -48,7 +48,7 @@ export class LeaderPreference implements Part {
 
   tick(nowMs: number): void {
     const { raft, memberList, logger } = this.#parts;
-    if (!raft.leadsUpToDate) return;
+    if (!raft.isCaughtUpLeader) return;
     this.#fit.observe(nowMs, this.#preferred());
     const successor = successorOf(
       raft,

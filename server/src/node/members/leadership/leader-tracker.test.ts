@@ -14,13 +14,13 @@ it("logs the start and end of a follower's disk stall, and neither as a change o
     memberList: { nameOf: (id) => `n${id}`, clientEndpointOf: () => "", clientEndpoints: () => [] },
     logger: pino({ level: "info" }, { write: (line) => lines.push(line) }),
   });
-  tracker.notice(() => undefined);
+  tracker.checkChanges(() => undefined);
   raft.reportDisk("stalled");
   const changed = vi.fn();
-  tracker.notice(changed);
+  tracker.checkChanges(changed);
   expect(changed).toHaveBeenCalledTimes(1);
   raft.reportDisk("working");
-  tracker.notice(changed);
+  tracker.checkChanges(changed);
   expect(changed).toHaveBeenCalledTimes(2);
   expect(lines).toEqual([
     expect.stringContaining("leadership changed"),

@@ -99,7 +99,7 @@ export class LeaderTracker implements Part {
    * Checks Raft for changes. Calls `changed` when the leader or term changed, or this node detached from or
    * reattached to the leader. Calls the listeners in the same cases, and when an endpoint changed.
    */
-  notice(changed: () => void): void {
+  checkChanges(changed: () => void): void {
     const { term, leader, isDetached } = this.#parts.raft;
     const { endpoint } = this;
     const isNewLeadership = term !== this.#seenTerm || leader !== this.#seenLeader;

@@ -7,7 +7,7 @@ import { successorOf } from "./successor.js";
 
 /** Dependencies of {@link LowSpaceHandOver}. */
 export interface LowSpaceHandOverParts {
-  readonly raft: Pick<Raft, "configuration" | "leadsUpToDate" | "followers" | "transferLeadership">;
+  readonly raft: Pick<Raft, "configuration" | "isCaughtUpLeader" | "followers" | "transferLeadership">;
   readonly memberList: Pick<MemberList, "priorityOf">;
   /** This node's disk and memory. */
   readonly capacity: { readonly isLow: boolean };
@@ -31,7 +31,7 @@ export class LowSpaceHandOver implements Part {
 
   tick(nowMs: number): void {
     const { raft, memberList, capacity, hasSpace, logger } = this.#parts;
-    if (!capacity.isLow || !raft.leadsUpToDate || nowMs < this.#nextMs) return;
+    if (!capacity.isLow || !raft.isCaughtUpLeader || nowMs < this.#nextMs) return;
     const successor = successorOf(
       raft,
       (id) => memberList.priorityOf(id),
