@@ -663,6 +663,8 @@ const values = {
   clientPingMs: 30_000,
   /** The timeout in milliseconds of a ping behind responses. 1 Mbit/s carries 75 MB in that time. */
   clientQueuedPingMs: 600_000,
+  /** A ping gets that timeout if more bytes than this were sent since the last acknowledged one. */
+  clientQueuedPingBytes: 32_768,
   /** Milliseconds between two checks of memory use: memory fills faster than a disk. */
   memoryPollMs: 200,
 

@@ -288,7 +288,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Time for a client to acknowledge an HTTP/2 ping",
-      `${time(server.clientPingMs)}; ${time(server.clientQueuedPingMs)} if more than 32 KiB were sent since the last ping`,
+      `${time(server.clientPingMs)}; ${time(server.clientQueuedPingMs)} if more than ${bytes(server.clientQueuedPingBytes)} were sent since the last ping`,
       "the connection is closed",
     ],
     [

@@ -1,6 +1,5 @@
 import type { Http2Session } from "node:http2";
 import { bounds } from "../bounds.js";
-import { PIECE_BYTES_MIN } from "./piecewise-writes.js";
 import { bytesSentOn, ping } from "./pings.js";
 
 /**
@@ -20,8 +19,8 @@ export function destroyWhenDead(session: Http2Session): void {
       return;
     }
     const sentBytes = bytesSentOn(session);
-    leftMs =
-      sentBytes - acknowledgedBytes > PIECE_BYTES_MIN ? bounds.clientQueuedPingMs : bounds.clientPingMs;
+    const mayQueue = sentBytes - acknowledgedBytes > bounds.clientQueuedPingBytes;
+    leftMs = mayQueue ? bounds.clientQueuedPingMs : bounds.clientPingMs;
     ping(session, () => {
       acknowledgedBytes = sentBytes;
       leftMs = undefined;
