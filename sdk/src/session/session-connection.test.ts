@@ -189,6 +189,19 @@ it("dials the next endpoint at once when a new session's TCP handshake is slow",
   expect([network.dials, network.open.size]).toEqual([MEMBERS.slice(0, 2), 1]);
 });
 
+it("opens a session within the recovery time when a proxy accepts connections for two hung nodes", async () => {
+  const { network, fail, open } = await opened();
+  fail();
+  network.healthOf = (endpoint) => (network.dials.slice(0, 2).includes(endpoint) ? "hung" : "healthy");
+  let session: Session | undefined;
+  void open().then((second) => {
+    session = second;
+  });
+  await run(2_000);
+  expect(session?.state).toBe("connected");
+  session?.abandon(new HistoryChanged("the test has ended"));
+});
+
 it.each([
   [1, 1],
   [150, 3],

@@ -26,7 +26,7 @@ export const connectionMutations: readonly Mutation[] = [
     find: "if (isSerializable(operation)) this.#serializable.add(sequence);",
     replace: "if (isSerializable(operation)) this.#serializable.delete(sequence);",
   }),
-  outage("only-address-is-one-node", "calls at one address stay on a cut-off node", "PROGRESS", {
+  outage("only-address-is-one-node", "calls at one address stay on a cut-off node", "CLIENT", {
     file: "sdk/src/endpoints/endpoint-pool.ts",
     find: "&& !this.isOneNode(endpoint)",
     replace: "&& this.isBalancer(endpoint)",
@@ -46,11 +46,14 @@ export const connectionMutations: readonly Mutation[] = [
     find: "({ isAbandoned }) => isAbandoned",
     replace: "() => false",
   }),
-  outage("each-hello-waits-long", "two hung nodes behind a proxy delay a connect", "PROGRESS", {
-    file: "sdk/src/session/session-connection.ts",
-    find: "next: 400",
-    replace: "next: 1_400",
-  }),
+  {
+    name: "each-hello-waits-long",
+    wrong: "two hung nodes behind a proxy delay a connect",
+    violates: ["PROGRESS"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/session/session-connection.test.ts"],
+    edits: [{ file: "sdk/src/session/session-connection.ts", find: "next: 400", replace: "next: 1_400" }],
+  },
   {
     name: "replaced-cluster-is-polled",
     wrong: "a client looks for its replaced cluster every two seconds, for as long as it runs",
