@@ -30,32 +30,15 @@ export const idleClients: Trial = {
     nodeCores: "CPU cores of all nodes with these clients",
     clientCores: "CPU cores of all clients",
   },
-  seconds: (quick) => (quick ? 70 : 350),
-  run(systems, quick) {
-    // The cost of a wake-up varies by half from minute to minute, so the systems run at the same time.
-    // Only their fleets, which would compete for the CPUs, take turns.
-    const lightPhases: Promise<void>[] = [];
-    const outcomes: Promise<Outcome<Figures>>[] = [];
-    for (const system of systems) {
-      const previous = [...outcomes];
-      const lightPhase = new Promise<void>((end) => {
-        const awaitTurn = (): Promise<unknown> => {
-          end();
-          return Promise.all([...lightPhases, ...previous]);
-        };
-        outcomes.push(measure(system, quick, awaitTurn).finally(end));
-      });
-      lightPhases.push(lightPhase);
-    }
-    return Promise.all(outcomes);
+  seconds: (quick) => (quick ? 100 : 510),
+  async run(systems, quick) {
+    const outcomes: Outcome<Figures>[] = [];
+    for (const system of systems) outcomes.push(await measure(system, quick));
+    return outcomes;
   },
 };
 
-async function measure(
-  { name, start }: Installed,
-  quick: boolean,
-  awaitTurn: () => Promise<unknown>,
-): Promise<Outcome<Figures>> {
+async function measure({ name, start }: Installed, quick: boolean): Promise<Outcome<Figures>> {
   if (name === "zookeeper") return { unmeasured: "the trial has no clients for it" };
   const client = name === "etcd" ? "its Go client, with pings every 10 s" : "the SDK, with default options";
   const { count, settleMs, sliceMs } = quick ? SIZES.quick : SIZES.usual;
@@ -77,7 +60,6 @@ async function measure(
     };
     const alone = await slices(system.pids);
     const [watched] = await withClients(WATCHERS, 1);
-    await awaitTurn();
     const [nodes, clients] = await withClients(count, 2);
     const runs = alone.map((aloneCores, slice) => ({
       aloneCores,
