@@ -49,3 +49,14 @@ it("the coverage report lists the source functions and lines that no thread ran"
   ]);
   expect(reached.unusedFunctions()).toEqual(["watched.ts: forgotten"]);
 });
+
+it("the coverage report ignores code that has no source", async () => {
+  folder = await mkdtemp(join(tmpdir(), "quorate-reached-"));
+  const file = join(folder, "bundle.mjs");
+  const map = btoa(JSON.stringify({ version: 3, sources: ["a.ts"], names: [], mappings: "A;AAAA;" }));
+  const url = `data:application/json;charset=utf-8;base64,${map}`;
+  await writeFile(file, `added();\nwritten();\n//# ${"sourceMappingURL"}=${url}`);
+  const reached = new ReachedCode(file, folder, () => true);
+  reached.add([]);
+  expect(reached.text()).toContain("a.ts: 1 of 1 lines not reached");
+});

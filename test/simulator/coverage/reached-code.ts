@@ -123,6 +123,8 @@ export class ReachedCode {
   #originOf(line: number, column: number): Origin | undefined {
     const entry = this.#map.findEntry(line, column);
     if (!("originalSource" in entry) || entry.generatedLine !== line) return undefined;
+    // Despite its type, a segment for code that the bundler has added has no source.
+    if (entry.originalSource === undefined) return undefined;
     const file = relative(this.#root, resolve(dirname(this.#bundle), entry.originalSource));
     if (!this.#counts(file)) return undefined;
     return { file, line: entry.originalLine + 1, column: entry.originalColumn };
