@@ -74,6 +74,11 @@ export class Dialler {
     if (this.#turn === undefined) this.#advance();
   }
 
+  /** Gives the attempt that has the turn a new head start, after the plan has changed its length. */
+  restartTurn(): void {
+    if (this.#turn !== undefined) this.#wait(this.#plan.headStartMs());
+  }
+
   stop(): void {
     this.#timer?.cancel();
     this.#turn = undefined;
@@ -157,6 +162,7 @@ export class Dialler {
   }
 
   #wait(ms: number): void {
+    this.#timer?.cancel();
     this.#timer = new Deadline(ms, () => this.#advance());
   }
 

@@ -15,19 +15,19 @@ beforeEach(() => {
 afterEach(() => void vi.useRealTimers());
 
 /** Returns a lock holder's watch, and its dials from the moment when its session leaves a failing node. */
-async function afterFailover(clusterSessions) {
+async function afterFailover(clusterSessions, isNotified = true) {
   const network = new ScriptedNetwork();
   const pool = new EndpointPool(MEMBERS, () => 0);
   pool.pacing.joined({ nodeSessions: clusterSessions / 3, clusterSessions }, 10_000, 0.5);
-  const holder = { wantsStream: true, isAwaited: false, opened: () => undefined };
+  const holder = { wantsStream: true, isAwaited: false, opened: () => undefined, lost: () => undefined };
   const stream = new WatchStream({ pool, options: resolveOptions({}) }, holder);
   stream.update();
   await run(10);
   network.dials.length = 0;
   network.dialMs = 500;
   pool.setSession({ endpoint: MEMBERS[2], isLeader: false });
-  pool.notify("failover");
-  return { dials: network.dials, holder, stream };
+  if (isNotified) pool.notify("failover");
+  return { dials: network.dials, holder, network, pool, stream };
 }
 
 it("a holder's watch follows its session at once in a small cluster", async () => {
@@ -52,4 +52,25 @@ it("a holder that starts to wait for an event moves its watch at once", async ()
   holder.isAwaited = true;
   stream.update();
   expect(dials).toEqual([MEMBERS[2]]);
+});
+
+it("a holder that starts to wait gives its pending dial only the usual head start", async () => {
+  const { dials, holder, network, pool, stream } = await afterFailover(300);
+  network.dialMs = 60_000;
+  await run(pool.pacing.holderDelayMs + 10);
+  holder.isAwaited = true;
+  stream.update();
+  expect(dials).toEqual([MEMBERS[2]]);
+  await run(pool.pacing.headStartMs() + 50);
+  expect(dials).toHaveLength(2);
+});
+
+it("a holder that starts to wait replaces its broken stream at once", async () => {
+  const { dials, holder, stream } = await afterFailover(3_000, false);
+  stream.replace(new Error("the stream broke"));
+  await run(100);
+  expect(dials).toEqual([]);
+  holder.isAwaited = true;
+  stream.update();
+  expect(dials).toHaveLength(1);
 });

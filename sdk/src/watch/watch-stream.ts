@@ -92,7 +92,7 @@ export class WatchStream {
   #hasServed = false;
   #isSearching = false;
   #isYielding = false;
-  /** Whether the search was started with a lock holder's delay. */
+  /** Whether the search was started with a lock holder's delay and head start. */
   #isDelayed = false;
   /** Where the session was connected when this stream last tried to move to the leader. */
   #followed: SessionPlace;
@@ -155,9 +155,10 @@ export class WatchStream {
     const { health, followsSession = false } = this.#current ?? {};
     const needsNode = this.#user.wantsStream && (followsSession || (health?.isFailing ?? true));
     // A holder that starts to wait for something has the usual recovery time.
-    if (needsNode === this.#isSearching && !(this.#isDelayed && this.#user.isAwaited)) return;
+    if (this.#isDelayed && this.#user.isAwaited) this.#dialler.restartTurn();
+    else if (needsNode === this.#isSearching) return;
     this.#isSearching = needsNode;
-    this.#isDelayed = needsNode && this.isOpen && !this.#user.isAwaited;
+    this.#isDelayed = needsNode && !this.#user.isAwaited;
     if (needsNode) this.#dialler.start(delayMs);
     else {
       this.#dialler.stop();
