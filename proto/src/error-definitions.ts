@@ -173,9 +173,9 @@ export const errorDefinitions = {
     retry: "later",
     grpcStatus: "DEADLINE_EXCEEDED",
     exitCode: 3,
-    meaning: "no response arrived in time",
+    meaning: "a lock stayed busy, another wait timed out, or no response arrived in time",
     remedy:
-      "check --endpoints and that the nodes are running (`quorate dev` starts a local cluster), or raise --timeout",
+      "if no node responded, check --endpoints and that the nodes are running (`quorate dev` starts a local cluster), or raise --timeout",
   },
   CANCELLED: {
     mutation: "refused",

@@ -12,7 +12,12 @@ const pagesIn = (folder: string): string[] =>
 it("every command that the manual names exists", async () => {
   const catalogue = await loadCatalogue();
   const named = new Map<string, string>();
-  for (const page of ["README.md", ...pagesIn("docs"), ...pagesIn("docs/runbooks")]) {
+  for (const page of [
+    "README.md",
+    ...pagesIn("docs"),
+    ...pagesIn("docs/recipes"),
+    ...pagesIn("docs/runbooks"),
+  ]) {
     const text = readFileSync(join(ROOT, page), "utf8");
     for (const [, words = ""] of text.matchAll(/(?:`|^)quorate ([a-z]+(?: [a-z][a-z-]*)?)/gm))
       named.set(words, page);

@@ -1,12 +1,9 @@
-import { levelOf } from "@quorate/common/feature-levels";
 import { configBounds } from "@quorate/common/recipes/configurations";
 import { bounds as sdk } from "../../sdk/src/bounds.js";
 import { bounds as server } from "../../server/src/bounds.js";
-import { SMALL_VALUE_BYTES_MAX } from "../../server/src/codec/command-format.js";
 import type { Option } from "../../server/src/options/option.js";
 import { optionDefinitions as options } from "../../server/src/options/server-options.js";
 import {
-  LEASE_ID_MAX,
   leaseBounds,
   QUOTA_COUNTED_KEYS_MAX,
   QUOTAS_MAX,
@@ -85,11 +82,6 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       TOO_LARGE,
     ],
     [
-      `Value, below [feature level](compatibility.md#feature-levels) ${levelOf("valuesOver1MiB")}`,
-      bytes(SMALL_VALUE_BYTES_MAX),
-      "`MEMBERSHIP_REFUSED`",
-    ],
-    [
       "Keys, range ends and values in one request or transaction",
       `${bytes(server.requestBytesMax)}, or ${bytes(server.requestBytesMax - server.valueBytesMax)} more than a raised value limit`,
       TOO_LARGE,
@@ -125,17 +117,17 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       `${OVERLOADED}; the SDK retries`,
     ],
     [
-      `Data that a write transaction reads at past revisions, from feature level ${levelOf("pastReadLimit")}`,
+      "Data that a write transaction reads at past revisions",
       bytes(TXN_PAST_BYTES_MAX),
       `${TOO_LARGE}; nothing is written`,
     ],
     [
-      `Stored values that a transaction's compares read, from feature level ${levelOf("valueReadLimits")}. A test for equality reads only values of the same length`,
+      `Stored values that a transaction's compares read. A test for equality reads only values of the same length`,
       bytes(TXN_COMPARED_BYTES_MAX),
       `${TOO_LARGE}; nothing is written`,
     ],
     [
-      `Stored values that a transaction's puts keep (\`ignore_value\`), from feature level ${levelOf("valueReadLimits")}`,
+      `Stored values that a transaction's puts keep (\`ignore_value\`)`,
       bytes(TXN_KEPT_BYTES_MAX),
       `${TOO_LARGE}; nothing is written`,
     ],
@@ -188,11 +180,6 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       "a shorter TTL is raised; a longer one is rejected",
     ],
     ["Leases and sessions together", count(leaseBounds.countMax), "`LEASES_EXCEEDED` until some expire"],
-    [
-      "Lease ID chosen by the caller",
-      `any 64-bit integer; 1 to 2^${Math.log2(LEASE_ID_MAX)} below feature level ${levelOf("leaseIds")}`,
-      "`MEMBERSHIP_REFUSED`",
-    ],
     ["Leases in one keepalive call", count(server.keepAliveLeasesMax), TOO_LARGE],
     [
       "Host name and application name of a session",
@@ -208,7 +195,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     [
       "Results that one session retains for retries",
       `${count(SESSION_RESULTS_MAX)} and ${bytes(server.sessionResultBytesMax)}, plus a last result of up to ${bytes(RESULT_BYTES_MAX)}; each is truncated like a response`,
-      "`SESSION_FULL`, which the SDK retries. From feature level 15, an idle session releases its results by its next keepalive",
+      "`SESSION_FULL`, which the SDK retries. An idle session releases its results by its next keepalive",
     ],
     [
       "Results that all sessions retain",

@@ -23,6 +23,7 @@ const pages = [
   "CONTRIBUTING.md",
   "SECURITY.md",
   "jepsen-style/MANUAL.md",
+  "jepsen-style/src/README.md",
   "test/simulator/README.md",
   ...documents,
   ...filesBelow("server/src").filter(isPage),

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -9,6 +8,7 @@ import { FakeStore } from "../../sdk/test-support/fake-store.js";
 import { PeerProxy } from "../cluster/peer-proxy.js";
 import { codeBlocks } from "../readme/code-block.js";
 import { allowWarnings } from "../warnings.js";
+import { recipesText } from "./recipes-text.js";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -33,11 +33,11 @@ async function pass(until: number | (() => boolean)): Promise<void> {
 }
 
 /**
- * Returns the code block in docs/recipes.md that contains `call`, as a function. `await using` is replaced
+ * Returns the code block of the recipes that contains `call`, as a function. `await using` is replaced
  * with `const`, so that its resources stay open after it returns.
  */
 async function recipe(call: string): Promise<(quorate: Quorate) => Promise<unknown>> {
-  const blocks = codeBlocks(readFileSync(join(root, "docs/recipes.md"), "utf8"));
+  const blocks = codeBlocks(recipesText(join(root, "docs")));
   const found = blocks.filter(({ language, code }) => language === "ts" && code.includes(call));
   expect(found, call).toHaveLength(1);
   const code = found[0]?.code.replaceAll("await using ", "const ");

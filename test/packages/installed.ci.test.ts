@@ -99,11 +99,9 @@ describe("the manuals' examples", () => {
   /** The releases before 0.3.0, of which only the recipes run. Those of the first were fragments. */
   const early = ["057742e", "019a62ce", "c312833f", "eb7a5f3c", "ca53b418"];
   const programsOf = (readme: string, docs: string) =>
-    [
-      readmeExample(readme),
-      tourExample(join(docs, "sdk.md")),
-      recipesExample(join(docs, "recipes.md")),
-    ].flatMap((example) => loaders.map((loader) => ({ example, loader })));
+    [readmeExample(readme), tourExample(join(docs, "sdk.md")), recipesExample(docs)].flatMap((example) =>
+      loaders.map((loader) => ({ example, loader })),
+    );
   const released = releasedVersions().flatMap(({ version, folder }) => {
     if (version === early[0]) return [];
     unpack(join(folder, "interface.tar.gz"), join(project, version));
@@ -112,7 +110,7 @@ describe("the manuals' examples", () => {
     // This release had no package `quorate`, so its recipes get the checkout's workspaces.
     const isScoped = version === "019a62ce";
     if (isScoped) symlinkSync(join(root, "node_modules"), join(project, version, "node_modules"));
-    const example = recipesExample(join(docs, "recipes.md"), isScoped ? "@quorate/sdk" : "quorate");
+    const example = recipesExample(docs, isScoped ? "@quorate/sdk" : "quorate");
     return { version, programs: loaders.slice(0, 1).map((loader) => ({ example, loader })) };
   });
   const current = { version: "today", programs: programsOf(join(root, "README.md"), join(root, "docs")) };

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { root } from "../cli/cli-run.js";
+import { recipesText } from "../docs/recipes-text.js";
 import { writeSampleData } from "./sample-data.js";
 import type { Surface } from "./surface.js";
 
@@ -23,9 +24,10 @@ export async function record(version: string, surface: Surface, work: string): P
   copyDeclarations(join(root, "sdk", "dist"), join(parts, "sdk"), "index.d.ts", new Set());
   cpSync(join(root, "proto", "quorate"), join(parts, "proto", "quorate"), { recursive: true });
   mkdirSync(join(parts, "docs"));
-  for (const file of ["README.md", "docs/recipes.md", "docs/sdk.md"]) {
+  for (const file of ["README.md", "docs/sdk.md"]) {
     cpSync(join(root, file), join(parts, "docs", file.replace("docs/", "")));
   }
+  writeFileSync(join(parts, "docs", "recipes.md"), recipesText(join(root, "docs")));
   pack(parts, join(folder, "interface.tar.gz"));
   const sample = join(work, "sample");
   await writeSampleData(sample, version);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "vitest";
 import { root } from "../cli/cli-run.js";
+import { recipesText } from "../docs/recipes-text.js";
 import { codeBlocks } from "./code-block.js";
 import { HANG_MS } from "./commands.js";
 
@@ -28,10 +29,8 @@ const tourOutput = [
 ];
 
 /** The code blocks of a page in one language. Fragments, marked `ts no-run`, do not count as `ts`. */
-function examplesOf(page: string, language: "js" | "ts"): string[] {
-  return codeBlocks(readFileSync(page, "utf8")).flatMap((block) =>
-    block.language === language ? block.code : [],
-  );
+function examplesOf(text: string, language: "js" | "ts"): string[] {
+  return codeBlocks(text).flatMap((block) => (block.language === language ? block.code : []));
 }
 
 /** A program that is made of a page's examples. It connects to `QUORATE_ENDPOINTS`. */
@@ -49,7 +48,7 @@ const ENDPOINTS = 'process.env.QUORATE_ENDPOINTS ?? ""';
 
 /** README's program. */
 export function readmeExample(page: string): Example {
-  const code = examplesOf(page, "js").join("\n");
+  const code = examplesOf(readFileSync(page, "utf8"), "js").join("\n");
   if (!code.includes(PRINTED_ENDPOINTS)) throw new Error(`${page} does not connect to ${PRINTED_ENDPOINTS}`);
   return {
     name: "README",
@@ -60,16 +59,16 @@ export function readmeExample(page: string): Example {
 
 /** The SDK's tour, whose blocks form one program. */
 export function tourExample(page: string): Example {
-  return { name: "tour", main: examplesOf(page, "ts").join("\n"), output: tourOutput };
+  return { name: "tour", main: examplesOf(readFileSync(page, "utf8"), "ts").join("\n"), output: tourOutput };
 }
 
 /**
  * The recipes, which run one after the other with one client of the package `sdk`. They show their output in
  * trailing comments: `console.log(a, b); // 1 2`.
  */
-export function recipesExample(page: string, sdk = "quorate"): Example {
-  const recipes = examplesOf(page, "ts");
-  if (recipes.length === 0) throw new Error(`${page} has no recipes`);
+export function recipesExample(docs: string, sdk = "quorate"): Example {
+  const recipes = examplesOf(recipesText(docs), "ts");
+  if (recipes.length === 0) throw new Error(`${docs} has no recipes`);
   const modules = recipes.map((code, at) => {
     const { imports, body } = split(code);
     const start = `export async function run(quorate: import("${sdk}").Quorate) {`;

@@ -8,7 +8,7 @@ import { readsPast, valueReadsOf } from "../state-machine/txn/txn-kind.js";
 import { checksEtcdQueue, withoutEtcdQueueChecks } from "./etcd-queue-checks.js";
 
 /** The largest value that members without the feature `valuesOver1MiB` can restore from a backup. */
-export const SMALL_VALUE_BYTES_MAX = 1_048_576;
+const SMALL_VALUE_BYTES_MAX = 1_048_576;
 
 /** Whether members without the feature `leaseIds` reject the grant of a lease with this id. */
 function isLargeId(id: LeaseId): boolean {

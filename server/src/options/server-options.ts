@@ -376,7 +376,7 @@ export const optionDefinitions = {
   valueBytesMax: integer({
     help: "Maximum size of a value in bytes; a request's keys and values may total 512 KiB more",
     advice:
-      "Replaces etcd's `--max-request-bytes`. Large values delay all other requests. From feature level 13, the leader's value applies, so use the same one on every node. Also raise it before restoring a backup with larger values",
+      "Replaces etcd's `--max-request-bytes`. Large values delay all other requests. The leader's value applies, so use the same one on every node. Also raise it before restoring a backup with larger values",
     unit: "bytes",
     default: 1_572_864,
     min: 1_572_864,
@@ -385,7 +385,7 @@ export const optionDefinitions = {
   txnOperationsMax: integer({
     help: "Maximum number of operations, and of comparisons, in a transaction",
     advice:
-      "Replaces etcd's `--max-txn-ops`. From feature level 13, the leader's value applies, so use the same one on every node",
+      "Replaces etcd's `--max-txn-ops`. The leader's value applies, so use the same one on every node",
     unit: "",
     default: 128,
     min: 128,

@@ -12,7 +12,7 @@ it("every workload in the manual has a planted bug", () => {
   expect(covered).toEqual(new Set(table.match(/(?<=^\| `)[\w-]+/gm)));
 });
 
-it.each(plantedBugs)("the bug $name applies to the source, and the manual lists it", (bug) => {
+it.each(plantedBugs)("the bug $name applies to the source, and the README lists it", (bug) => {
   for (const { file } of bug.edits) expect(applyEdits(bug, file, read(file))).not.toBe(read(file));
-  expect(read("jepsen-style/MANUAL.md")).toContain(`\`${bug.name}\``);
+  expect(read("test/jepsen/planted/README.md")).toContain(`\`${bug.name}\``);
 });

@@ -1,0 +1,9 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+/** Returns all recipes of the manual in the folder `docs`. A recorded release has them on one page. */
+export function recipesText(docs: string): string {
+  const folder = join(docs, "recipes");
+  const pages = existsSync(folder) ? readdirSync(folder).map((page) => join(folder, page)) : [];
+  return [`${folder}.md`, ...pages].map((page) => readFileSync(page, "utf8")).join("\n");
+}
