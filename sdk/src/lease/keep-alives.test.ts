@@ -1,12 +1,13 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { ErrorCode } from "@quorate/proto";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { expectWarnings } from "../../../test/warnings.js";
 import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
+import * as channels from "../endpoints/channel.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../endpoints/history-binding.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
@@ -81,6 +82,23 @@ describe("a keepalive", () => {
       await expect(renewal).resolves.toMatchObject({ ttlMs: 9_000 });
     },
   );
+
+  it("keeps a connection whose dial took longer than the hedge delay", async () => {
+    const node = await startNode();
+    const { channelReady } = channels;
+    const dials = vi.spyOn(channels, "channelReady").mockImplementation(async (...given) => {
+      await new Promise((resolve) => setTimeout(resolve, 900));
+      return channelReady(...given);
+    });
+    node.onOperation = () => ({ kind: node.keepAlives.length === 2 ? "ignore" : "serve" });
+    const id = Number(node.store.createSession(9_000n));
+    const sent = keepAlives([node.endpoint]);
+    await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 600 });
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    node.onOperation = () => ({ kind: "serve" });
+    await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 60_000 });
+    expect(dials).toHaveBeenCalledTimes(1);
+  });
 
   it("batches concurrent keepalives: one call for a thousand leases", async () => {
     const node = await startNode(new FakeStore());

@@ -167,10 +167,13 @@ export class KeepAlives implements Renewer {
         sessionSecret: this.#session.secret,
       };
       connection.pendingSinceMs ??= performance.now();
+      const { respondedAtMs } = connection;
       const attempt = await sendUnary(connection, { method: keepAlive, ...sent, timeoutMs, signal, history });
+      // A slow dial collects several attempts. The first response cancels the others, on a working connection.
+      const isSpare = signal.aborted && connection.respondedAtMs !== respondedAtMs;
       connection.responded();
       if (attempt.kind === "failed") {
-        if (!attempt.failure.fromServer || pool.needsRedial(endpoint, attempt.failure.error))
+        if (!(attempt.failure.fromServer || isSpare) || pool.needsRedial(endpoint, attempt.failure.error))
           connection.retire();
         return attempt.failure;
       }
