@@ -21,7 +21,7 @@ import {
 import { ResponseStream } from "./response-stream.js";
 import type { sendUnary } from "./unary-attempt.js";
 
-export type { BoundCallOptions, UnaryCall };
+export type { UnaryCall };
 
 const kv = grpcServiceDefinition(KVService);
 const lease = grpcServiceDefinition(LeaseService);

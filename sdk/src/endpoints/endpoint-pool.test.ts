@@ -23,6 +23,13 @@ describe("an endpoint pool", () => {
     pool.candidates(0),
   ];
 
+  it("dials again after a timeout only at an address that is known to balance", () => {
+    const pool = new EndpointPool(["all:1"], () => 0);
+    expect(pool.needsRedial("all:1", { code: "DEADLINE_EXCEEDED" })).toBe(false);
+    pool.learnMembers(["a:1", "b:1", "c:1"]);
+    expect(pool.needsRedial("all:1", { code: "DEADLINE_EXCEEDED" })).toBe(true);
+  });
+
   it("rotates the first endpoint of each round", () => {
     const pool = new EndpointPool(["a:1", "b:1", "c:1"], () => 0);
     expect(rotated(pool).map((round) => round[0])).toEqual(["a:1", "b:1", "c:1"]);

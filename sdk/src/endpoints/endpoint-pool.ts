@@ -105,6 +105,8 @@ export class EndpointPool {
 
   /** Whether reconnecting to the same endpoint after this error might reach a different, working node. */
   needsRedial(endpoint: string, error: QuorateError): boolean {
+    // Any other only address may be one slow node, where the next call would time out on the dial.
+    if (error.code === "DEADLINE_EXCEEDED") return this.isBalancer(endpoint);
     return mayBeForeign(error) || (error.code === "NO_QUORUM" && !this.isOneNode(endpoint));
   }
 
