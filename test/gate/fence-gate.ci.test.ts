@@ -166,12 +166,18 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     await expect(fenceGate.transaction(wrapper, old, vi.fn())).rejects.toThrow(/pass the Pool itself/);
   });
 
-  it("uses the connection that an object wraps, and not its pool, with a warning", async () => {
+  it("uses the connection that an object opens on first use, and not its pool, with a warning", async () => {
     expectWarnings("QUORATE_GATE_CONNECTION_UNKNOWN");
-    const client = new Client(postgres.settings);
-    await client.connect();
-    onTestFinished(() => client.end());
-    const query = (text: string, values?: unknown[]) => client.query(text, values);
+    let client: Client | undefined;
+    const query = async (text, values) => {
+      if (client === undefined) {
+        const opened = new Client(postgres.settings);
+        await opened.connect();
+        onTestFinished(() => opened.end());
+        client = opened;
+      }
+      return client.query(text, values);
+    };
     const session = { pool, query };
     await fenceGate.transaction(session, old, (db) => db.query("UPDATE accounts SET balance = 7"));
     const failed = fenceGate.transaction(session, old, async () => {
@@ -180,6 +186,19 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     });
     await expect(failed).rejects.toThrow(RangeError);
     expect(await balance()).toBe(7);
+  });
+
+  it("does not depend on the application's type parsers", async () => {
+    const client = new Client({ ...postgres.settings, types: { getTypeParser: () => String } });
+    await client.connect();
+    onTestFinished(() => client.end());
+    const setting = async (db) => (await db.query("SHOW client_connection_check_interval")).rows;
+    expect(await fenceGate.transaction(client, old, setting)).toEqual(
+      await fenceGate.transaction(pool, old, setting),
+    );
+    await client.query("BEGIN");
+    await expect(fenceGate.transaction(client, old, setting)).rejects.toThrow(/already has a transaction/);
+    await client.query("ROLLBACK");
   });
 
   it("closes a connection whose ROLLBACK waits behind a statement that never ends", async () => {

@@ -37,8 +37,8 @@ const needsCheck = new WeakMap<SqlClient, boolean>();
 const CHECK_CONNECTION = `SET LOCAL client_connection_check_interval = ${END_GRACE_MS}`;
 
 /** The setting exists since version 14, and is an error on some operating systems. */
-const NEEDS_CHECK = `SELECT current_setting('client_connection_check_interval', true) = '0' AND version() ~ 'linux'
-  AS needed`;
+const NEEDS_CHECK = `SELECT 1 WHERE current_setting('client_connection_check_interval', true) = '0'
+  AND version() ~ 'linux'`;
 
 /**
  * Runs `work` in a transaction, on a connection of the pool or on the given connection. It rolls back without
@@ -80,9 +80,8 @@ export async function inSqlTransaction<Client extends SqlClient, Result>(
   let working: Promise<Result> | undefined;
   try {
     await step(requireIdle(client));
-    if (!needsCheck.has(client)) {
-      needsCheck.set(client, propertyOf((await step(client.query(NEEDS_CHECK))).rows[0], "needed") === true);
-    }
+    if (!needsCheck.has(client))
+      needsCheck.set(client, (await step(client.query(NEEDS_CHECK))).rows.length > 0);
     hasBegun = true;
     // One message, so that the transaction is never open without its limit.
     await step(client.query(`BEGIN; ${setLimit}; ${needsCheck.get(client) ? CHECK_CONNECTION : ""}`));

@@ -46,8 +46,8 @@ const reserved = processWide("gated-connections", new WeakSet<SqlClient>());
 /** Whether the process has warned of an object that may hide a pool. */
 const unknownDatabase = processWide("gated-unknown-database", { isReported: false });
 
-/** The objects that have run two statements on different connections. A busy pool does not always do that. */
-const hiddenPools = processWide("gated-hidden-pools", new WeakSet<SqlClient>());
+/** Whether each object has ever used two connections. A busy pool does not always do that. */
+const hiddenPools = processWide("gated-hidden-pools", new WeakMap<SqlClient, boolean>());
 
 /** Takes a connection from the pool, or reserves the given one. Stops waiting when `signal` is aborted. */
 export async function reserve<Client extends SqlClient>(
@@ -80,9 +80,9 @@ export async function reserve<Client extends SqlClient>(
 export async function requireIdle(client: SqlClient): Promise<void> {
   if (client.getTransactionStatus?.() === "I") return;
   // Older versions of pg have no status, and it lags after an error. The two times are equal only during the
-  // first message of a transaction.
-  const { rows } = await client.query("SELECT now() <> statement_timestamp() AS busy");
-  if (propertyOf(rows[0], "busy") === true) throw busyError();
+  // first message of a transaction. A boolean would depend on the application's type parsers.
+  const { rows } = await client.query("SELECT 1 WHERE now() <> statement_timestamp()");
+  if (rows.length > 0) throw busyError();
 }
 
 function busyError(): InvalidArgument {
@@ -99,11 +99,13 @@ function busyError(): InvalidArgument {
 async function rejectHiddenPool(database: SqlClient): Promise<void> {
   const backend = async (): Promise<unknown> =>
     propertyOf((await database.query("SELECT pg_backend_pid() AS pid")).rows[0], "pid");
+  // An object that connects on first use would open a connection for each of two concurrent statements.
+  if (!hiddenPools.has(database)) await backend();
   const [first, second] = await Promise.all([backend(), backend()]);
   const advice =
     "pass the Pool itself, or a Client that nothing else uses. If it wraps one Client, perhaps behind PgBouncer, give it that Client's getTransactionStatus";
-  if (first !== second) hiddenPools.add(database);
-  if (hiddenPools.has(database)) {
+  hiddenPools.set(database, hiddenPools.get(database) || first !== second);
+  if (hiddenPools.get(database)) {
     throw new InvalidArgument(
       `fenceGate.transaction: database: this object uses several connections; ${advice}`,
     );
