@@ -1,6 +1,7 @@
 import { withOwners, withTimes } from "#common/recipes/contender-details";
 import { type Contender, contendersOf, type QueueRead } from "#common/recipes/lock-contenders";
 import { etcdEnd, etcdStart, isEtcdContender, queueStart } from "#common/recipes/lock-queues";
+import { PermissionDenied } from "../../errors/quorate-error.js";
 import { timeLeft } from "../../process/time-left.js";
 import { within } from "../../process/timeout.js";
 import { readSince } from "./queue.js";
@@ -28,6 +29,12 @@ const SURVEY_NODES = 32;
  * about twenty round trips within a region.
  */
 export const DETAILS_WAIT_MS = 250;
+
+/**
+ * The clients that were denied a look at a holder's session. They do not ask again, since each denial is
+ * audited and counts as a failed request.
+ */
+const deniedClients = new WeakSet<ContenderReader>();
 
 const surveys = new SharedReads<Awaited<ReturnType<typeof survey>>>();
 const timelines = new SharedReads<Awaited<ReturnType<ContenderReader["timeline"]>>>();
@@ -70,8 +77,14 @@ async function detailsOf(client: ContenderReader, holder: Contender, revision: n
   const bound = boundReader(client, timeLeft({ timeoutMs }));
   const list = (path: string, options: QueueRead) =>
     bound.list(path, { ...options, limit: Math.min(options.limit ?? SURVEY_NODES, SURVEY_NODES) });
-  const reader = { ...bound, list, timeline: () => timelines.join(client, "", bound.timeline) };
-  const reads = [withOwners(reader, [holder]), withTimes(reader, [holder], revision, readSince(revision))];
+  const leaseStatus = (id: number) =>
+    bound.leaseStatus(id).catch((error: unknown) => {
+      if (error instanceof PermissionDenied) deniedClients.add(client);
+      throw error;
+    });
+  const reader = { ...bound, list, leaseStatus, timeline: () => timelines.join(client, "", bound.timeline) };
+  const owners = withOwners(deniedClients.has(client) ? undefined : reader, [holder]);
+  const reads = [owners, withTimes(reader, [holder], revision, readSince(revision))];
   const inTime = reads.map((read) => within<Contender[]>(read, "", {}, timeoutMs).catch(() => []));
   return described(Object.assign({}, holder, ...(await Promise.all(inTime)).flat()));
 }

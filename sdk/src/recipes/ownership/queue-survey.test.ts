@@ -1,0 +1,19 @@
+import { expect, it, vi } from "vitest";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
+import { PermissionDenied } from "../../errors/quorate-error.js";
+import { surveyQueues } from "./queue-survey.js";
+
+steadyClock();
+
+const { startNode, open } = fakeCluster();
+
+it("a client that may not see a holder's session asks only once", async () => {
+  const client = await open(await startNode());
+  const { token } = await client.lock("/l");
+  const page = await client.list("/l");
+  const leaseStatus = vi.fn().mockRejectedValue(new PermissionDenied("another user's session"));
+  const reader = { list: async () => page, timeline: async () => [], leaseStatus };
+  for (const _ of [1, 2]) expect((await surveyQueues(reader, "/l", ["/l"], 1_000)).holder.token).toBe(token);
+  expect(leaseStatus).toHaveBeenCalledTimes(1);
+});
