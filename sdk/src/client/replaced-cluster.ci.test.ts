@@ -208,6 +208,22 @@ describe("a reader in a new history", () => {
     expect(warnings.codes()).toEqual([moved, missing, missing]);
   });
 
+  it("keeps nothing of another cluster after a restart in its own", async () => {
+    const warnings = collectWarnings();
+    const own = await cluster("a", { "/c/url": "own" });
+    const other = await cluster("c", { "/c/url": "stranger", "/c/extra": "stranger" });
+    const address = await addressOf(own);
+    const config = await (await address.connect()).config("/c", schemas);
+    await address.leadTo(other);
+    await eventually(() => config.documents.url === "stranger");
+    const restartedThere = await other.operator.config("/c", schemas, { fallback: config.snapshot });
+    for (const { snapshot } of [config, restartedThere]) {
+      const { documents, stale } = await own.operator.config("/c", schemas, { fallback: snapshot });
+      expect([documents, stale]).toEqual([{ url: "own", extra: "default" }, false]);
+    }
+    expect(warnings.codes()).not.toContain(missing);
+  });
+
   it("gives the other instances ten seconds to return after the first", async () => {
     const warnings = collectWarnings();
     const own = await cluster("a", { "/s/1": "one:1", "/s/2": "two:1", "/s/3": "three:1" });

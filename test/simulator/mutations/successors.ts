@@ -93,7 +93,7 @@ export const successorMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/config/config-reader.ts",
-        find: "new Map([...this.kept, ...valuesAfter(stored)])",
+        find: "new Map([...this.#kept, ...valuesAfter(stored)])",
         replace: "valuesAfter(stored)",
       },
     ],
@@ -106,9 +106,9 @@ export const successorMutations: readonly Mutation[] = [
     tests: [replacedCluster],
     edits: [
       {
-        file: "sdk/src/recipes/config/config.ts",
-        find: "this.#reader.kept.size > 0 ?",
-        replace: "this.#reader.kept.size < 0 ?",
+        file: "sdk/src/recipes/config/config-reader.ts",
+        find: "this.#kept.size > 0 ?",
+        replace: "this.#kept.size < 0 ?",
       },
     ],
   },

@@ -2,6 +2,7 @@ import diff from "microdiff";
 import { valuesAfter } from "#common/recipes/config-publication";
 import { keptValues, readStoredState, type StoredState, type Values } from "#common/recipes/config-state";
 import { ConfigPaths } from "#common/recipes/configurations";
+import type { ReaderSnapshot } from "#common/recipes/reader-snapshots";
 import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { notifyAll } from "../../process/notify-all.js";
@@ -19,7 +20,8 @@ export interface ConfigState<Of extends Schemas> {
 }
 
 /** A valid state, with the stored `values` from which the schemas produced its documents. */
-export type ReadState<Of extends Schemas> = ConfigState<Of> & { readonly values: Values };
+export type ReadState<Of extends Schemas> = ConfigState<Of> &
+  Pick<ReaderSnapshot, "values" | "formerHistory">;
 
 /** Turns the states of a cached directory into the valid states that an application sees. */
 export class ConfigReader<Of extends Schemas> {
@@ -31,7 +33,9 @@ export class ConfigReader<Of extends Schemas> {
   readonly #path: string;
   readonly #schemas: Of;
   /** The values that stand in for the documents that a new history lacks. */
-  kept: Values = new Map();
+  #kept: Values = new Map();
+  /** The history ID that the fallback's writer had left. */
+  readonly #formerHistory: string | undefined;
   #current: ReadState<Of> | undefined;
   /** Whether `#current` was read from the cluster, rather than from a fallback. */
   #hasRead = false;
@@ -44,6 +48,7 @@ export class ConfigReader<Of extends Schemas> {
     this.#path = path;
     this.#schemas = schemas;
     this.#current = fallback;
+    this.#formerHistory = fallback?.formerHistory;
     this.freshness = new Freshness(cache);
   }
 
@@ -67,6 +72,14 @@ export class ConfigReader<Of extends Schemas> {
     if (this.#current === undefined)
       throw new Internal(`config ${this.#path}: the documents have not been loaded yet`);
     return this.#current;
+  }
+
+  get snapshot(): ReaderSnapshot {
+    const { homeHistory } = this.freshness;
+    // Under the new history's ID, the next start would take a missing document for a deleted one.
+    const history = this.#kept.size > 0 ? homeHistory : this.current.history;
+    const formerHistory = (homeHistory ?? history) === history ? this.#formerHistory : homeHistory;
+    return { ...this.current, path: this.#path, history, formerHistory };
   }
 
   get stored(): StoredState {
@@ -98,8 +111,8 @@ export class ConfigReader<Of extends Schemas> {
     const before = this.#current;
     if (!this.freshness.isLoaded) return;
     this.#updateKept(stored, history);
-    if (this.kept.size > 0 && stored.documents.size === 0) return;
-    const values = new Map([...this.kept, ...valuesAfter(stored)]);
+    if (this.#kept.size > 0 && stored.documents.size === 0) return;
+    const values = new Map([...this.#kept, ...valuesAfter(stored)]);
     const { documents, issues } = await validated(this.#schemas, values, stored.issues);
     if (issues === undefined) {
       // Ignore changes to keys in the directory that are not documents.
@@ -120,7 +133,7 @@ export class ConfigReader<Of extends Schemas> {
     // A newly started client has no previous valid state, so fall back to the newest valid published version.
     for (const version of this.#hasRead ? [] : versions) {
       if (before !== undefined && before.history === history && version.revision <= before.revision) return;
-      const earlier = new Map([...this.kept, ...Object.entries(version.documents)]);
+      const earlier = new Map([...this.#kept, ...Object.entries(version.documents)]);
       const { documents: valid } = await validated(this.#schemas, earlier);
       if (valid === undefined) continue;
       // A version that was copied from another cluster can have a higher revision than this one has reached.
@@ -134,23 +147,25 @@ export class ConfigReader<Of extends Schemas> {
     }
   }
 
-  /** Updates `kept`, and warns when the reader starts to keep a value. */
+  /** Updates `#kept`, and warns when the reader starts to keep a value. */
   #updateKept({ documents }: StoredState, history: string | undefined): void {
+    // The fallback was saved in another cluster, and the application is back in its own.
+    if (history !== undefined && history === this.#formerHistory) this.freshness.homeHistory = history;
     const isNewHistory = !this.freshness.continues(this.#current?.history);
-    const stillKept = history === this.freshness.homeHistory ? undefined : this.kept;
+    const stillKept = history === this.freshness.homeHistory ? undefined : this.#kept;
     const kept = keptValues(isNewHistory ? this.#current?.values : stillKept, documents);
     const lacks = `history ID ${history} lacks ${[...kept.keys()]}; the last values stay until you publish them`;
-    if (kept.size > 0 && this.kept.size === 0)
+    if (kept.size > 0 && this.#kept.size === 0)
       warn("QUORATE_DOCUMENT_MISSING", `config ${this.#path}: ${lacks}`);
     this.freshness.setKeeping(kept.size > 0);
-    this.kept = kept;
+    this.#kept = kept;
   }
 
   /** Warns of each document that a default replaces, although no publication has removed it. */
   #warnOfDeletes({ documents: stored, versions: [last] }: StoredState, documents: Documents<Of>): void {
     for (const name of this.#current?.values.keys() ?? []) {
       const isIntended = last !== undefined && !Object.hasOwn(last.documents, name);
-      if (stored.has(name) || this.kept.has(name) || isIntended || documents[name] === undefined) continue;
+      if (stored.has(name) || this.#kept.has(name) || isIntended || documents[name] === undefined) continue;
       warn("QUORATE_DOCUMENT_DELETED", `${this.#path}: the key of ${name} was deleted; its default applies`);
     }
   }

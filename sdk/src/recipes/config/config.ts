@@ -150,9 +150,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
 
   /** The current documents as text, to save for a later `fallback`. */
   get snapshot(): string {
-    // Under the new history's ID, the next start would take a missing document for a deleted one.
-    const history = this.#reader.kept.size > 0 ? this.#reader.freshness.homeHistory : this.history;
-    return snapshotText({ path: this.#path, ...this.#current, history });
+    return snapshotText(this.#reader.snapshot);
   }
 
   /** Aborted when the documents stop receiving updates. The abort reason gives the cause. */
