@@ -36,10 +36,10 @@ function outputOf(shell: string, args: readonly string[], NODE_OPTIONS?: string,
   return execFileSync(shell, args, { env, encoding: "utf8" });
 }
 
-function inImage(args: readonly string[], options?: string): string {
+function inImage(args: readonly string[], options?: string, bin?: string): string {
   const script = join(folder, "launcher");
   writeFileSync(script, textOf("container/quorate").replace(/^main=.*/m, `main=${program}`));
-  return outputOf("bash", [script, ...args], options);
+  return outputOf("bash", [script, ...args], options, bin);
 }
 
 function bySystemd(args: readonly string[], options?: string, bin?: string): string {
@@ -71,6 +71,17 @@ describe.each([
     expect(flags.findLast((flag) => flag.includes("semi"))).toBe("--max_semi_space_size=4");
     expect(flags).toEqual(expect.arrayContaining(["--max-old-space-size=99", ...nodeFlags({}).slice(1)]));
   });
+});
+
+it.each([
+  ["the image", inImage],
+  ["the systemd unit", bySystemd],
+])("%s leaves the heap's sizes to V8 if memory is small", (_, start) => {
+  const bin = mkdtempSync(join(folder, "small-"));
+  const small = "--max-heap-size=560";
+  writeFileSync(join(bin, "node"), `#!/bin/sh\nexec "${process.execPath}" ${small} "$@"\n`, { mode: 0o755 });
+  const { flags } = JSON.parse(start(["server"], undefined, `${bin}:${folder}`));
+  expect(flags).toEqual([small, ...nodeFlags({}).slice(2)]);
 });
 
 it("the image runs other commands without the flags", () => {
