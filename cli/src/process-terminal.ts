@@ -70,12 +70,12 @@ export function processTerminal(): Terminal {
       }
     },
     interactive: process.stdout.isTTY === true,
-    // A getter, since the window can be resized.
+    // A getter, since the window can be resized. A terminal without a size reports 0.
     get columns() {
-      return process.stdout.columns;
+      return process.stdout.columns || undefined;
     },
     get rows() {
-      return process.stdout.rows;
+      return process.stdout.rows || undefined;
     },
     isStderrTerminal: process.stderr.isTTY === true,
     env: process.env,

@@ -1,4 +1,4 @@
-import { closeSync, fsyncSync, openSync } from "node:fs";
+import { closeSync, constants, fsyncSync, openSync } from "node:fs";
 
 /** Shared folders and Windows sync no directories, and a user may write to a directory but not read it. */
 const UNSUPPORTED: readonly unknown[] = ["EINVAL", "ENOTSUP", "EBADF", "EISDIR", "EPERM", "EACCES", "EROFS"];
@@ -12,7 +12,8 @@ export function isSyncUnsupported(error: unknown): boolean {
 export function syncPath(path: string): void {
   let descriptor: number | undefined;
   try {
-    descriptor = openSync(path, "r");
+    // Opening a named pipe would otherwise wait for a writer.
+    descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     fsyncSync(descriptor);
   } catch (error) {
     if (!isSyncUnsupported(error)) throw error;

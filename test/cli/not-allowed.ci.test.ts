@@ -94,3 +94,15 @@ it("edits a document for a user who may write it but not publish its configurati
   expect(await cli(["edit", "/c/a"], { endpoints, env })).toMatchObject({ code: 0 });
   expect((await root.get("/c/a"))?.json()).toBe(2);
 });
+
+it("publishes a configuration for a user who may watch it but not read it", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using anybody = await cluster.connect();
+  await using root = await cluster.connect({ token: (await anybody.auth.enable()).token });
+  const rights = ["list", "watch", "write", "delete"];
+  await root.auth.setRole("publishers", { rules: [{ path: "/c", recursive: true, rights }] });
+  await root.auth.setUser("ann", ["publishers"]);
+  const env = { QUORATE_TOKEN: (await root.auth.createToken("ann")).secret };
+  const published = await cli(["config", "set", "/c", "db", "1"], { endpoints: cluster.endpoints, env });
+  expect(published).toMatchObject({ code: 0 });
+});

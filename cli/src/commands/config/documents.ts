@@ -48,12 +48,17 @@ export async function openConfig(
   names: readonly string[] = [],
   terminal?: Terminal,
 ): Promise<AnyConfig> {
+  const paths = new ConfigPaths(path);
   const { nodes } = await listAll(client, path, { keysOnly: true });
-  const present = nodes.flatMap(({ entry }) => (entry && new ConfigPaths(path).documentAt(entry.path)) ?? []);
-  // Reading values needs a permission that a reader of the configuration can do without.
-  const textKeys = terminal === undefined ? [] : (await readStored(client, path)).textKeys;
+  const present = nodes.flatMap(({ entry }) => (entry && paths.documentAt(entry.path)) ?? []);
+  // Unlike a list of values, a cache needs no other permission than the configuration itself.
+  const cache = terminal && (await client.cache(path));
+  const { textKeys } = readStoredState(paths, cache?.entries() ?? []);
+  await cache?.close();
   const ignored = textKeys.filter((name) => !names.includes(name));
-  for (const name of ignored) terminal?.error(`quorate: ${path}: ${name} is not JSON, and is ignored`);
+  const effects = "`config get` and `config watch` reject it, and `config rollback` deletes it";
+  for (const name of ignored)
+    terminal?.error(`quorate: ${path}: ${name} is not JSON, and is ignored here; ${effects}`);
   const wanted = [...present.filter((name) => !ignored.includes(name)), ...names];
   // The SDK requires at least one document name. A placeholder that does not exist is omitted from results.
   if (wanted.length === 0) wanted.push("document");
