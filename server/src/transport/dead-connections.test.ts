@@ -12,12 +12,15 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"
 afterEach(() => void vi.useRealTimers());
 
 /** A connection whose client has left a response of that size in the kernel's buffers. */
-async function withUnread(bytes) {
+async function withUnread(bytes, initialWindowSize = 2 ** 31 - 1) {
   const server = createServer().on("session", destroyWhenDead).listen(0, "127.0.0.1");
   await once(server, "listening");
   const socket = dial(server.address().port, "127.0.0.1").on("error", vi.fn());
   const link = new Duplex({ read() {}, write: (piece, _encoding, done) => socket.write(piece, done) });
-  const client = connect("http://node", { createConnection: () => link }).on("error", vi.fn());
+  const client = connect("http://node", { createConnection: () => link, settings: { initialWindowSize } }).on(
+    "error",
+    vi.fn(),
+  );
   onTestFinished(() => {
     client.destroy();
     socket.destroy();
@@ -46,6 +49,12 @@ it.each([
   vi.advanceTimersByTime(afterMs - 1);
   expect(session.destroyed).toBe(false);
   vi.advanceTimersByTime(1);
+  expect(session.destroyed).toBe(true);
+});
+
+it("destroys a silent connection with flow control after a minute, whatever it was sent", async () => {
+  const { session } = await withUnread(60_000, 4 * 2 ** 20);
+  vi.advanceTimersByTime(MINUTE_MS);
   expect(session.destroyed).toBe(true);
 });
 

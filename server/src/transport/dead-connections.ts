@@ -2,11 +2,15 @@ import type { Http2Session } from "node:http2";
 import { bounds } from "../bounds.js";
 import { bytesSentOn, ping } from "./pings.js";
 
+/** The flow-control window with which a client, such as nginx, turns flow control off. */
+const WINDOW_BYTES_MAX = 2 ** 31 - 1;
+
 /**
  * Pings a client's connection, and destroys it if the client has vanished.
  *
  * gRPC's own pings have one timeout, but a ping queues behind the responses that were sent before it. A proxy
- * leaves those in the kernel's buffers while its own client is slow, and the node sees no progress meanwhile.
+ * without flow control leaves those in the kernel's buffers while its own client is slow, and the node sees
+ * no progress meanwhile. Other clients get no longer timeout: a vanished one would stay in lock queues.
  */
 export function destroyWhenDead(session: Http2Session): void {
   let acknowledgedBytes = 0;
@@ -19,7 +23,8 @@ export function destroyWhenDead(session: Http2Session): void {
       return;
     }
     const sentBytes = bytesSentOn(session);
-    const mayQueue = sentBytes - acknowledgedBytes > bounds.clientQueuedPingBytes;
+    const isUnpaced = session.remoteSettings?.initialWindowSize === WINDOW_BYTES_MAX;
+    const mayQueue = isUnpaced && sentBytes - acknowledgedBytes > bounds.clientQueuedPingBytes;
     leftMs = mayQueue ? bounds.clientQueuedPingMs : bounds.clientPingMs;
     ping(session, () => {
       acknowledgedBytes = sentBytes;
