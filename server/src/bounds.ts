@@ -193,6 +193,12 @@ const values = {
   unreadBytesMax: 268_435_456,
   unreadHeapShare: 1 / 8,
   unreadSmallBytes: 1_024,
+  /**
+   * After this many milliseconds, an unread response counts against the heap's share with this weight, since
+   * its copies and garbage are gone. A few dozen hung clients would otherwise block a small node's reads.
+   */
+  unreadSettledMs: 1_000,
+  unreadSettledWeight: 1 / 3,
   /** Maximum number of concurrent gRPC health watches. Each has a timer that polls for changes. */
   healthWatchesMax: 1_024,
   healthIntervalMs: 500,
@@ -629,8 +635,6 @@ const values = {
    * Milliseconds after which the JSON gateway closes an idle connection: far longer than any pool keeps one.
    */
   gatewayIdleMs: 3_600_000,
-  /** Maximum HTTP/1 requests that wait behind another on a connection. Clients that pipeline send dozens. */
-  gatewayPipelinedMax: 1_024,
   /** Maximum number of changes, and their bytes, per event-loop iteration of a scan for lagging watches. */
   watchCatchUpChangesMax: 1_024,
   watchCatchUpBytesMax: 1_048_576,

@@ -65,6 +65,11 @@ export class RequestClient implements Client {
   readonly address: string;
   readonly limiter: Limiter;
   readonly memory: CallMemory | undefined;
+  /**
+   * Whether the response queues behind another on an HTTP/1 connection. It is then not counted as unread,
+   * because it would hold memory that the one ahead may wait for.
+   */
+  isPipelined = false;
   readonly #isGone: () => boolean;
 
   /** For unary calls, `onEnd` registers a callback that runs when the call ends. */
@@ -87,6 +92,6 @@ export class RequestClient implements Client {
   }
 
   get keepUntilSent(): Client["keepUntilSent"] {
-    return this.memory?.keep.bind(this.memory);
+    return this.isPipelined ? undefined : this.memory?.keep.bind(this.memory);
   }
 }

@@ -1,4 +1,6 @@
+import { getHeapStatistics } from "node:v8";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
 import { authKey, authOnKey, authValue } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { addressOf, type Limiter, type LimiterBounds, Limiters } from "./limiters.js";
@@ -29,6 +31,18 @@ function taken(limiter: Limiter, count: number): number {
 }
 
 describe("the limiter of a user", () => {
+  it("has memory for a large read beside a hundred hung readers on a node of 512 MiB", () => {
+    const heapShare = (48 * 2 ** 20) / getHeapStatistics().heap_size_limit;
+    vi.spyOn(bounds, "unreadHeapShare", "get").mockReturnValue(heapShare);
+    const anna = limiters().of("anna", "");
+    const hang = () => Array.from({ length: 100 }, (_, at) => anna.takeMemory(`hung:${at}`, 1e6));
+    for (const memory of hang()) memory.release();
+    hang();
+    expect(anna.hasMemory("healthy:1", 1e6)).toBe(false);
+    vi.advanceTimersByTime(bounds.unreadSettledMs);
+    expect(anna.hasMemory("healthy:1", 1e6)).toBe(true);
+  });
+
   it("limits each user's requests per second independently", () => {
     const all = limiters({ userRequestsPerSecondMax: 100 });
     expect(taken(all.of("anna", ""), 150)).toBe(100);

@@ -184,7 +184,18 @@ export class Limiter {
 
   /** Counts a response that is about to be sent. */
   takeMemory(address: string, bytes: number): Reservation {
-    return this.#unread.paged.take(this, bytes, laneOf(address, bytes));
+    const { paged } = this.#unread;
+    const { resize, release } = paged.take(this, bytes, laneOf(address, bytes));
+    if (bytes <= bounds.streamUnsentBytesMin) return { resize, release };
+    const weight = Math.max(bounds.unreadSettledWeight, paged.bytesMax / bounds.unreadBytesMax);
+    const settling = setTimeout(() => resize(Math.ceil(weight * bytes)), bounds.unreadSettledMs).unref();
+    return {
+      resize,
+      release: () => {
+        clearTimeout(settling);
+        release();
+      },
+    };
   }
 
   /** Reserves memory for a response that does not fit now. */

@@ -33,7 +33,7 @@ const EMPTY_LANE_WEIGHT = 1 / 4;
  * those that hold nothing, so a few slow clients cannot starve any other, whoever owns them.
  */
 export class ResponseMemory {
-  readonly #bytesMax: number;
+  readonly bytesMax: number;
   #freeBytes: number;
   /** The bytes of each owner, and of each lane by its name. */
   readonly #held = new Map<object | string, number>();
@@ -46,7 +46,7 @@ export class ResponseMemory {
   #isScheduled = false;
 
   constructor(bytesMax = bounds.largeResponsesBytesMax) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
     this.#freeBytes = bytesMax;
   }
 
@@ -60,7 +60,7 @@ export class ResponseMemory {
     const owned = this.#heldBy(owner);
     if (lane === undefined) return owned + bytes <= this.#freeBytes;
     const held = this.#heldBy(lane.name);
-    const reserveBytes = held > 0 ? this.#bytesMax / 2 : owned * EMPTY_LANE_WEIGHT;
+    const reserveBytes = held > 0 ? this.bytesMax / 2 : owned * EMPTY_LANE_WEIGHT;
     return held < lane.assuredBytes || reserveBytes + this.#awaitedBytes + bytes <= this.#freeBytes;
   }
 
@@ -87,7 +87,7 @@ export class ResponseMemory {
     lane?: Lane,
     isGone?: () => boolean,
   ): Reservation {
-    const claim = { owner, lane, isGone, bytes: Math.min(bytes, this.#bytesMax) };
+    const claim = { owner, lane, isGone, bytes: Math.min(bytes, this.bytesMax) };
     this.#waiting.set(claim, granted);
     this.#schedule();
     return this.#reservationOf(claim);

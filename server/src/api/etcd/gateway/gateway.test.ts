@@ -135,38 +135,19 @@ it("the gateway audits user and role changes with their outcomes", async () => {
 
 const RANGE = "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}";
 
-it("pipelined requests all get a response, and only the first in line holds memory", async () => {
-  const held = [];
-  let holding = 0;
+it("pipelined requests run concurrently, and only the first in line counts as unread", async () => {
+  const clients = [];
   const to = await gatewayWith(
     unary(KV.method.range, open, async (_request, client) => {
-      held.push(++holding);
-      client.keepUntilSent({ release: () => holding-- });
-      await new Promise((resolve) => setImmediate(resolve));
+      if (clients.push(client) === 1) await eventuallyPasses(() => expect(clients).toHaveLength(21));
       return create(KV.method.range.output);
     }),
   );
-  to.write(`${RANGE}GET /missing HTTP/1.1\r\nHost: x\r\n\r\n`.repeat(100));
+  to.write(`${RANGE}GET /missing HTTP/1.1\r\nHost: x\r\n\r\n`.repeat(20));
   to.write(RANGE.replace("Host", "Connection: close\r\nHost"));
   const statuses = (await to.toArray()).join("").match(/(?<=HTTP\/1.1 )\d+/g);
-  expect(statuses.join()).toBe(`${"200,404,".repeat(100)}200`);
-  expect(Math.max(...held)).toBe(1);
-});
-
-it("a long pipeline is read only as fast as it is served", async () => {
-  const count = 6 * bounds.gatewayPipelinedMax;
-  let [started, aheadMax] = [0, 0];
-  const to = await gatewayWith(
-    unary(KV.method.range, open, async () => {
-      aheadMax = Math.max(aheadMax, served.bytesRead / RANGE.length - ++started);
-      await new Promise((resolve) => setImmediate(resolve));
-      return create(KV.method.range.output);
-    }),
-  );
-  to.write(RANGE.repeat(count - 1) + RANGE.replace("Host", "Connection: close\r\nHost"));
-  expect((await to.toArray()).join("").match(/HTTP\/1.1 200/g)).toHaveLength(count);
-  // One read of 64 KiB holds about as many of these requests as the limit.
-  expect(aheadMax).toBeLessThan(3 * bounds.gatewayPipelinedMax);
+  expect(statuses.join()).toBe(`${"200,404,".repeat(20)}200`);
+  expect(clients.findLastIndex(({ keepUntilSent }) => keepUntilSent)).toBe(0);
 });
 
 it("a closed connection with pipelined requests leaves no call behind", async () => {
@@ -175,13 +156,13 @@ it("a closed connection with pipelined requests leaves no call behind", async ()
   const to = await gatewayWith(
     unary(KV.method.range, open, (_request, client) => {
       clients.push(client);
-      client.keepUntilSent({ release: () => ended++ });
+      client.memory.keep({ release: () => ended++ });
       return new Promise(() => undefined);
     }),
   );
   to.write(RANGE.repeat(20));
-  await eventuallyPasses(() => expect(clients).toHaveLength(1));
+  await eventuallyPasses(() => expect(clients).toHaveLength(20));
   to.destroy();
-  await eventuallyPasses(() => expect(ended).toBe(1));
-  expect(clients.map(({ isGone }) => isGone)).toEqual([true]);
+  await eventuallyPasses(() => expect(ended).toBe(20));
+  expect(clients.filter(({ isGone }) => !isGone)).toEqual([]);
 });

@@ -17,7 +17,7 @@ import { inJson } from "../responses/long-writing.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
 import { Documents, requestOf, responseJson } from "./json.js";
-import { inOrder } from "./pipelined-requests.js";
+import { closeWithConnection } from "./pipelined-responses.js";
 import type { Reports } from "./reports.js";
 import { type Line, outputOf, responseLines } from "./response-lines.js";
 import { Routes } from "./routes.js";
@@ -41,7 +41,8 @@ export function createGateway(
 ): Server {
   const authorizer = new GatewayAuthorizer(serving, guard, state);
   const routes = new Routes(methods);
-  const serve = inOrder((request, response) => {
+  const server = createServer((request, response) => {
+    closeWithConnection(request, response);
     const [path = "", query = ""] = (request.url ?? "").split("?");
     if (request.method === "GET" || request.method === "HEAD") {
       const report = reports.find(path, new URLSearchParams(query));
@@ -62,7 +63,6 @@ export function createGateway(
     else if ("serve" in method) serveOne(method, authorizer, request, response);
     else serveStream(method, authorizer, request, response);
   });
-  const server = createServer(serve);
   server.headersTimeout = HEAD_MAX_MS;
   server.keepAliveTimeout = bounds.gatewayIdleMs;
   // A watch's request body may stay open for the lifetime of the watch.
@@ -242,6 +242,7 @@ class GatewayAuthorizer {
       () => outputOf(response).destroyed,
       onEnd,
     );
+    client.isPipelined = response.socket === null;
     return this.serving.begin(needsLeader(request), () => serve({ caller, client }));
   }
 }
