@@ -217,11 +217,24 @@ describe("a reader in a new history", () => {
     await address.leadTo(other);
     await eventually(() => config.documents.url === "stranger");
     const restartedThere = await other.operator.config("/c", schemas, { fallback: config.snapshot });
-    for (const { snapshot } of [config, restartedThere]) {
+    const back = await own.operator.config("/c", schemas, { fallback: config.snapshot });
+    const thereAgain = await other.operator.config("/c", schemas, { fallback: back.snapshot });
+    for (const { snapshot } of [config, restartedThere, thereAgain]) {
       const { documents, stale } = await own.operator.config("/c", schemas, { fallback: snapshot });
       expect([documents, stale]).toEqual([{ url: "own", extra: "default" }, false]);
     }
     expect(warnings.codes()).not.toContain(missing);
+  });
+
+  it("keeps nothing of its retired cluster after a start there by mistake", async () => {
+    collectWarnings();
+    const [retired, own] = [await cluster("a", { "/c/url": "old" }), await cluster("b", { "/c/url": "own" })];
+    let config = await retired.operator.config("/c", schemas);
+    for (const { operator } of [own, retired, own]) {
+      config = await operator.config("/c", schemas, { fallback: config.snapshot });
+      await retired.put("/c/extra", "old");
+    }
+    expect([config.documents, config.stale]).toEqual([{ url: "own", extra: "default" }, false]);
   });
 
   it("gives the other instances ten seconds to return after the first", async () => {

@@ -34,8 +34,8 @@ export class ConfigReader<Of extends Schemas> {
   readonly #schemas: Of;
   /** The values that stand in for the documents that a new history lacks. */
   #kept: Values = new Map();
-  /** The history ID that the fallback's writer had left. */
-  readonly #formerHistory: string | undefined;
+  /** The history ID that the fallback's writer, or then this reader, has left. */
+  #formerHistory: string | undefined;
   #current: ReadState<Of> | undefined;
   /** Whether `#current` was read from the cluster, rather than from a fallback. */
   #hasRead = false;
@@ -149,8 +149,11 @@ export class ConfigReader<Of extends Schemas> {
 
   /** Updates `#kept`, and warns when the reader starts to keep a value. */
   #updateKept({ documents }: StoredState, history: string | undefined): void {
-    // The fallback was saved in another cluster, and the application is back in its own.
-    if (history !== undefined && history === this.#formerHistory) this.freshness.homeHistory = history;
+    // The application has used both clusters, and either may be its own. Neither waits for a restore.
+    if (history !== undefined && history === this.#formerHistory) {
+      this.#formerHistory = this.freshness.homeHistory ?? this.#current?.history;
+      this.freshness.homeHistory = history;
+    }
     const isNewHistory = !this.freshness.continues(this.#current?.history);
     const stillKept = history === this.freshness.homeHistory ? undefined : this.#kept;
     const kept = keptValues(isNewHistory ? this.#current?.values : stillKept, documents);
