@@ -1,9 +1,9 @@
 import { once } from "node:events";
-import type { Server } from "node:http";
+import { type Server, ServerResponse } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { create } from "@bufbuild/protobuf";
 import { Auth, KV, Watch, type WatchRequest } from "@quorate/proto/etcd";
-import { afterEach, expect, it } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { eventuallyPasses } from "../../../../../test/eventually.js";
 import { bounds } from "../../../bounds.js";
 import { Guard } from "../../../operations/auth/guard.js";
@@ -134,6 +134,14 @@ it("the gateway audits user and role changes with their outcomes", async () => {
 });
 
 const RANGE = "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}";
+
+it("a response is sent as bytes, so that a slow client holds only one copy of it", async () => {
+  const end = vi.spyOn(ServerResponse.prototype, "end");
+  const to = await gatewayWith(unary(KV.method.range, open, async () => create(KV.method.range.output)));
+  to.write(RANGE);
+  await until(to, /200 OK/);
+  expect(end).toHaveBeenCalledWith(expect.any(Buffer));
+});
 
 it("pipelined requests run concurrently, and only the first in line counts as unread", async () => {
   const clients = [];

@@ -263,10 +263,11 @@ function credentialsOf({ headers: { authorization } }: IncomingMessage): Credent
 
 function sendJson(response: ServerResponse, code: number, body: unknown): void {
   const isPlain = typeof body === "string";
-  const text = isPlain || Buffer.isBuffer(body) ? body : JSON.stringify(body);
+  // A string would stay in memory beside its encoded copy until a slow client has read it.
+  const bytes = Buffer.isBuffer(body) ? body : Buffer.from(isPlain ? body : JSON.stringify(body));
   const type = isPlain ? "text/plain; charset=utf-8" : "application/json";
-  response.writeHead(code, { "content-type": type, "content-length": Buffer.byteLength(text) });
-  response.end(text);
+  response.writeHead(code, { "content-type": type, "content-length": bytes.length });
+  response.end(bytes);
 }
 
 function fail(response: ServerResponse, error: EtcdError): void {
