@@ -65,11 +65,14 @@ export function mkdirSync(
   return file;
 }
 
-export function openSync(path: Path, flags: OpenFlags = "r", _mode?: number): number {
+/** The simulated disk has no pipes, so both flags together mean "r". */
+export const constants = { O_RDONLY: 0, O_NONBLOCK: 0 };
+
+export function openSync(path: Path, flags: OpenFlags | 0 = "r", _mode?: number): number {
   const file = pathOf(path);
   const disk = ownDisk("open", file);
   const descriptor = disk.newDescriptor();
-  disk.descriptors.set(descriptor, OpenFile.open(disk, file, flags));
+  disk.descriptors.set(descriptor, OpenFile.open(disk, file, flags || "r"));
   return descriptor;
 }
 
