@@ -141,7 +141,7 @@ describe.runIf(process.platform === "linux")("with 500 values of 1 MiB, and 512 
     const requests = new LargeRequests((await other.lease(3_600_000)).id, true);
     const afterRequest = (): void => cluster.throwIfCrashed();
     const { findings } = await besidePuts(sweepFields({ api, endpoint: endpoint(), requests, afterRequest }));
-    expect(findings).toEqual([]);
+    expect(findings, findings.join("\n")).toEqual([]);
     expect((await client.call("range", { ...first(VALUES), countOnly: true })).count).toBe(BigInt(VALUES));
   });
 
