@@ -169,7 +169,7 @@ export class KeepAlives implements Renewer {
       connection.pendingSinceMs ??= performance.now();
       const { respondedAtMs } = connection;
       const attempt = await sendUnary(connection, { method: keepAlive, ...sent, timeoutMs, signal, history });
-      // A slow dial collects several attempts. The first response cancels the others, on a working connection.
+      // A slow dial collects several attempts. The first response cancels the others, which is no fault.
       const isSpare = signal.aborted && connection.respondedAtMs !== respondedAtMs;
       connection.responded();
       if (attempt.kind === "failed") {

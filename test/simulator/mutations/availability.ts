@@ -141,6 +141,26 @@ export const availabilityMutations: readonly Mutation[] = [
       replace: "succeeded(nowMs - operation.sentAtMs)",
     },
   ),
+  tested(
+    "spare-keepalive-retires-connection",
+    "a distant client dials for each renewal",
+    "sdk/src/lease/keep-alives.test.ts",
+    {
+      file: "sdk/src/lease/keep-alives.ts",
+      find: "isSpare = signal.aborted",
+      replace: "isSpare = this.#isClosed",
+    },
+  ),
+  tested(
+    "waiter-keeps-holders-head-start",
+    "a holder that starts to wait keeps its long head start",
+    "sdk/src/watch/watch-stream.test.ts",
+    {
+      file: "sdk/src/watch/watch-stream.ts",
+      find: "this.#dialler.restartTurn()",
+      replace: "void 0",
+    },
+  ),
   tested("invalid-write-shrinks-window", "a malformed write counts as an overload", PIPELINE_TESTS, {
     file: "sdk/src/session/write-pipeline.ts",
     find: "later.isOrphaned = true;",
