@@ -384,8 +384,7 @@ export const optionDefinitions = {
   }),
   txnOperationsMax: integer({
     help: "Maximum number of operations, and of comparisons, in a transaction",
-    advice:
-      "Replaces etcd's `--max-txn-ops`. The leader's value applies, so use the same one on every node",
+    advice: "Replaces etcd's `--max-txn-ops`. The leader's value applies, so use the same one on every node",
     unit: "",
     default: 128,
     min: 128,
