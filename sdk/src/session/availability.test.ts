@@ -345,3 +345,10 @@ it("a request that was sent to a failed node just before the session moved is re
   welcome();
   expect(await elapsedMs(read)).toBeLessThan(PROMISED_MS / 4);
 });
+
+it("a read that a node has rejected does not wait out its backoff at the next node", async () => {
+  const { first, client } = await twoSites({ backoff: { baseMs: 20_000, maxMs: 20_000 } });
+  vi.spyOn(Math, "random").mockReturnValue(0.99);
+  first.node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
+  expect(await elapsedMs(client.get("/a", { timeoutMs: 60_000 }))).toBeLessThan(PROMISED_MS);
+});

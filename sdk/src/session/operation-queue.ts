@@ -343,9 +343,9 @@ export class OperationQueue {
         operation.uncertain = true;
         if (operation.isPipelined) this.#writes.returned(operation);
       }
-      // Cancel the backoff: it applied only to this stream's node, and would delay all later writes.
-      if (operation.isPipelined) operation.retryAtMs = 0;
-      else if (operation.stream === undefined && operation.retryAtMs === 0) ready.push(operation);
+      // Cancel the backoff: it applied only to this stream's node, and could exceed the recovery time.
+      operation.retryAtMs = 0;
+      if (!operation.isPipelined && operation.stream === undefined) ready.push(operation);
     }
     this.#writeLatencyMs = undefined;
     this.#ready = ready;
