@@ -81,8 +81,8 @@ export async function requireIdle(client: SqlClient): Promise<void> {
   if (client.getTransactionStatus?.() === "I") return;
   // Older versions of pg have no status, and it lags after an error. The two times are equal only during the
   // first message of a transaction. A boolean would depend on the application's type parsers.
-  const { rows } = await client.query("SELECT 1 WHERE now() <> statement_timestamp()");
-  if (rows.length > 0) throw busyError();
+  const { rows } = await client.query("SELECT 1 AS busy WHERE now() <> statement_timestamp()");
+  if (propertyOf(rows[0], "busy")) throw busyError();
 }
 
 function busyError(): InvalidArgument {
