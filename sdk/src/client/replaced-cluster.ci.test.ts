@@ -237,6 +237,17 @@ describe("a reader in a new history", () => {
     expect([config.documents, config.stale]).toEqual([{ url: "own", extra: "default" }, false]);
   });
 
+  it("keeps nothing but its own values after a start in a retired cluster that was emptied", async () => {
+    collectWarnings();
+    const [retired, own] = [await cluster("a", { "/c/url": "old" }), await cluster("b", { "/c/url": "own" })];
+    let config = await retired.operator.config("/c", schemas);
+    await config.close();
+    await retired.operator.delete("/c/url");
+    for (const { operator } of [own, retired])
+      config = await operator.config("/c", schemas, { fallback: config.snapshot });
+    expect([config.documents.url, config.stale]).toEqual(["own", true]);
+  });
+
   it("gives the other instances ten seconds to return after the first", async () => {
     const warnings = collectWarnings();
     const own = await cluster("a", { "/s/1": "one:1", "/s/2": "two:1", "/s/3": "three:1" });

@@ -149,8 +149,8 @@ export class ConfigReader<Of extends Schemas> {
 
   /** Updates `#kept`, and warns when the reader starts to keep a value. */
   #updateKept({ documents }: StoredState, history: string | undefined): void {
-    // The application has used both clusters, and either may be its own. Neither waits for a restore.
-    if (history !== undefined && history === this.#formerHistory) {
+    // The application has used both clusters, and either may be its own. An empty one is no evidence.
+    if (history !== undefined && history === this.#formerHistory && documents.size > 0) {
       this.#formerHistory = this.freshness.homeHistory ?? this.#current?.history;
       this.freshness.homeHistory = history;
     }
