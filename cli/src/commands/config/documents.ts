@@ -1,4 +1,4 @@
-import { readStoredState, type StoredState } from "@quorate/common/recipes/config-state";
+import { readStoredState } from "@quorate/common/recipes/config-state";
 import { ConfigPaths } from "@quorate/common/recipes/configurations";
 import { snapshotText } from "@quorate/common/recipes/reader-snapshots";
 import type { Config, ConfigVersion, Quorate, Schemas } from "@quorate/sdk";
@@ -8,7 +8,7 @@ import { hasCode } from "../../errors/has-code.js";
 import { isJsonPair, misreadJson, nonFinite } from "../../files/near-json.js";
 import { strayCharacterHint } from "../../files/text.js";
 import type { Terminal } from "../../terminal.js";
-import { listAll } from "../keys/listing.js";
+import { listEntries } from "../keys/listing.js";
 
 /** The positional argument that names a configuration. */
 export const configPathArgument = {
@@ -29,14 +29,6 @@ const anyDocument: Schemas[string] = {
 /** A configuration that accepts any JSON document. */
 export type AnyConfig = Config<Record<string, typeof anyDocument>>;
 
-/** Reads the documents and versions of a configuration. */
-export async function readStored(client: Quorate, path: string): Promise<StoredState> {
-  const paths = new ConfigPaths(path);
-  const listings = await Promise.all([path, paths.versions].map((each) => listAll(client, each, {})));
-  const entries = listings.flatMap(({ nodes }) => nodes.flatMap(({ entry }) => entry ?? []));
-  return readStoredState(paths, entries);
-}
-
 /**
  * Opens a configuration that includes all existing documents, plus those with the given names. A publisher
  * passes its `terminal`: keys of plain text are then left out, and reported there. Other commands fail on
@@ -49,11 +41,11 @@ export async function openConfig(
   terminal?: Terminal,
 ): Promise<AnyConfig> {
   const paths = new ConfigPaths(path);
-  const { nodes } = await listAll(client, path, { keysOnly: true });
-  const present = nodes.flatMap(({ entry }) => (entry && paths.documentAt(entry.path)) ?? []);
   // Unlike a list of values, a cache needs no other permission than the configuration itself.
   const cache = terminal && (await client.cache(path));
-  const { textKeys } = readStoredState(paths, cache?.entries() ?? []);
+  const entries = cache?.entries() ?? (await listEntries(client, path, { keysOnly: true }));
+  const present = entries.flatMap((entry) => paths.documentAt(entry.path) ?? []);
+  const { textKeys } = readStoredState(paths, cache ? entries : []);
   await cache?.close();
   const ignored = textKeys.filter((name) => !names.includes(name));
   const effects = "`config get` and `config watch` reject it, and `config rollback` deletes it";

@@ -1,4 +1,5 @@
 import { parseEdited } from "@quorate/common/recipes/config-rules";
+import { readStoredState } from "@quorate/common/recipes/config-state";
 import { ConfigPaths, configDirectoryOf } from "@quorate/common/recipes/configurations";
 import type { MutationOptions, Quorate } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -6,7 +7,8 @@ import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { textIn } from "../../files/text.js";
 import type { Terminal } from "../../terminal.js";
-import { isJson, openConfig, readStored } from "./documents.js";
+import { listEntries } from "../keys/listing.js";
+import { isJson, openConfig } from "./documents.js";
 import { checkFlags } from "./flags.js";
 
 /**
@@ -30,7 +32,8 @@ export async function publishEdited(
   const name = paths.documentAt(key);
   if (name !== undefined && !(await isConfiguration(client, paths))) return undefined;
   if (name !== undefined && !isJson(new TextDecoder().decode(value))) {
-    const { documents, versions } = await readStored(client, path);
+    const listed = await Promise.all([path, paths.versions].map((each) => listEntries(client, each, {})));
+    const { documents, versions } = readStoredState(paths, listed.flat());
     // Only a key that is JSON, or that has been published, is known to be a document.
     const isText = documents.get(name)?.value === undefined && versions[0]?.documents[name] === undefined;
     if (isText) return void terminal.error(`note: ${key} is not JSON, so it is written as by \`put\``);

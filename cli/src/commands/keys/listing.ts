@@ -1,4 +1,4 @@
-import type { Listing, ListOptions, Quorate } from "@quorate/sdk";
+import type { Entry, Listing, ListOptions, Quorate } from "@quorate/sdk";
 import type { Terminal } from "../../terminal.js";
 import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
 
@@ -46,6 +46,11 @@ export async function listAll(
     nodes.push(...page.nodes);
   }
   return { revision, nodes, more: page.more };
+}
+
+/** As {@link listAll}, but returns only the keys. */
+export async function listEntries(...request: Parameters<typeof listAll>): Promise<Entry[]> {
+  return (await listAll(...request)).nodes.flatMap(({ entry }) => entry ?? []);
 }
 
 /** Checks whether any keys exist under a path. Used only for hints, so returns false if the read fails. */

@@ -3,7 +3,7 @@ import { allContenders, minRevisionFor } from "@quorate/common/recipes/lock-cont
 import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
 import { isClaim } from "@quorate/common/recipes/message-queues";
 import type { Entry, ListOptions, Quorate } from "@quorate/sdk";
-import { listAll } from "../keys/listing.js";
+import { listEntries } from "../keys/listing.js";
 
 /**
  * Finds all locks below a path by scanning key names. It then reads the values of each run of adjacent queue
@@ -24,9 +24,9 @@ export async function contendersBelow(client: Quorate, root: string, options: Li
   const { revision = 0 } = walk;
   const asOf = { ...options, revision, recursive: true, ...minRevisionFor(options, revision) };
   const listings = await eachLimited(runs, (run) =>
-    listAll(client, root, { ...asOf, after: run.after }, run.count),
+    listEntries(client, root, { ...asOf, after: run.after }, run.count),
   );
-  const entries = listings.flatMap(({ nodes }) => nodes.flatMap((node) => node.entry ?? []));
+  const entries = listings.flat();
   return { contenders: allContenders(entries.filter((entry) => lockOf(entry) !== undefined)), revision };
 }
 

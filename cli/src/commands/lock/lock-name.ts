@@ -6,7 +6,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { nameOfBytes } from "../keys/foreign-names.js";
-import { listAll } from "../keys/listing.js";
+import { listEntries } from "../keys/listing.js";
 
 /**
  * Converts a lock or election name to its key. Drops a trailing slash with a warning, because etcd clients
@@ -23,8 +23,8 @@ export async function lockKeyOf(
   if (key === name) return key;
   const exact = nameOfBytes(Buffer.from(name));
   const isInUse = await withClient(context, { session: "none" }, async (client) => {
-    const { nodes } = await listAll(client, exact, { keysOnly: true, consistency });
-    return nodes.some(({ entry }) => entry !== undefined && isEtcdContender(exact, entry));
+    const entries = await listEntries(client, exact, { keysOnly: true, consistency });
+    return entries.some((entry) => isEtcdContender(exact, entry));
   }).catch((error: unknown) => {
     // A server without the etcd API rejects such names.
     if (hasCode(error, "INVALID_ARGUMENT")) return false;

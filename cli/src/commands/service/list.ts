@@ -6,7 +6,7 @@ import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { instanceCells, instanceTable, type ListedInstance } from "../../output/instance-table.js";
-import { listAll } from "../keys/listing.js";
+import { listEntries } from "../keys/listing.js";
 
 /** `quorate service ls [SERVICE]`: lists the registered instances of one service or of all services. */
 export const serviceList = defineCommand({
@@ -38,9 +38,9 @@ export const serviceList = defineCommand({
     const all = await withClient(context, { session: "none" }, async (client) => {
       const found: { readonly instance: ListedInstance; readonly lease: number }[] = [];
       for (const path of isMany ? await servicesBelow(client, service) : [service]) {
-        for (const { entry } of (await listAll(client, path, {})).nodes) {
-          const details = entry && parseInstance(entry.text());
-          if (entry === undefined || details === undefined) continue;
+        for (const entry of await listEntries(client, path, {})) {
+          const details = parseInstance(entry.text());
+          if (details === undefined) continue;
           const id = entry.path.slice(path.length + 1);
           found.push({ instance: { ...(isMany && { service: path }), id, ...details }, lease: entry.lease });
         }
