@@ -37,7 +37,7 @@ const needsCheck = new WeakMap<SqlClient, boolean>();
 const CHECK_CONNECTION = `SET LOCAL client_connection_check_interval = ${END_GRACE_MS}`;
 
 /** The setting exists since version 14, and is an error on some operating systems. */
-const NEEDS_CHECK = `SELECT 1 WHERE current_setting('client_connection_check_interval', true) = '0'
+const NEEDS_CHECK = `SELECT 1 AS needed WHERE current_setting('client_connection_check_interval', true) = '0'
   AND version() ~ 'linux'`;
 
 /**
@@ -81,7 +81,7 @@ export async function inSqlTransaction<Client extends SqlClient, Result>(
   try {
     await step(requireIdle(client));
     if (!needsCheck.has(client))
-      needsCheck.set(client, (await step(client.query(NEEDS_CHECK))).rows.length > 0);
+      needsCheck.set(client, Boolean(propertyOf((await step(client.query(NEEDS_CHECK))).rows[0], "needed")));
     hasBegun = true;
     // One message, so that the transaction is never open without its limit.
     await step(client.query(`BEGIN; ${setLimit}; ${needsCheck.get(client) ? CHECK_CONNECTION : ""}`));
