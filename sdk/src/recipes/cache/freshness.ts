@@ -7,12 +7,29 @@ const SILENT_MAX_MS = 15_000;
 export class Freshness {
   /** The history ID of the reader's fallback, or else of its client. */
   homeHistory: string | undefined;
+  /** The history ID that the fallback's writer, or then this reader, has left. */
+  #formerHistory: string | undefined;
   readonly #cache: Cache;
   /** Since when the reader has kept its own state; undefined while it follows the cache. */
   #keptSinceMs: number | undefined;
 
-  constructor(cache: Cache) {
+  constructor(cache: Cache, formerHistory?: string) {
     this.#cache = cache;
+    this.#formerHistory = formerHistory;
+  }
+
+  /**
+   * Makes the former history the home if the cache has returned to it: the application has used both
+   * clusters, and either may be its own. `history` is that of the reader's state.
+   */
+  detectReturn(history: string | undefined): void {
+    if (this.#formerHistory === undefined || this.#cache.history !== this.#formerHistory) return;
+    [this.homeHistory, this.#formerHistory] = [this.#formerHistory, this.homeHistory ?? history];
+  }
+
+  /** The history ID that the reader left for `history`, if any. */
+  formerOf(history: string | undefined): string | undefined {
+    return (this.homeHistory ?? history) === history ? this.#formerHistory : this.homeHistory;
   }
 
   /**

@@ -34,8 +34,6 @@ export class ConfigReader<Of extends Schemas> {
   readonly #schemas: Of;
   /** The values that stand in for the documents that a new history lacks. */
   #kept: Values = new Map();
-  /** The history ID that the fallback's writer, or then this reader, has left. */
-  #formerHistory: string | undefined;
   #current: ReadState<Of> | undefined;
   /** Whether `#current` was read from the cluster, rather than from a fallback. */
   #hasRead = false;
@@ -48,8 +46,7 @@ export class ConfigReader<Of extends Schemas> {
     this.#path = path;
     this.#schemas = schemas;
     this.#current = fallback;
-    this.#formerHistory = fallback?.formerHistory;
-    this.freshness = new Freshness(cache);
+    this.freshness = new Freshness(cache, fallback?.formerHistory);
   }
 
   /** Reads the first state, and rejects if there is none to show. `history` is the client's own. */
@@ -75,11 +72,9 @@ export class ConfigReader<Of extends Schemas> {
   }
 
   get snapshot(): ReaderSnapshot {
-    const { homeHistory } = this.freshness;
     // Under the new history's ID, the next start would take a missing document for a deleted one.
-    const history = this.#kept.size > 0 ? homeHistory : this.current.history;
-    const formerHistory = (homeHistory ?? history) === history ? this.#formerHistory : homeHistory;
-    return { ...this.current, path: this.#path, history, formerHistory };
+    const history = this.#kept.size > 0 ? this.freshness.homeHistory : this.current.history;
+    return { ...this.current, path: this.#path, history, formerHistory: this.freshness.formerOf(history) };
   }
 
   get stored(): StoredState {
@@ -149,11 +144,8 @@ export class ConfigReader<Of extends Schemas> {
 
   /** Updates `#kept`, and warns when the reader starts to keep a value. */
   #updateKept({ documents }: StoredState, history: string | undefined): void {
-    // The application has used both clusters, and either may be its own. An empty one is no evidence.
-    if (history !== undefined && history === this.#formerHistory && documents.size > 0) {
-      this.#formerHistory = this.freshness.homeHistory ?? this.#current?.history;
-      this.freshness.homeHistory = history;
-    }
+    // An empty cluster is no evidence of a return.
+    if (documents.size > 0) this.freshness.detectReturn(this.#current?.history);
     const isNewHistory = !this.freshness.continues(this.#current?.history);
     const stillKept = history === this.freshness.homeHistory ? undefined : this.#kept;
     const kept = keptValues(isNewHistory ? this.#current?.values : stillKept, documents);
