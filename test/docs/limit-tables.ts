@@ -163,7 +163,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Other unread responses to reads and unary requests, per node",
-      `1/${1 / server.unreadHeapShare} of the heap limit, at most ${bytes(server.unreadBytesMax)}; after ${time(server.unreadSettledMs)}, a response counts a third against that share. Beyond half of that, each connection gets one large response at a time`,
+      `1/${1 / server.unreadHeapShare} of the heap limit, at most ${bytes(server.unreadBytesMax)}; after ${time(server.unreadSettledMs)}, a response counts a third against that share, but fully against that maximum. Beyond half of that, each connection gets one large response at a time`,
       `reads above ${bytes(server.streamUnsentBytesMin)} wait. A unary write uses the memory of large etcd responses, and gets \`OUTCOME_UNKNOWN\` if that is full too`,
     ],
     ["Time that a read waits for its `minRevision`", time(server.minRevisionWaitMs), "`FUTURE_REVISION`"],

@@ -186,8 +186,8 @@ export class Limiter {
   takeMemory(address: string, bytes: number): Reservation {
     const { paged } = this.#unread;
     const { resize, release } = paged.take(this, bytes, laneOf(address, bytes));
-    if (bytes <= bounds.streamUnsentBytesMin) return { resize, release };
     const weight = Math.max(bounds.unreadSettledWeight, paged.bytesMax / bounds.unreadBytesMax);
+    if (bytes <= bounds.streamUnsentBytesMin || weight >= 1) return { resize, release };
     const settling = setTimeout(() => resize(Math.ceil(weight * bytes)), bounds.unreadSettledMs).unref();
     return {
       resize,
