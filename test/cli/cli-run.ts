@@ -58,15 +58,16 @@ export class CliProcess implements AsyncDisposable {
   #stdout = "";
   #stderr = "";
 
-  constructor(args: readonly string[], options: CliOptions = {}) {
-    const { input } = options;
+  /** `stdin` replaces `options.input`, for input that depends on the command's progress. */
+  constructor(args: readonly string[], options: CliOptions = {}, stdin?: Readable) {
     this.#child = spawn(process.execPath, [CLI, ...args], {
       stdio: ["pipe", "pipe", "pipe"],
       env: environmentOf(options),
     });
     // A command that ignores stdin may exit before the input is written.
     this.#child.stdin.on("error", () => undefined);
-    this.#child.stdin.end(input ?? "");
+    if (stdin === undefined) this.#child.stdin.end(options.input ?? "");
+    else stdin.pipe(this.#child.stdin);
     this.#child.stdout.on("data", (chunk: Buffer) => {
       this.#chunks.push(chunk);
       this.#stdout += chunk.toString("utf8");

@@ -41,11 +41,12 @@ export async function openConfig(
   terminal?: Terminal,
 ): Promise<AnyConfig> {
   const paths = new ConfigPaths(path);
+  // The list comes first because it fails within `--timeout`, whereas a cache waits for an outage to end.
+  const entries = await listEntries(client, path, { keysOnly: true });
+  const present = entries.flatMap((entry) => paths.documentAt(entry.path) ?? []);
   // Unlike a list of values, a cache needs no other permission than the configuration itself.
   const cache = terminal && (await client.cache(path));
-  const entries = cache?.entries() ?? (await listEntries(client, path, { keysOnly: true }));
-  const present = entries.flatMap((entry) => paths.documentAt(entry.path) ?? []);
-  const { textKeys } = readStoredState(paths, cache ? entries : []);
+  const { textKeys } = readStoredState(paths, cache?.entries() ?? []);
   await cache?.close();
   const ignored = textKeys.filter((name) => !names.includes(name));
   const effects = "`config get` and `config watch` reject it, and `config rollback` deletes it";
