@@ -28,7 +28,7 @@ export class SessionReplies {
   readonly #memory: ReplyMemory[] = [];
   /** Reads that run once the client has read more of its responses. */
   readonly #waitingReads: (() => void)[] = [];
-  #isReadingOn = false;
+  #isRunScheduled = false;
   #isFlushScheduled = false;
   #isClosed = false;
   /** The history id that was last sent to the client. */
@@ -45,7 +45,7 @@ export class SessionReplies {
     this.#queuedMs = queuedMs;
     this.#state = state;
     this.#sent = sent;
-    this.#outflow = new Outflow(stream, unsent, () => this.#holdForPaging());
+    this.#outflow = new Outflow(stream, unsent, () => this.#runWaitingReads());
   }
 
   /** Runs `read` now or, if the client has too many unread responses, once the stream drains. */
@@ -139,8 +139,8 @@ export class SessionReplies {
    * Runs the reads that waited for the stream to drain, for a few milliseconds per event-loop iteration,
    * until it is blocked again. The time limit is needed because a slow list can have a short response.
    */
-  #holdForPaging(): void {
-    if (this.#isReadingOn) return;
+  #runWaitingReads(): void {
+    if (this.#isRunScheduled) return;
     const waiting = this.#waitingReads;
     const untilMs = performance.now() + bounds.readsTurnMs;
     let made = 0;
@@ -148,10 +148,10 @@ export class SessionReplies {
       waiting[made++]?.();
     waiting.splice(0, made);
     if (waiting.length === 0 || this.#outflow.blocked) return;
-    this.#isReadingOn = true;
+    this.#isRunScheduled = true;
     setImmediate(() => {
-      this.#isReadingOn = false;
-      this.#holdForPaging();
+      this.#isRunScheduled = false;
+      this.#runWaitingReads();
     });
   }
 }
