@@ -33,6 +33,8 @@ export class DialTargets {
   #seen: string | undefined;
   #isResolving = false;
   #lookupProblem: string | undefined;
+  /** Describes the latest failure once its target has been replaced, which can happen during its dial. */
+  #latestProblem = "";
   /** The latest problem of each target, starting with the one that failed longest ago. */
   readonly #failures = new Map<string, string>();
 
@@ -65,7 +67,7 @@ export class DialTargets {
     if (this.#lookupProblem !== undefined) problems.unshift(this.#lookupProblem);
     else if (this.#resolved.length === 0)
       problems.unshift(`the DNS lookup of ${hostOf(this.#address)} has not finished`);
-    return problems.join("; ");
+    return problems.join("; ") || this.#latestProblem;
   }
 
   /**
@@ -82,11 +84,13 @@ export class DialTargets {
 
   succeeded(): void {
     this.#failures.clear();
+    this.#latestProblem = "";
   }
 
   failed(target: string, problem: string): void {
     this.#failures.delete(target);
     this.#failures.set(target, problem);
+    this.#latestProblem = `${problem} (formerly at ${hostOf(target)})`;
     this.#prune();
   }
 
