@@ -26,11 +26,21 @@ export const connectionMutations: readonly Mutation[] = [
     find: "if (isSerializable(operation)) this.#serializable.add(sequence);",
     replace: "if (isSerializable(operation)) this.#serializable.delete(sequence);",
   }),
-  outage("only-address-is-one-node", "calls at one address stay on a cut-off node", "CLIENT", {
-    file: "sdk/src/endpoints/endpoint-pool.ts",
-    find: "&& !this.isOneNode(endpoint)",
-    replace: "&& this.isBalancer(endpoint)",
-  }),
+  {
+    name: "only-address-is-one-node",
+    wrong: "calls at one address stay on a cut-off node",
+    violates: ["CLIENT"],
+    // Too few simulated runs expose it.
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/connections.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/endpoints/endpoint-pool.ts",
+        find: "&& !this.isOneNode(endpoint)",
+        replace: "&& this.isBalancer(endpoint)",
+      },
+    ],
+  },
   outage("open-stream-serves-watch", "behind a proxy, a watch that no node serves never fails", "PROGRESS", {
     file: watchStream,
     find: "else this.#user.unserved(health.failure);",
