@@ -14,7 +14,7 @@ const USAGE = `npm run bench -- [options]
   --baseline FOLDER       also compare with another built checkout of Quorate; may be repeated
   --cases put,get         only these cases or trials; by default every case, in about 20 minutes
   --trials                every trial instead, in about twenty minutes
-  --sizes 1,1000          only these sizes of load
+  --sizes 1,1000          run each case at these sizes of load instead of its own
   --rounds 9              alternating slices of each system; the medians count
   --seconds 0.5           length of a slice
   --quick                 three slices, and fewer failovers
@@ -46,7 +46,7 @@ export interface Options {
   readonly baselines: readonly string[];
   readonly cases: readonly CaseName[];
   readonly trials: readonly TrialName[];
-  /** The load sizes to run, or undefined for all sizes. */
+  /** The load sizes to run, or undefined for the sizes of each case. */
   readonly sizes: readonly number[] | undefined;
   readonly rounds: number;
   readonly measuredMs: number;
