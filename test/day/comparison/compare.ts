@@ -1,11 +1,12 @@
-import assert from "node:assert";
 import { table } from "../../bench/table.js";
 import { sleep } from "../../eventually.js";
 import type { Scope } from "../../proxies/proxied-cluster.js";
 import { faults } from "../faults.js";
 import { Deployment } from "./deployment.js";
-import { costs, type Figures, judge, rounded } from "./verdict.js";
+import { type Figures, figureNames, judge, rounded, summarize } from "./verdict.js";
 
+/** Runs of each release. While the machine is slow, clients of any release dial several times as often. */
+const ROUNDS = 3;
 /** Time for clients to choose a node, after a fault. */
 const SETTLE_MS = 5_000;
 /** Time for new clients to measure their distance to the nodes. */
@@ -62,18 +63,26 @@ export async function compare(
   ttlMs: number,
   say: Say,
 ): Promise<string[]> {
-  const news = await runPhases(newCheckout, ttlMs, (line) => say(`new: ${line}`));
-  const olds = await runPhases(oldCheckout, ttlMs, (line) => say(`old: ${line}`));
+  const olds: Figures[][] = [];
+  const news: Figures[][] = [];
+  const releases = [
+    { label: "new", checkout: newCheckout, runs: news },
+    { label: "old", checkout: oldCheckout, runs: olds },
+  ];
+  for (let round = 1; round <= ROUNDS; round++) {
+    for (const { label, checkout, runs } of releases)
+      runs.push(await runPhases(checkout, ttlMs, (line) => say(`${label} ${round}/${ROUNDS}: ${line}`)));
+    releases.reverse();
+  }
   return phases.flatMap(({ name, hasFaults }, index) => {
-    const [older, newer] = [olds[index], news[index]];
-    assert(older !== undefined && newer !== undefined);
-    const rows = (["successful calls", ...costs] as const).map((row) => [
+    const older = olds.flatMap((run) => run[index] ?? []);
+    const newer = news.flatMap((run) => run[index] ?? []);
+    const rows = figureNames.map((row) => [
       row,
-      rounded(older[row]),
-      rounded(newer[row]),
+      ...[older, newer].map((runs) => runs.map((run) => rounded(run[row])).join(", ")),
     ]);
     console.log(`${table([[name, "old", "new"], ...rows])}\n`);
-    return judge(older, newer, hasFaults).map((finding) => `${name}: ${finding}`);
+    return judge(summarize(older), summarize(newer), hasFaults).map((finding) => `${name}: ${finding}`);
   });
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type Figures, judge } from "./verdict.js";
+import { type Figures, judge, summarize } from "./verdict.js";
 
 const usual: Figures = {
   "successful calls": 100,
@@ -33,4 +33,11 @@ it("rejects a clear rise, but not noise or a fall", () => {
 
 it("rejects a release whose calls hang", () => {
   expect(judge(usual, { ...usual, "successful calls": 0 }, true)).toEqual(["successful calls: only 0"]);
+});
+
+it("ignores a cost that has risen in one run of three, but not a lock that was lost in one", () => {
+  const costly = { ...usual, "dials by clients": 300 };
+  expect(summarize([usual, costly, usual])).toEqual(usual);
+  expect(summarize([costly, usual, costly])).toEqual(costly);
+  expect(summarize([usual, usual, { ...usual, "lost locks": 1 }])["lost locks"]).toBe(1);
 });

@@ -1,3 +1,5 @@
+import { median } from "../../bench/statistics.js";
+
 /**
  * A figure has clearly risen if it exceeds the old one times `factor`, plus `slack`. The slack covers chance
  * in small figures, such as a split vote or the calls in flight at a fault.
@@ -17,7 +19,8 @@ const tolerances = {
 };
 
 type Cost = keyof typeof tolerances;
-export const costs = Object.keys(tolerances) as Cost[];
+const costs = Object.keys(tolerances) as Cost[];
+export const figureNames = ["successful calls", ...costs] as const;
 
 /** What one release did in one phase. */
 export type Figures = Readonly<Record<Cost | "successful calls", number>>;
@@ -25,6 +28,15 @@ export type Figures = Readonly<Record<Cost | "successful calls", number>>;
 const onlyWithFaults: readonly Cost[] = ["failed calls", "lost locks", "stalled watches", "elections"];
 
 export const rounded = (figure: number): string => String(Number(figure.toFixed(1)));
+
+/** Combines the runs of a phase. Failures count with their worst run, and the rest with the median. */
+export function summarize(runs: readonly Figures[]): Figures {
+  const entries = figureNames.map((name) => {
+    const values = runs.map((run) => run[name]);
+    return [name, onlyWithFaults.some((each) => each === name) ? Math.max(...values) : median(values)];
+  });
+  return Object.fromEntries(entries);
+}
 
 /** Returns the reasons why the newer release fails a phase. */
 export function judge(older: Figures, newer: Figures, hasFaults: boolean): string[] {
