@@ -3,7 +3,7 @@ import { sleep } from "../../eventually.js";
 import type { Scope } from "../../proxies/proxied-cluster.js";
 import { faults } from "../faults.js";
 import { Deployment } from "./deployment.js";
-import { type Figures, figureNames, judge, rounded, summarize } from "./verdict.js";
+import { type Figures, figureNames, judgeRuns, rounded } from "./verdict.js";
 
 /** Runs of each release. While the machine is slow, clients of any release dial several times as often. */
 const ROUNDS = 3;
@@ -82,7 +82,7 @@ export async function compare(
       ...[older, newer].map((runs) => runs.map((run) => rounded(run[row])).join(", ")),
     ]);
     console.log(`${table([[name, "old", "new"], ...rows])}\n`);
-    return judge(summarize(older), summarize(newer), hasFaults).map((finding) => `${name}: ${finding}`);
+    return judgeRuns(older, newer, hasFaults).map((finding) => `${name}: ${finding}`);
   });
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type Figures, judge, summarize } from "./verdict.js";
+import { type Figures, judge, judgeRuns } from "./verdict.js";
 
 const usual: Figures = {
   "successful calls": 100,
@@ -35,9 +35,13 @@ it("rejects a release whose calls hang", () => {
   expect(judge(usual, { ...usual, "successful calls": 0 }, true)).toEqual(["successful calls: only 0"]);
 });
 
-it("ignores a cost that has risen in one run of three, but not a lock that was lost in one", () => {
-  const costly = { ...usual, "dials by clients": 300 };
-  expect(summarize([usual, costly, usual])).toEqual(usual);
-  expect(summarize([costly, usual, costly])).toEqual(costly);
-  expect(summarize([usual, usual, { ...usual, "lost locks": 1 }])["lost locks"]).toBe(1);
+it.each([
+  ["dials by clients", [0, 0, 0], [0, 300, 0], []],
+  ["dials by clients", [0, 0, 0], [300, 0, 300], ["dials by clients: rose from 0 to 300"]],
+  ["lost locks", [0, 0, 0], [0, 0, 1], ["lost locks: rose from 0 to 1"]],
+  ["lost locks", [0, 0, 1], [1, 1, 1], ["lost locks: rose from 0 to 1"]],
+  ["successful calls", [100, 100, 100], [100, 0, 100], ["successful calls: only 0"]],
+])("judges three runs with %s of %j and %j", (name, older, newer, findings) => {
+  const runs = (values: number[]) => values.map((value) => ({ ...usual, [name]: value }));
+  expect(judgeRuns(runs(older), runs(newer), true)).toEqual(findings);
 });

@@ -29,15 +29,6 @@ const onlyWithFaults: readonly Cost[] = ["failed calls", "lost locks", "stalled 
 
 export const rounded = (figure: number): string => String(Number(figure.toFixed(1)));
 
-/** Combines the runs of a phase. Failures count with their worst run, and the rest with the median. */
-export function summarize(runs: readonly Figures[]): Figures {
-  const entries = figureNames.map((name) => {
-    const values = runs.map((run) => run[name]);
-    return [name, onlyWithFaults.some((each) => each === name) ? Math.max(...values) : median(values)];
-  });
-  return Object.fromEntries(entries);
-}
-
 /** Returns the reasons why the newer release fails a phase. */
 export function judge(older: Figures, newer: Figures, hasFaults: boolean): string[] {
   const findings = costs.flatMap((cost) => {
@@ -52,4 +43,29 @@ export function judge(older: Figures, newer: Figures, hasFaults: boolean): strin
     findings.push(`successful calls: only ${newer["successful calls"]}`);
   }
   return findings;
+}
+
+/**
+ * Judges several runs of a phase by their medians. Failures are also judged by the worst run of each release,
+ * because a median hides a rare one.
+ */
+export function judgeRuns(
+  older: readonly Figures[],
+  newer: readonly Figures[],
+  hasFaults: boolean,
+): string[] {
+  const findings = [median, worst].flatMap((pick) =>
+    judge(combine(older, pick), combine(newer, pick), hasFaults),
+  );
+  return [...new Set(findings)];
+}
+
+function worst(values: number[], name: keyof Figures): number {
+  if (name === "successful calls") return Math.min(...values);
+  return onlyWithFaults.includes(name) ? Math.max(...values) : median(values);
+}
+
+function combine(runs: readonly Figures[], pick: typeof worst): Figures {
+  const valuesOf = (name: keyof Figures): number[] => runs.map((run) => run[name]);
+  return Object.fromEntries(figureNames.map((name) => [name, pick(valuesOf(name), name)])) as Figures;
 }
