@@ -18,9 +18,18 @@ const USAGE = `npm run bench -- checker [options]
 const TIME_LIMIT_S = 60;
 const STALE_TITLE = "10,000 on one register, 5 clients, 5 values, 5% timeouts, stale read";
 const STALE_TIME_LIMIT_S = 10;
-/** Makes a process print its resource usage as the last line of stderr. */
+/**
+ * Makes a process print its resource usage as the last line of stderr. On Linux, `maxRSS` starts at the
+ * parent's resident memory, so the peak is read from /proc.
+ */
 const USAGE_REPORTER = `if (require("node:worker_threads").isMainThread)
-  process.on("exit", () => require("node:fs").writeSync(2, JSON.stringify(process.resourceUsage())));`;
+  process.on("exit", () => {
+    const fs = require("node:fs");
+    const usage = process.resourceUsage();
+    if (process.platform === "linux")
+      usage.maxRSS = parseInt(fs.readFileSync("/proc/self/status", "utf8").split("VmHWM:")[1]);
+    fs.writeSync(2, JSON.stringify(usage));
+  });`;
 
 /** Benchmarks `quorate-jepsen check`, including process startup. Fails if a verdict is wrong. */
 export function benchChecker(args: string[]): void {
