@@ -23,5 +23,19 @@ it("lets an idle client repeat an inconclusive survey once a node has failed", (
   pool.proximity.inconclusive();
   expect(pool.proximity.claimSurvey("a:1", 5_000, 0, true)).toBe(false);
   pool.failed("b:1", 5_000);
-  expect(pool.proximity.claimSurvey("a:1", 10_000, 0, true)).toBe(true);
+  expect(pool.proximity.claimSurvey("a:1", 36_000, 0, true)).toBe(true);
+});
+
+it.each(["an event", "a failure"])("spreads the surveys that a fleet repeats after %s", (cause) => {
+  const clients = 90;
+  const pools = Array.from({ length: clients }, () => inFleet(0, 0).pool);
+  for (const [index, pool] of pools.entries()) {
+    vi.spyOn(Math, "random").mockReturnValue((index + 0.5) / clients);
+    pool.proximity.inconclusive();
+    if (cause === "a failure") pool.failed("b:1", 60_000);
+    else expect(pool.proximity.claimSurvey("a:1", 60_000, 0)).toBe(false);
+  }
+  const surveysAt = (nowMs: number) =>
+    pools.filter(({ proximity }) => proximity.claimSurvey("a:1", nowMs, 0, true)).length;
+  expect([70_000, 80_000, 90_000].map(surveysAt)).toEqual([30, 30, 30]);
 });

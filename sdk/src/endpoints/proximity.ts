@@ -70,8 +70,17 @@ export class Proximity {
   /** Drops the endpoint's measurement. Even an idle client surveys again, but not before `untilMs`. */
   failed(endpoint: string, untilMs: number): void {
     this.forget(endpoint);
+    this.#scheduleSurvey(untilMs);
+  }
+
+  /**
+   * An inconclusive survey is repeated at a random time. A failure or a watch event reaches a whole fleet at
+   * once, and its simultaneous pings would saturate a proxy that was already too busy to be measured.
+   */
+  #scheduleSurvey(earliestMs: number): void {
+    const jitterMs = this.#wasInconclusive ? Math.random() * bounds.moveRetryMs : 0;
     this.#wasInconclusive = false;
-    this.#surveyAtMs = Math.max(this.#surveyAtMs, untilMs);
+    this.#surveyAtMs = Math.max(this.#surveyAtMs, earliestMs + jitterMs);
   }
 
   /**
@@ -80,9 +89,9 @@ export class Proximity {
    */
   claimSurvey(endpoint: string, nowMs: number, delayMs: number, isIdle = false): boolean {
     if (this.isLocal(endpoint) || (isIdle && this.#wasInconclusive)) return false;
+    if (this.#wasInconclusive) this.#scheduleSurvey(nowMs);
     if (nowMs < Math.max(this.#surveyAtMs, this.#resurveyAtMs.get(endpoint) ?? 0) + delayMs) return false;
     this.#resurveyAtMs.set(endpoint, nowMs + bounds.moveRetryMs);
-    this.#wasInconclusive = false;
     return true;
   }
 }

@@ -112,6 +112,12 @@ export const availabilityMutations: readonly Mutation[] = [
     },
   ),
   tested(
+    "fleet-surveys-at-once",
+    "one watch event makes all clients behind a proxy ping the nodes together",
+    "sdk/src/endpoints/proximity.test.ts",
+    { file: "sdk/src/endpoints/proximity.ts", find: "earliestMs + jitterMs", replace: "earliestMs" },
+  ),
+  tested(
     "foreign-rejection-is-final",
     "one authentication error from another cluster ends a lock",
     AVAILABILITY_TESTS,
