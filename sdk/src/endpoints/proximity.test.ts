@@ -26,14 +26,20 @@ it("lets an idle client repeat an inconclusive survey once a node has failed", (
   expect(pool.proximity.claimSurvey("a:1", 36_000, 0, true)).toBe(true);
 });
 
-it.each(["an event", "a failure"])("spreads the surveys that a fleet repeats after %s", (cause) => {
+it.each([
+  ["an event", 1_000],
+  ["an event", 30_000],
+  ["a failure", 1_000],
+  ["a failure", 30_000],
+])("spreads a fleet's repeated surveys after %s, %i ms after the first ones", (cause, afterMs) => {
   const clients = 90;
   const pools = Array.from({ length: clients }, () => inFleet(0, 0).pool);
   for (const [index, pool] of pools.entries()) {
     vi.spyOn(Math, "random").mockReturnValue((index + 0.5) / clients);
+    expect(pool.proximity.claimSurvey("a:1", 30_000, 0)).toBe(true);
     pool.proximity.inconclusive();
-    if (cause === "a failure") pool.failed("b:1", 60_000);
-    else expect(pool.proximity.claimSurvey("a:1", 60_000, 0)).toBe(false);
+    if (cause === "a failure") pool.failed("b:1", 30_000 + afterMs);
+    else expect(pool.proximity.claimSurvey("a:1", 30_000 + afterMs, 0)).toBe(false);
   }
   const surveysAt = (nowMs: number) =>
     pools.filter(({ proximity }) => proximity.claimSurvey("a:1", nowMs, 0, true)).length;

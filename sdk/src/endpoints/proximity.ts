@@ -78,9 +78,12 @@ export class Proximity {
    * once, and its simultaneous pings would saturate a proxy that was already too busy to be measured.
    */
   #scheduleSurvey(earliestMs: number): void {
-    const jitterMs = this.#wasInconclusive ? Math.random() * bounds.moveRetryMs : 0;
+    this.#surveyAtMs = Math.max(this.#surveyAtMs, earliestMs);
+    if (!this.#wasInconclusive) return;
     this.#wasInconclusive = false;
-    this.#surveyAtMs = Math.max(this.#surveyAtMs, earliestMs + jitterMs);
+    // The jitter comes after the other delays, which would otherwise absorb it.
+    const dueAtMs = Math.max(this.#surveyAtMs, ...this.#resurveyAtMs.values());
+    this.#surveyAtMs = dueAtMs + Math.random() * bounds.moveRetryMs;
   }
 
   /**

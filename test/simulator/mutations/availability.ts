@@ -115,7 +115,7 @@ export const availabilityMutations: readonly Mutation[] = [
     "fleet-surveys-at-once",
     "one watch event makes all clients behind a proxy ping the nodes together",
     "sdk/src/endpoints/proximity.test.ts",
-    { file: "sdk/src/endpoints/proximity.ts", find: "earliestMs + jitterMs", replace: "earliestMs" },
+    { file: "sdk/src/endpoints/proximity.ts", find: "Math.random() * bounds.moveRetryMs", replace: "0" },
   ),
   tested(
     "foreign-rejection-is-final",
