@@ -50,10 +50,10 @@ it("pings no node whose distance is known", async () => {
 });
 
 it("repeats an inconclusive survey only when the client is no longer idle", async () => {
+  vi.spyOn(Math, "random").mockReturnValue(0);
   const delaysMs = [...UNEVEN];
   const receive = connected(delaysMs);
   expect(await receive(300, "heartbeats")).toEqual({ isFar: false, dials: 1, sent: 8 });
   delaysMs.fill(80);
-  await receive(1, "responses");
-  expect(await receive(32, "heartbeats")).toEqual({ isFar: true, dials: 2, sent: 16 });
+  expect(await receive(3, "responses")).toEqual({ isFar: true, dials: 2, sent: 16 });
 });

@@ -19,11 +19,12 @@ it("spreads the first surveys of a fleet", () => {
 });
 
 it("lets an idle client repeat an inconclusive survey once a node has failed", () => {
+  vi.spyOn(Math, "random").mockReturnValue(0);
   const { pool } = inFleet(1, 0);
   pool.proximity.inconclusive();
   expect(pool.proximity.claimSurvey("a:1", 5_000, 0, true)).toBe(false);
   pool.failed("b:1", 5_000);
-  expect(pool.proximity.claimSurvey("a:1", 36_000, 0, true)).toBe(true);
+  expect(pool.proximity.claimSurvey("a:1", 10_000, 0, true)).toBe(true);
 });
 
 it.each([
