@@ -74,3 +74,27 @@ it("a holder that starts to wait replaces its broken stream at once", async () =
   stream.update();
   expect(dials).toHaveLength(1);
 });
+
+it.each([
+  ["is rejected at once", 0, false, 900],
+  ["is rejected after 600 ms", 600, false, 300],
+  ["is rejected after a second", 1_000, false, 0],
+  ["breaks after it has served", 1_000, true, 900],
+])("a watch that %s waits for the rest of its backoff", async (_, openMs, hasServed, pauseMs) => {
+  vi.spyOn(Math, "random").mockReturnValue(0.9);
+  const { dials } = new ScriptedNetwork();
+  const pool = new EndpointPool(MEMBERS, () => 0);
+  const options = resolveOptions({ backoff: { baseMs: 1_000 } });
+  const user = { wantsStream: true, isAwaited: true, opened: () => undefined, lost: () => undefined };
+  const stream = new WatchStream({ pool, options, served: () => undefined }, user);
+  stream.update();
+  while (!stream.isOpen) await run(1);
+  if (hasServed) stream.serves();
+  await run(openMs);
+
+  dials.length = 0;
+  const endedAtMs = performance.now();
+  stream.replace(new Error("no quorum"));
+  while (dials.length === 0) await run(1);
+  expect(performance.now() - endedAtMs).toBeCloseTo(pauseMs, -1);
+});

@@ -35,6 +35,7 @@ interface CurrentStream {
   readonly endpoint: string;
   readonly health: WatchHealth;
   readonly call: ClientDuplexStream<WatchRequest, WatchReply>;
+  readonly openedAtMs: number;
   /** Whether the server has accepted a watch on this stream, which shows that the client is authenticated. */
   letIn: boolean;
   /** Whether the stream must be replaced because the session has left a failing node. */
@@ -246,7 +247,8 @@ export class WatchStream {
       connection.release();
     };
     connection.hold();
-    const current: CurrentStream = { endpoint, call, health, letIn: false, forget };
+    const openedAtMs = performance.now();
+    const current: CurrentStream = { endpoint, call, health, openedAtMs, letIn: false, forget };
     call.on("data", (reply: WatchReply) => this.#receive(current, reply));
     call.on("error", () => undefined);
     call.on("status", (status: StatusObject) => immediately(() => this.#broken(current, status)));
@@ -309,11 +311,14 @@ export class WatchStream {
   /** Moves every watch to another endpoint. */
   replace(reason: QuorateError): void {
     if (this.#current === undefined) return;
-    this.#avoided.add(this.#current.endpoint);
+    const { endpoint, letIn, openedAtMs } = this.#current;
+    this.#avoided.add(endpoint);
     this.end();
     this.#user.lost(reason);
     const pacedMs = this.#pool.pacing.watchReconnectMs(this.#user.isAwaited);
-    this.update(backoffMs(this.#failures++, this.#backoff, Math.random) + pacedMs);
+    // A node may take a second to reject a watch. A full backoff would exceed the recovery time.
+    const spentMs = letIn ? 0 : performance.now() - openedAtMs;
+    this.update(Math.max(0, backoffMs(this.#failures++, this.#backoff, Math.random) - spentMs) + pacedMs);
   }
 
   /** Ends the stream. Whatever still arrives on it is ignored. */

@@ -167,6 +167,12 @@ export const availabilityMutations: readonly Mutation[] = [
       replace: "void 0",
     },
   ),
+  tested(
+    "rejected-watch-waits-twice",
+    "a watch waits for a full backoff after it has waited for its rejection",
+    "sdk/src/watch/watch-stream.test.ts",
+    { file: "sdk/src/watch/watch-stream.ts", find: "performance.now() - openedAtMs", replace: "0" },
+  ),
   tested("invalid-write-shrinks-window", "a malformed write counts as an overload", PIPELINE_TESTS, {
     file: "sdk/src/session/write-pipeline.ts",
     find: "later.isOrphaned = true;",
