@@ -58,6 +58,18 @@ const groups = {
   nightly: { ...withServers, maxWorkers: 2, sequence: { groupOrder: 2 } },
 };
 
+/**
+ * These nightly files run last, one at a time. Hundreds of clients share one thread there, and beside the
+ * simulator it gets too little CPU time to read their heartbeats.
+ */
+const exclusive = {
+  ...withServers,
+  name: "nightly-exclusive",
+  maxWorkers: 1,
+  sequence: { groupOrder: 3 },
+  include: ["test/proxies/idle-clients.nightly.test.ts"],
+};
+
 // Files share processes, because loading the modules again takes longer than most tests do.
 const isolated = filesToIsolate(import.meta.dirname);
 const projects = Object.entries(groups).flatMap(([name, settings]) => {
@@ -70,7 +82,7 @@ const projects = Object.entries(groups).flatMap(([name, settings]) => {
       name,
       isolate: false,
       include: testFolders.map((folder) => `${folder}/**/*.${ending}`),
-      exclude: ["**/node_modules/**", "**/dist/**", ...others, ...alone],
+      exclude: ["**/node_modules/**", "**/dist/**", ...others, ...alone, ...exclusive.include],
     },
     { ...settings, name: `${name}-isolated`, isolate: true, include: alone },
   ];
@@ -81,6 +93,6 @@ export default defineConfig({
     reporters: ["./test/ci/quiet-reporter.ts"],
     silent: "passed-only",
     globalSetup: ["scripts/sqlite.mjs", "test/ci/state-worker.setup.ts"],
-    projects: projects.map((test) => ({ plugins: mutating(), test })),
+    projects: [...projects, exclusive].map((test) => ({ plugins: mutating(), test })),
   },
 });

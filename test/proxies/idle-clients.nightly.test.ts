@@ -2,6 +2,7 @@ import { connect } from "@quorate/sdk";
 import { it } from "vitest";
 import { IdleFleet } from "../bench/load/idle-fleet.js";
 import { sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
+import { DialCounter } from "./dial-counter.js";
 import { startProxiedCluster } from "./proxied-cluster.js";
 
 const CLIENTS = 150;
@@ -13,10 +14,16 @@ const IDLE_SECONDS = 300;
 it.concurrent.for(["nginx", "haproxy"] as const)(
   `${CLIENTS} idle clients behind %s cause no new connection`,
   async (name, context) => {
-    const { endpoints, tls, dials } = await startProxiedCluster(
-      { name, hasTls: true, isCounted: true },
+    const counter = new DialCounter();
+    context.onTestFinished(() => counter[Symbol.dispose]());
+    const { cluster, endpoints, tls } = await startProxiedCluster(
+      { name, hasTls: true, env: counter.env },
       context,
     );
+    const dials = () => ({
+      byClients: counter.openedTo(endpoints),
+      byProxy: counter.acceptedAt(cluster.endpoints),
+    });
     const options = { tls, followLeader: false, connectTimeoutMs: WAIT_TIMEOUT_MS };
     await using fleet = new IdleFleet();
     await fleet.start(CLIENTS, () => connect(endpoints, options));

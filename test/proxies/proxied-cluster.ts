@@ -27,6 +27,8 @@ interface Options {
   readonly isCounted?: boolean;
   /** Path of the server program. Defaults to the production build. */
   readonly server?: string;
+  /** Additional environment variables of the nodes. */
+  readonly env?: NodeJS.ProcessEnv;
 }
 
 /** The part of a test's context that is needed here. Cleanups must run in reverse order. */
@@ -48,7 +50,7 @@ export interface ProxiedCluster {
 
 /** Runs three nodes behind a proxy from the manual until the test ends. Skips it if the proxy is missing. */
 export async function startProxiedCluster(
-  { name, hasTls, isCounted, server = SERVER }: Options,
+  { name, hasTls, isCounted, server = SERVER, env = {} }: Options,
   { onTestFinished, skip }: Scope,
 ): Promise<ProxiedCluster> {
   const program = proxyProgram(proxies[name].program) ?? skip(`${proxies[name].program} is not installed`);
@@ -61,6 +63,7 @@ export async function startProxiedCluster(
   const tls = hasTls ? folder.clientTls("ann") : undefined;
   const cluster = await LocalCluster.start({
     program: server,
+    env,
     ...(tls && { flags, tls }),
     defaultTimeouts: true,
   });
