@@ -76,8 +76,8 @@ it("a holder that starts to wait replaces its broken stream at once", async () =
 });
 
 it.each([
-  ["is rejected at once", 0, false, 900],
-  ["is rejected after 600 ms", 600, false, 300],
+  ["is rejected at once", 0, false, 600],
+  ["is rejected after 400 ms", 400, false, 200],
   ["is rejected after a second", 1_000, false, 0],
   ["breaks after it has served", 1_000, true, 900],
 ])("a watch that %s waits for the rest of its backoff", async (_, openMs, hasServed, pauseMs) => {

@@ -15,7 +15,7 @@ import { Rejections } from "../endpoints/rejections.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { failureOfStatus } from "../errors/wire-error.js";
 import type { ClientOptions } from "../options/options.js";
-import { backoffMs } from "../process/backoff.js";
+import { backoffMs, jitteredMs } from "../process/backoff.js";
 import { immediately } from "../process/immediate.js";
 import { WatchHealth } from "./watch-health.js";
 
@@ -316,9 +316,12 @@ export class WatchStream {
     this.end();
     this.#user.lost(reason);
     const pacedMs = this.#pool.pacing.watchReconnectMs(this.#user.isAwaited);
-    // A node may take a second to reject a watch. A full backoff would exceed the recovery time.
-    const spentMs = letIn ? 0 : performance.now() - openedAtMs;
-    this.update(Math.max(0, backoffMs(this.#failures++, this.#backoff, Math.random) - spentMs) + pacedMs);
+    // The recovery time must cover a pause for each of three nodes, which may take a second to reject a
+    // watch. So such a pause stays near the backoff's mean, and includes that wait.
+    const pauseMs = letIn
+      ? backoffMs(this.#failures++, this.#backoff, Math.random)
+      : jitteredMs(backoffMs(this.#failures++, this.#backoff, () => 0.5)) - (performance.now() - openedAtMs);
+    this.update(Math.max(0, pauseMs) + pacedMs);
   }
 
   /** Ends the stream. Whatever still arrives on it is ignored. */

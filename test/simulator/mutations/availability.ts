@@ -173,6 +173,12 @@ export const availabilityMutations: readonly Mutation[] = [
     "sdk/src/watch/watch-stream.test.ts",
     { file: "sdk/src/watch/watch-stream.ts", find: "performance.now() - openedAtMs", replace: "0" },
   ),
+  tested(
+    "rejected-watch-pauses-too-long",
+    "the pauses after two nodes without a quorum exceed the recovery time",
+    "sdk/src/watch/watch-stream.test.ts",
+    { file: "sdk/src/watch/watch-stream.ts", find: "() => 0.5", replace: "Math.random" },
+  ),
   tested("invalid-write-shrinks-window", "a malformed write counts as an overload", PIPELINE_TESTS, {
     file: "sdk/src/session/write-pipeline.ts",
     find: "later.isOrphaned = true;",
