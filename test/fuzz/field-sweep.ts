@@ -2,6 +2,7 @@ import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { Client, credentials, type StatusObject, status } from "@grpc/grpc-js";
 import * as native from "@quorate/proto";
 import * as etcd from "@quorate/proto/etcd";
+import { WAIT_TIMEOUT_MS } from "../eventually.js";
 import {
   counts,
   type FieldPath,
@@ -12,8 +13,6 @@ import {
   lengths,
 } from "./large-fields.js";
 
-/** A request without a response within this time is considered lost. */
-const RESPONSE_TIMEOUT_MS = 30_000;
 /** Milliseconds after which a watch-like stream is closed, since it may never send a response. */
 const OBSERVED_MS = 200;
 
@@ -47,7 +46,7 @@ function methodsIn(exported: object): DescMethod[] {
 function send(client: Client, method: DescMethod, request: Buffer, [first]: FieldPath): Promise<string> {
   const same = (bytes: Buffer): Buffer => bytes;
   const path = `/${method.parent.typeName}/${method.name}`;
-  const call = client.makeBidiStreamRequest(path, same, same, { deadline: Date.now() + RESPONSE_TIMEOUT_MS });
+  const call = client.makeBidiStreamRequest(path, same, same, { deadline: Date.now() + WAIT_TIMEOUT_MS });
   return new Promise<string>((resolve) => {
     call.on("data", (reply: Buffer) => {
       if (first === native.SessionRequestSchema.field.operations) {
