@@ -21,7 +21,7 @@ export class DialCounter implements Disposable {
   readonly #dialled: string[] = [];
   /** The environment of the nodes whose connections are counted. */
   readonly env = {
-    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(PROBE)}`,
+    NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=data:text/javascript,${encodeURIComponent(PROBE)}`,
     DIAL_COUNTS: this.#folder,
   };
   readonly #onSocket = (message: unknown): void => {
