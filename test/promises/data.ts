@@ -6,6 +6,7 @@ import { Compacted, connect, type DetachedLock, type Entry, type Quorate } from 
 import { brokenEtcdData, ETCD_EXPECTED } from "./etcd-data.js";
 import { SingleNode } from "./node.js";
 import { type Broken, placeOf, unpack } from "./released.js";
+import { brokenWebLocks, type WebLocks } from "./web-locks.js";
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -122,11 +123,17 @@ interface RetainedResults {
   readonly results: readonly { readonly sequence: number; readonly revision: number }[];
 }
 
-/** Checks the handles that an application may have stored: a detached lock, and the IDs of mutations. */
+/** What an application may have stored: a detached lock, the IDs of mutations, and the fences of Web Locks. */
+interface Handles {
+  readonly detachedLock: DetachedLock;
+  readonly retainedResults?: RetainedResults;
+  readonly webLocks?: WebLocks;
+}
+
 async function brokenHandles(
   dataDir: string,
   flags: readonly string[],
-  { detachedLock, retainedResults }: { detachedLock: DetachedLock; retainedResults?: RetainedResults },
+  { detachedLock, retainedResults, webLocks }: Handles,
 ): Promise<string[]> {
   let node: SingleNode | undefined;
   let client: Quorate | undefined;
@@ -134,12 +141,13 @@ async function brokenHandles(
     node = await SingleNode.start(dataDir, flags);
     client = await connect(node.endpoint, { session: false });
     const broken = retainedResults === undefined ? [] : await brokenResults(client, retainedResults);
+    if (webLocks !== undefined) broken.push(...(await brokenWebLocks(node.endpoint, webLocks)));
     await client.renewLock(detachedLock);
     await client.put("/fenced", "", { fence: detachedLock });
     if (!(await client.releaseLock(detachedLock))) broken.push("a stored detached lock cannot be released");
     return broken;
   } catch (error) {
-    return [`a stored detached lock or mutation ID cannot be used: ${messageOf(error)}`];
+    return [`a stored lock or mutation ID cannot be used: ${messageOf(error)}`];
   } finally {
     await client?.close();
     await node?.stop();

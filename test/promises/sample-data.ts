@@ -4,6 +4,7 @@ import { connect, type Quorate } from "@quorate/sdk";
 import { contents } from "./data.js";
 import { allKeys, ETCD_EXPECTED, type EtcdExpected, type Post, withNode } from "./etcd-data.js";
 import { runCommand } from "./node.js";
+import { writeWebLocks } from "./web-locks.js";
 
 /** Small limits, so that the log and the history are compacted. */
 const FLAGS =
@@ -24,6 +25,7 @@ export async function writeSampleData(folder: string, version: string): Promise<
     await using client = await connect(node.endpoint, { sessionTtlMs: DAY_MS, requestTimeoutMs: 60_000 });
     await writeKeys(client);
     const detachedLock = await writeRecipes(client);
+    const webLocks = await writeWebLocks(client);
     const access = await writeThroughEtcd(post);
     await client.put("/last", "");
     for (const file of BACKUPS.files)
@@ -39,7 +41,12 @@ export async function writeSampleData(folder: string, version: string): Promise<
     );
     const etcd: EtcdExpected = { count: String(kvs.length), kvs, leases, ...access, backups: BACKUPS };
     save(ETCD_EXPECTED, etcd);
-    save("expected.json", { made: { version, flags: FLAGS }, detachedLock, ...(await contents(client)) });
+    save("expected.json", {
+      made: { version, flags: FLAGS },
+      detachedLock,
+      webLocks,
+      ...(await contents(client)),
+    });
     // The node stops first, so that the directory keeps the session and its locks.
     await node.stop("SIGTERM");
   });
