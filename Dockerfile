@@ -1,6 +1,6 @@
 # One image for the server and the command line: `docker run quorate` starts a node, and `docker run quorate status` runs a command.
 ARG NODE_VERSION=24
-FROM docker.io/library/node:${NODE_VERSION}-bookworm AS build
+FROM docker.io/library/node:${NODE_VERSION}-bookworm-slim AS build
 WORKDIR /quorate
 # Copy the manifests first, so that the dependencies are cached in their own layer.
 COPY package.json package-lock.json ./
@@ -12,18 +12,13 @@ COPY sdk/testing/package.json sdk/testing/
 COPY docs/reference/package.json docs/reference/
 COPY cli/package.json cli/
 COPY jepsen-style/package.json jepsen-style/
-# better-sqlite3 compiles against the headers in the image, so that nothing is fetched from nodejs.org.
-RUN npm ci --ignore-scripts --no-audit --no-fund \
-  && npm_config_nodedir="$([ -d /usr/local/include/node ] && echo /usr/local || echo /usr)" npm rebuild better-sqlite3
+RUN npm ci --ignore-scripts --no-audit --no-fund
+COPY deploy/container/copy-sqlite deploy/container/
+RUN deploy/container/copy-sqlite /out/node_modules
 COPY . .
 RUN npx tsc -b proto common server/src/raft server/src/state-machine server sdk cli && node scripts/bundle.mjs
-# Collect the runtime files, and test them in place: the bundles of the command line and the server, and SQLite's native module.
-RUN cd node_modules && mkdir -p /out/node_modules/@quorate \
-  && cp --parents -r bindings file-uri-to-path better-sqlite3/package.json better-sqlite3/LICENSE better-sqlite3/lib \
-    better-sqlite3/build/Release/better_sqlite3.node /out/node_modules/ \
-  && cd .. && cp LICENSE /out/ && cp --parents -r cli/package.json cli/bundle server/package.json server/bundle \
-    /out/node_modules/@quorate/ \
-  && cd /out && node -e 'new (require("better-sqlite3"))(":memory:")'
+RUN mkdir /out/node_modules/@quorate && cp LICENSE /out/ \
+  && cp --parents -r cli/package.json cli/bundle server/package.json server/bundle /out/node_modules/@quorate/
 
 FROM docker.io/library/node:${NODE_VERSION}-bookworm-slim
 LABEL org.opencontainers.image.title="Quorate" \

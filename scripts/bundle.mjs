@@ -42,7 +42,6 @@ const cli = {
     // The protobuf library, loaded only for the rare messages that the generated codecs cannot handle.
     protobuf: "protobuf.js",
   },
-  external: [],
   plugins: [descriptorsApart, descriptors, colonFirst, grpcClientOnly, leanYargs],
   inject: { performance: [join(root, "cli/dist/clock.js"), "performance"] },
   // Use CommonJS, which loads synchronously. ES modules take several event-loop iterations to load.
@@ -62,8 +61,6 @@ const server = {
   },
   /** Entry points built without code splitting, because their chunks would overwrite those of `main`. */
   unsplit: ["config-check-worker", "state-worker"],
-  // Native code, installed as a dependency.
-  external: ["better-sqlite3"],
   plugins: [asciiOnly],
   // Not minified, so that stack traces show the real names. Comments are stripped to speed up startup.
   output: { format: "esm", comments: false },
@@ -76,7 +73,6 @@ const server = {
 const memory = {
   ...server,
   input: { memory: "memory-main.js" },
-  external: [],
   isBeside: true,
   output: { format: "esm", codeSplitting: false },
 };
@@ -86,7 +82,6 @@ const testing = {
   compiled: join(root, "server/dist"),
   of: ["proto", "common", "server"],
   input: { "in-process": "in-process.js" },
-  external: [],
   plugins: [],
   // Inject a manual clock, so that leases expire only when a test advances time.
   inject: Object.fromEntries(
@@ -116,7 +111,6 @@ const page = {
   compiled: join(root, "server/console/dist"),
   of: ["common", "server/console"],
   input: { console: "main.js" },
-  external: [],
   plugins: [],
   platform: "browser",
   output: { format: "esm", minify: true },
@@ -131,7 +125,6 @@ const plainCheck = {
   compiled: join(root, "jepsen-style/dist"),
   of: ["jepsen-style"],
   input: { "plain-check": "commands/plain-check.js" },
-  external: [],
   plugins: [],
   output: { format: "cjs", codeSplitting: false, comments: false, entryFileNames: "plain-check.cjs" },
 };
@@ -145,7 +138,7 @@ for (const program of [cli, server, memory, testing, page, ...checkers]) {
 }
 
 async function write(program, main) {
-  const { dir, compiled, copied = [], joined, input, external, plugins, inject, isBeside, output } = program;
+  const { dir, compiled, copied = [], joined, input, plugins, inject, isBeside, output } = program;
   if (!isBeside) rmSync(dir, { recursive: true, force: true });
   const moduleIds = [];
   // Bundle each entry point separately. Otherwise one could import another for shared code, and thereby run
@@ -155,7 +148,7 @@ async function write(program, main) {
       input: { [name]: join(compiled, path) },
       platform: program.platform ?? "node",
       // grpc-js loads proto-loader only for a debugging service that Quorate does not expose.
-      external: ["@grpc/proto-loader", ...external],
+      external: ["@grpc/proto-loader"],
       plugins,
       // yargs needs `import.meta.resolve` only for a feature that the CLI does not use.
       transform: {

@@ -19,6 +19,7 @@ import { say, step } from "./steps.mjs";
 
 /** The minimum supported Node.js version. Must match "engines" in package.json. */
 const nodeMinimum = [20, 19];
+const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const modules = join(root, "node_modules");
@@ -28,8 +29,8 @@ const windows = process.platform === "win32";
 checkNode();
 const lock = readFileSync(join(root, "package-lock.json"));
 if (!installed(lock)) await install(lock);
-// SQLite takes longest, and occupies only one core.
-const [hasSqlite, isCompiled] = await Promise.all([ensureSqlite(), compile()]);
+// SQLite takes longest, and occupies only one core. Windows runs no node that needs it.
+const [hasSqlite, isCompiled] = await Promise.all([windows || ensureSqlite(), compile()]);
 if (!hasSqlite)
   fail(`better-sqlite3 could not be built for Node ${process.versions.node}.${toolchainHint()}`);
 if (!isCompiled) process.exit(1);
@@ -37,7 +38,6 @@ if (!windows) linkCommands();
 linkParts(root);
 
 function checkNode() {
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
   const [needMajor = 0, needMinor = 0] = nodeMinimum;
   if (major > needMajor || (major === needMajor && minor >= needMinor)) return;
   fail(`Quorate needs Node ${nodeMinimum.join(".")} or newer; this is Node ${process.versions.node}.`);
@@ -48,6 +48,8 @@ function checkNode() {
  * record.
  */
 function installed(lock) {
+  // npm leaves this package out under Node.js 20, which may have installed the others.
+  if (major >= 22 && !existsSync(join(modules, "better-sqlite3-13"))) return false;
   // After a manual `npm install`, the stamp file may be stale although everything is installed.
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === sha256(lock)) return true;
   const record = join(modules, ".package-lock.json");
@@ -67,7 +69,7 @@ async function install(lock) {
   const isInstalled = await step({ name: "installing dependencies", note: "npm ci" }, (run) =>
     run("npm", ["ci", "--no-audit", "--no-fund"], { cwd: root }),
   );
-  if (!isInstalled) fail(`npm ci failed; its own message is above.${toolchainHint()}`);
+  if (!isInstalled) fail("npm ci failed; its own message is above.");
   writeFileSync(stamp, sha256(lock));
 }
 
@@ -111,9 +113,6 @@ function toolchainHint() {
     { name: "make", commands: ["make", "gmake"] },
     { name: "Python 3", commands: ["python3", "python"] },
   ];
-  if (windows) {
-    return "\nIt needs Visual Studio's C++ build tools and Python 3 where no ready-made binary can be downloaded.";
-  }
   const missing = groups
     .filter(
       ({ commands }) => !commands.some((c) => spawnSync(c, ["--version"], { stdio: "ignore" }).status === 0),
@@ -127,7 +126,7 @@ function toolchainHint() {
     "  Fedora:          dnf install -y gcc-c++ make python3",
     "  Alpine:          apk add g++ make python3",
     "  macOS:           xcode-select --install",
-    "Then run the same command again.",
+    "Then run the same command again. Node.js 22.14 and newer usually need none of these.",
   ].join("\n");
 }
 

@@ -23,23 +23,10 @@ export function serverMainUrl(): string {
 /**
  * Loads the code that reads and repairs data directories. It is part of the server, which owns their format.
  *
- * @throws CommandFailure (usage) when the server or SQLite is not installed.
+ * @throws CommandFailure (usage) when the server is not installed.
  */
 export async function loadRepair(): Promise<typeof Repair> {
-  const { href } = pathToFileURL(pathOf("repair"));
-  try {
-    return await import(href);
-  } catch (cause) {
-    if (!(cause instanceof Error && cause.message.includes("'better-sqlite3'"))) throw cause;
-    const advice = "run `npm install better-sqlite3@12` where Quorate is installed";
-    throw new CommandFailure(
-      exitCode.usage,
-      `SQLite, which data directories need, is not installed: ${advice}`,
-      {
-        cause,
-      },
-    );
-  }
+  return await import(pathToFileURL(pathOf("repair")).href);
 }
 
 function pathOf(door: "main" | "memory" | "repair"): string {

@@ -34,7 +34,7 @@ import { addPeerServices } from "./peer-services.js";
 import { openPorts, type Ports } from "./ports/ports.js";
 import { listenGrpc, listenHttp, shutdown } from "./ports/serving.js";
 import { type DataDirectory, emptyDataDirectory, openDataDirectory } from "./storage/data-directory.js";
-import { CorruptData, SqliteMissing, UnusableDataDirectory } from "./storage/errors.js";
+import { CorruptData, UnusableDataDirectory } from "./storage/errors.js";
 import { ClaimFile } from "./storage/identity/claim-file.js";
 import type { Identity } from "./storage/identity/identity-file.js";
 import type { NodeStorage } from "./storage/node-storage.js";
@@ -383,8 +383,7 @@ function openNode(setting: NodeInputs): Node {
   try {
     return Node.open(setting);
   } catch (cause) {
-    const isExplained = cause instanceof UnusableDataDirectory || cause instanceof SqliteMissing;
-    if (isExplained || findOsError(cause) !== undefined) throw cause;
+    if (cause instanceof UnusableDataDirectory || findOsError(cause) !== undefined) throw cause;
     const problem = cause instanceof Error ? cause.message : String(cause);
     throw new CorruptData(
       `${setting.directory.path} is damaged: ${problem}. Its node must not be started on it again: see \`quorate runbook damaged-data-directory\``,

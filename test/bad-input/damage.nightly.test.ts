@@ -1,11 +1,13 @@
 import { cpSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
-import Database from "better-sqlite3";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { sqliteDriver } from "../../server/src/storage/sqlite-driver.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { runServer, type ServerEnd } from "../cluster/server-run.js";
 import { eventually } from "../eventually.js";
+
+const Database = sqliteDriver();
 
 /** The first segment of a log that has not been truncated yet. */
 const FIRST_SEGMENT = "000000000001.log";

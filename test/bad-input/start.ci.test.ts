@@ -113,20 +113,12 @@ describe("startup errors", () => {
     const said = "was compiled against a different Node.js version using\nNODE_MODULE_VERSION 1.";
     writeFileSync(
       hook,
-      `const module_ = require("node:module");
-      const load = module_._load;
-      module_._load = (name, ...rest) => {
-        if (name !== "bindings") return load(name, ...rest);
-        return () => { throw Object.assign(new Error(${JSON.stringify(said)}), { code: "ERR_DLOPEN_FAILED" }); };
-      };`,
+      `process.dlopen = () => { throw Object.assign(new Error(${JSON.stringify(said)}), { code: "ERR_DLOPEN_FAILED" }); };`,
     );
     const end = await runServer(sound, { NODE_OPTIONS: `--require ${hook}` });
-    expectRefusal(
-      end,
-      /different Node\.js version using NODE_MODULE_VERSION 1\..*npm rebuild better-sqlite3.*The data directory is unchanged/,
-    );
+    expectRefusal(end, /compiled for another version of Node\.js.*npm run build-release --prefix /);
     expect(end.log).toContain('"level":"fatal"');
-    expect(end.log).toContain("npm rebuild");
+    expect(end.log).toContain("npm run build-release");
   });
 
   it("refuses to start with a name that is not in --initial-cluster, and creates no directory", async () => {

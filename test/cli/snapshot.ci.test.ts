@@ -6,11 +6,13 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { SnapshotReader, snapshotPieces } from "@quorate/common/backup/snapshot-file";
 import { Compacted, PermissionDenied, type Quorate, Unauthenticated } from "@quorate/sdk";
-import Database from "better-sqlite3";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { sqliteDriver } from "../../server/src/storage/sqlite-driver.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
 import { type CliEnd, CliProcess, cli } from "./cli-run.js";
+
+const Database = sqliteDriver();
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-snapshot-"));
 const file = join(dir, "saved.snapshot");

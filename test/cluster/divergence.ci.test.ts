@@ -1,10 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import Database from "better-sqlite3";
 import { expect, it } from "vitest";
+import { sqliteDriver } from "../../server/src/storage/sqlite-driver.js";
 import { LocalCluster } from "./local-cluster.js";
 import { runServer } from "./server-run.js";
+
+const Database = sqliteDriver();
 
 interface Applied {
   readonly index: number;
@@ -30,7 +32,7 @@ function corrupt(file: string, older: Buffer): void {
  * The checksum that the server would have written. Without it the node would refuse to start, and never
  * diverge.
  */
-function metaChecksum(db: Database.Database): number {
+function metaChecksum(db: InstanceType<typeof Database>): number {
   const numbers = db
     .prepare<[], number[]>(
       "SELECT applied_index, applied_term, revision, compacted_revision, last_seq, next_lease_id, configuration_index FROM meta",

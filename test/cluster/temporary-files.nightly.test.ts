@@ -1,6 +1,5 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { op } from "@quorate/sdk";
@@ -39,9 +38,9 @@ afterAll(() => {
 });
 
 it("SQLite by itself fails in this environment as soon as it needs a temporary file", () => {
-  const driver = createRequire(import.meta.resolve("@quorate/server/main")).resolve("better-sqlite3");
+  const driver = join(import.meta.dirname, "../../server/dist/storage/sqlite-driver.js");
   const program = `
-    const db = new (require(${JSON.stringify(driver)}))(":memory:");
+    const db = new (require(${JSON.stringify(driver)}).sqliteDriver())(":memory:");
     db.pragma("temp.cache_size = 1");
     db.exec("CREATE TEMP TABLE t AS WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000) SELECT randomblob(1000) FROM n");`;
   const { status, stderr } = spawnSync(process.execPath, ["-e", program], {

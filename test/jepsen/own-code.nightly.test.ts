@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { installQuorate } from "../packages/quorate-package.js";
+import { sqlitePackages } from "../packages/sqlite.js";
 import { codeBlocks } from "../readme/code-block.js";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-own-code-"));
@@ -13,7 +14,7 @@ const jepsen = join(installed, "dist/main.js");
 const node = (args: string[], env = {}) =>
   spawnSync(process.execPath, args, { cwd: dir, env: { ...process.env, ...env }, encoding: "utf8" });
 
-beforeAll(() => installQuorate(dir, ["better-sqlite3"]));
+beforeAll(() => installQuorate(dir, sqlitePackages));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 it("the manual's model and recorder find a lost update, in a project that installed the package", () => {

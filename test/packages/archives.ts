@@ -1,12 +1,11 @@
 import { execFile } from "node:child_process";
-import { cpSync, mkdirSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { promisify } from "node:util";
+import { copyCompiledSqlite } from "./sqlite.js";
 import { use } from "./usage.js";
 
 const run = promisify(execFile);
-const SQLITE_BINARY = "build/Release/better_sqlite3.node";
 
 /**
  * Installs a release's archives into empty folders under `scratch`: one for the `quorate` package and one for
@@ -52,6 +51,5 @@ async function install(folder: string, files: readonly string[]): Promise<void> 
   mkdirSync(folder);
   writeFileSync(join(folder, "package.json"), '{ "private": true }');
   await run("npm", ["install", "--ignore-scripts", "--no-audit", "--no-fund", ...files], { cwd: folder });
-  const sqlite = dirname(createRequire(import.meta.url).resolve("better-sqlite3/package.json"));
-  cpSync(join(sqlite, SQLITE_BINARY), join(folder, "node_modules/better-sqlite3", SQLITE_BINARY));
+  copyCompiledSqlite(folder);
 }

@@ -20,6 +20,7 @@ import {
 } from "../readme/examples.js";
 import { loaders } from "./loaders.js";
 import { installQuorate } from "./quorate-package.js";
+import { sqlitePackages } from "./sqlite.js";
 
 // Uses the packed package `quorate` in one project, in every way that it can be loaded. The servers come from
 // that package too.
@@ -35,7 +36,9 @@ beforeAll(async () => {
     ...["@types/node", "valibot", "@opentelemetry/api", "@opentelemetry/sdk-trace-base"],
     ...["@openfeature/core", "@openfeature/flagd-core", "@openfeature/server-sdk"],
   ]);
-  symlinkSync(join(root, "node_modules/better-sqlite3"), join(project, "node_modules/better-sqlite3"));
+  for (const name of sqlitePackages) {
+    symlinkSync(join(root, "node_modules", name), join(project, "node_modules", name));
+  }
   writeFileSync(join(project, "package.json"), '{ "private": true }');
   // This creates the links in `node_modules/.bin`.
   await run("npm", ["rebuild", "quorate", "--ignore-scripts", "--offline"], { cwd: project });

@@ -101,7 +101,7 @@ describe("the package quorate", () => {
     expect(whole.dependencies).toEqual(
       Object.fromEntries(needed.filter(([name]) => !name.startsWith("@quorate/"))),
     );
-    expect(whole.optionalDependencies).toEqual(server?.dependencies);
+    expect(whole.optionalDependencies).toEqual(server?.optionalDependencies);
     expect(whole.peerDependencies).toEqual(sdk?.peerDependencies);
   });
 
@@ -150,14 +150,28 @@ describe("the package quorate", () => {
     expect(refused).toMatchObject({
       code: 2,
       stderr: expect.stringMatching(
-        /better-sqlite3.*--omit=optional.*npm install better-sqlite3@12.*quorate dev --memory/,
+        /SQLite.*--omit=optional.*npm install \S*better-sqlite3@1[23].*quorate dev --memory/,
       ),
       // No usage hints are printed, since no cluster started.
       stdout: expect.not.stringContaining("In another terminal"),
     });
-    const { "better-sqlite3": version } = manifestOf("").optionalDependencies;
-    expect(version).toMatch(/^12\./);
+    // The advice names these versions.
+    expect(manifestOf("").optionalDependencies).toEqual({
+      "better-sqlite3": expect.stringMatching(/^12\./),
+      "better-sqlite3-13": expect.stringMatching(/^npm:better-sqlite3@13\./),
+    });
   });
+
+  it.each(["inspect", "doctor --data-dir"])(
+    "without SQLite, `quorate %s` prints the same advice",
+    async (words) => {
+      const args = [command, ...words.split(" "), folder, "--endpoints", "127.0.0.1:1"];
+      await expect(run(process.execPath, args)).rejects.toMatchObject({
+        code: 2,
+        stderr: expect.stringMatching(/^quorate: SQLite .* is not installed.*npm install/),
+      });
+    },
+  );
 
   it("without SQLite, an in-memory server warns that it persists nothing, and serves a lock", async () => {
     const temporary = join(folder, "temporary");

@@ -1,10 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Sdk from "@quorate/sdk";
 import { root } from "../cli/cli-run.js";
+import { copyCompiledSqlite } from "../packages/sqlite.js";
 import { releasedVersions, unpack } from "./released.js";
 
 const git = (...args: string[]): string => execFileSync("git", args, { cwd: root, encoding: "utf8" });
@@ -57,12 +58,7 @@ export function checkoutOf(version: string): string {
   const run = (program: string, ...args: string[]) =>
     execFileSync(program, args, { cwd: folder, stdio: ["ignore", 2, 2] });
   run("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund");
-  // Compiling SQLite takes minutes.
-  const sqlite = (checkout: string, file: string): string =>
-    join(checkout, "node_modules", "better-sqlite3", file);
-  if (readFileSync(sqlite(root, "package.json")).equals(readFileSync(sqlite(folder, "package.json")))) {
-    cpSync(sqlite(root, "build"), sqlite(folder, "build"), { recursive: true });
-  }
+  copyCompiledSqlite(folder);
   run(process.execPath, "scripts/prepare.mjs");
   return folder;
 }

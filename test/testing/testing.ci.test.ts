@@ -51,7 +51,7 @@ describe("a cluster in the process of a test", () => {
     expect(await quorate.get("/a")).toMatchObject({ modRevision: revision });
     expect(await quorate.until("/a", (entry) => entry?.text() === "1")).toBeDefined();
     const bundle = readFileSync(join(import.meta.dirname, "../../sdk/testing/bundle/in-process.js"), "utf8");
-    expect(bundle).not.toMatch(/from "better-sqlite3"|require\("better-sqlite3"\)/);
+    expect(bundle).not.toContain('"better-sqlite3');
   });
 
   it("the test cluster keeps writes across dropped connections and lost responses", async () => {

@@ -18,7 +18,7 @@ import { ConfigurationError, NotThereYet } from "../options/configuration-error.
 import { readOptions } from "../options/read-options.js";
 import type { ServerOptions } from "../options/server-options.js";
 import { type RunningServer, type ServerExtras, startServer } from "../server.js";
-import { CorruptData, SqliteMissing, UnusableDataDirectory } from "../storage/errors.js";
+import { CorruptData, SqliteMissing, UnsupportedPlatform, UnusableDataDirectory } from "../storage/errors.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import { SystemFailure } from "../storage/system-failure.js";
 import { VERSION } from "../version.js";
@@ -58,6 +58,7 @@ async function main(storage: NodeStorage): Promise<void> {
     );
   }
   try {
+    storage.requireSupport?.();
     await serve(options, storage, logger, names, logLevels);
   } catch (error) {
     logAndExit(causeOf(error, options), options, logger);
@@ -184,7 +185,7 @@ function logAndExit(error: unknown, { logFormat }: ServerOptions, logger: Logger
  */
 function exitCodeOf(error: unknown): typeof EXIT_UNUSABLE | typeof EXIT_UNAVAILABLE | typeof EXIT_FATAL {
   if (error instanceof SystemFailure || error instanceof NotThereYet) return EXIT_UNAVAILABLE;
-  const canBeSetRight = [ConfigurationError, UnusableDataDirectory, SqliteMissing];
+  const canBeSetRight = [ConfigurationError, UnusableDataDirectory, SqliteMissing, UnsupportedPlatform];
   return canBeSetRight.some((each) => error instanceof each) ? EXIT_UNUSABLE : EXIT_FATAL;
 }
 

@@ -1,12 +1,14 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
-import Database from "better-sqlite3";
 import { expect, it } from "vitest";
 import { lockDirectory } from "../storage/directory-lock.js";
+import { sqliteDriver } from "../storage/sqlite-driver.js";
 import { inspect } from "./inspection.js";
 import type { Inspection } from "./report.js";
 import { HISTORY, identity, put, Survivor, TERM } from "./survivor.test-support.js";
+
+const Database = sqliteDriver();
 
 const FIRST = "log/000000000001.log";
 const SECOND = "log/000000000002.log";

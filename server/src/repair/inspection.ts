@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { decodeConfiguration, idText, type LogPosition } from "../raft/index.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
 import { type Identity, IdentityFile } from "../storage/identity/identity-file.js";
+import { sqliteDriver } from "../storage/sqlite-driver.js";
 import { type InspectedLog, inspectLog } from "./log-inspection.js";
 import { lockForReading } from "./reading-lock.js";
 import type { IdentityReport, Inspection, MemberReport, RecoveryRecord } from "./report.js";
@@ -18,6 +19,8 @@ export const RECOVERY_FILE = "recovered.json";
  * @throws UnusableDataDirectory if it does not exist, is not readable or contains no node data.
  */
 export function inspect(path: string): Inspection {
+  // Load SQLite first, so that its absence is not reported as damage.
+  sqliteDriver();
   using lock = lockForReading(path);
   const found = inspectLocked(path, lock.inUse);
   // Reject a directory without node data instead of reporting it as startable: the user may have given the

@@ -1,8 +1,7 @@
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import DatabaseConstructor from "better-sqlite3";
 import { UnusableDataDirectory } from "../storage/errors.js";
-import { openSqlite } from "../storage/sqlite-driver.js";
+import { isSqliteBusy, openSqlite } from "../storage/sqlite-driver.js";
 
 /** Keeps a node from starting on a directory while it is read. */
 export interface ReadingLock extends Disposable {
@@ -25,8 +24,7 @@ export function lockForReading(path: string): ReadingLock {
     db.exec("BEGIN; SELECT count(*) FROM sqlite_schema");
   } catch (error) {
     db.close();
-    if (!(error instanceof DatabaseConstructor.SqliteError) || !error.code.startsWith("SQLITE_BUSY"))
-      throw error;
+    if (!isSqliteBusy(error)) throw error;
     return { inUse: true, [Symbol.dispose]: () => undefined };
   }
   return { inUse: false, [Symbol.dispose]: () => void db.close() };

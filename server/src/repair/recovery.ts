@@ -3,6 +3,7 @@ import { join, relative, resolve } from "node:path";
 import { isMemberName, parseListenAddress } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { type DataDirectory, openDataDirectory } from "../storage/data-directory.js";
+import { requireDiskSupport } from "../storage/disk-support.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
 import { InPlace } from "./in-place.js";
 import { inspectLocked } from "./inspection.js";
@@ -41,6 +42,7 @@ export async function recover(
   agree: (survivor: Inspection) => Promise<boolean>,
 ): Promise<Recovered | undefined> {
   const { from, to } = options;
+  requireDiskSupport();
   checkMember(options);
   using inPlace = options.inPlace === true ? InPlace.open(to) : undefined;
   using lock = lockForReading(from);

@@ -2,6 +2,7 @@ import { lchownSync, statSync } from "node:fs";
 import { newToken } from "../node/tokens/new-token.js";
 import { isMemberName } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
+import { requireDiskSupport } from "../storage/disk-support.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
 import { ClaimFile } from "../storage/identity/claim-file.js";
 import { IdentityFile } from "../storage/identity/identity-file.js";
@@ -18,6 +19,7 @@ import type { Regained } from "./report.js";
  * @throws UnusableDataDirectory if the directory is in use, or does not belong to an active cluster member.
  */
 export function regain(directory: string, user: string): Regained {
+  requireDiskSupport();
   // Restrict the user name to what members of every version accept.
   if (!isMemberName(user) || /^\.+$/.test(user)) {
     throw new ConfigurationError(

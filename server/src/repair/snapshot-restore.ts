@@ -4,6 +4,7 @@ import { type SnapshotHeader, SnapshotReader } from "@quorate/common/backup/snap
 import { decodeConfiguration } from "../raft/index.js";
 import { StateMachine } from "../state-machine/index.js";
 import type { DataDirectory } from "../storage/data-directory.js";
+import { requireDiskSupport } from "../storage/disk-support.js";
 import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../storage/errors.js";
 import { checkFreeSpace } from "../storage/free-space.js";
 import { StateFile } from "../storage/state/state-file.js";
@@ -24,6 +25,7 @@ export async function restoreSnapshot(
   options: RestoreOptions,
   pieces: AsyncIterable<Uint8Array>,
 ): Promise<Recovered> {
+  requireDiskSupport();
   checkMember(options);
   using inPlace = options.inPlace === true ? InPlace.open(options.to) : undefined;
   if (inPlace === undefined) checkEmpty(options.to);

@@ -1,8 +1,7 @@
 import { dirname } from "node:path";
-import DatabaseConstructor from "better-sqlite3";
 import { createPrivately } from "./durable-file.js";
 import { UnusableDataDirectory } from "./errors.js";
-import { openSqlite } from "./sqlite-driver.js";
+import { isSqliteBusy, openSqlite } from "./sqlite-driver.js";
 
 /** Keeps other processes from using a data directory. */
 export interface DirectoryLock {
@@ -22,7 +21,7 @@ export function lockDirectory(file: string): DirectoryLock {
     db.exec("BEGIN EXCLUSIVE");
   } catch (cause) {
     db.close();
-    if (cause instanceof DatabaseConstructor.SqliteError && cause.code.startsWith("SQLITE_BUSY")) {
+    if (isSqliteBusy(cause)) {
       throw new UnusableDataDirectory(
         `${dirname(file)} is in use by another process, which has ${file} locked: \`fuser ${file}\` shows it. Stop that process, or use another --data-dir`,
         { cause },

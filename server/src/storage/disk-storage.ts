@@ -1,3 +1,4 @@
+import { requireDiskSupport } from "./disk-support.js";
 import { openLog } from "./log/open-log.js";
 import type { NodeStorage } from "./node-storage.js";
 import { rebuildIfOld } from "./state/state-rebuild.js";
@@ -5,6 +6,7 @@ import { ThreadedState } from "./state/threaded-state.js";
 
 /** The production storage: a segmented log, and the state in SQLite. */
 export const diskStorage: NodeStorage = {
+  requireSupport: requireDiskSupport,
   openLog,
   openState: (file) => ThreadedState.open(file),
   upgradeState: rebuildIfOld,

@@ -2,6 +2,9 @@ import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from "n
 import { dirname } from "node:path";
 import { findOsError } from "./os-error.js";
 
+/** Windows cannot, so only servers whose data is temporary run there; see `requireDiskSupport`. */
+export const canSyncDirectories = process.platform !== "win32";
+
 /**
  * Replaces a file atomically: after a crash it has the old text or the new one, and once this returns, the
  * new one.
@@ -42,6 +45,7 @@ export function removeIfPossible(file: string): void {
 
 /** Makes renames and new files in a directory durable. */
 export function syncDirectory(path: string): void {
+  if (!canSyncDirectories) return;
   const descriptor = openSync(path, "r");
   fsyncSync(descriptor);
   closeSync(descriptor);

@@ -10,6 +10,11 @@ export class SqliteMissing extends Error {
   override readonly name = "SqliteMissing";
 }
 
+/** This operating system cannot store data durably. No file has been written. */
+export class UnsupportedPlatform extends Error {
+  override readonly name = "UnsupportedPlatform";
+}
+
 /** Optional work, such as a copy of the state, would leave too little disk space. The node keeps running. */
 export class NotEnoughSpace extends Error {
   override readonly name = "NotEnoughSpace";

@@ -4,6 +4,9 @@ import type { LogStore } from "./log/log-store.js";
 
 /** How a node keeps its log and its state. */
 export interface NodeStorage {
+  /** Throws if this storage cannot work on this machine. A server calls it before it creates any file. */
+  requireSupport?(): void;
+
   /**
    * Opens the log of a data directory, which this process then owns until the log is closed.
    * @throws UnusableDataDirectory if another process is using it; CorruptData if the log is corrupt.

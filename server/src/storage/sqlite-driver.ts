@@ -1,7 +1,8 @@
-import DatabaseConstructor, { type Database, type Options } from "better-sqlite3";
-import { SqliteMissing } from "./errors.js";
+import type Driver from "better-sqlite3";
+import type { Database, Options } from "better-sqlite3";
+import { loadSqlitePackage } from "./sqlite-package.js";
 
-let isLoaded = false;
+let driver: typeof Driver | undefined;
 
 /**
  * Settings for every connection. Without them, a write larger than SQLite's cache needs a temporary file
@@ -15,23 +16,27 @@ const EVERY_CONNECTION = "PRAGMA temp_store = MEMORY; PRAGMA fullfsync = ON";
  * @throws SqliteMissing before the file is touched, SqliteError when it cannot be opened.
  */
 export function openSqlite(file: string, options: Options): Database {
-  loadDriver();
-  const db = new DatabaseConstructor(file, options);
+  const Connection = sqliteDriver();
+  const db = new Connection(file, options);
   db.exec(EVERY_CONNECTION);
   return db;
 }
 
-/** Loads the driver by opening an in-memory database, so that a load failure is not blamed on a data file. */
-function loadDriver(): void {
-  if (isLoaded) return;
-  try {
-    new DatabaseConstructor(":memory:").close();
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message.replace(/\s*\n\s*/g, " ") : String(cause);
-    throw new SqliteMissing(
-      `better-sqlite3 cannot be loaded by Node.js ${process.version} (${reason}). It is compiled for one major version of Node.js, when it is installed: run \`npm rebuild better-sqlite3\` where Quorate is installed. The data directory is unchanged`,
-      { cause },
-    );
-  }
-  isLoaded = true;
+/**
+ * Returns better-sqlite3, which the first call loads. Other modules import only its types.
+ * @throws SqliteMissing
+ */
+export function sqliteDriver(): typeof Driver {
+  driver ??= loadSqlitePackage();
+  return driver;
+}
+
+/** Whether an error comes from SQLite. */
+export function isSqliteError(error: unknown): error is InstanceType<typeof Driver.SqliteError> {
+  return driver !== undefined && error instanceof driver.SqliteError;
+}
+
+/** Whether an error means that another connection has locked the file. */
+export function isSqliteBusy(error: unknown): boolean {
+  return isSqliteError(error) && error.code.startsWith("SQLITE_BUSY");
 }

@@ -1,8 +1,8 @@
-import DatabaseConstructor, { type Database } from "better-sqlite3";
+import type { Database } from "better-sqlite3";
 import { createPrivately } from "./durable-file.js";
 import { CorruptData, UnusableDataDirectory } from "./errors.js";
 import { findOsError } from "./os-error.js";
-import { openSqlite } from "./sqlite-driver.js";
+import { isSqliteError, openSqlite } from "./sqlite-driver.js";
 
 /**
  * Page size in bytes: entries of a few hundred bytes fill larger pages better, and a commit writes fewer of
@@ -58,7 +58,7 @@ function checkpoint(db: Database, file: string): void {
  * no damage: SQLite reports a read that fails with EIO as corruption. Returns every other error as it is.
  */
 export function damageOf(file: string, error: unknown): unknown {
-  if (!(error instanceof DatabaseConstructor.SqliteError)) return error;
+  if (!isSqliteError(error)) return error;
   if (!/^SQLITE_(CORRUPT|NOTADB)/.test(error.code)) return error;
   if (error.code !== "SQLITE_NOTADB" && !isMalformed(file)) {
     return Object.assign(new Error(`EIO: i/o error, read '${file}'`), { code: "EIO" });

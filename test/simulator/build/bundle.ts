@@ -195,7 +195,6 @@ export async function bundleServer(folder: string, mutation: Patch): Promise<str
     platform: "node",
     // The real server reads its version from a file next to its folder.
     plugins: [mutating(mutation), replacing(new Map(), new Map([version]), true)],
-    external: ["better-sqlite3"],
     logLevel: "warn",
   });
   const dir = join(folder, mutation.name);

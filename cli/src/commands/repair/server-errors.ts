@@ -6,6 +6,7 @@ const exitCodesByName = new Map([
   ["ConfigurationError", exitCode.usage],
   ["UnusableDataDirectory", exitCode.usage],
   ["SqliteMissing", exitCode.usage],
+  ["UnsupportedPlatform", exitCode.usage],
   ["CorruptData", exitCode.failed],
   ["UnknownFormat", exitCode.failed],
 ]);

@@ -33,6 +33,7 @@ export async function tryRestore(
 
 /** Matches errors by name, because the server's bundle has its own copies of the classes. */
 function isLimitOfMachine({ name, code, cause }: NodeJS.ErrnoException): boolean {
-  if (name === "SqliteMissing" || code === "ENOSPC" || code === "SQLITE_FULL") return true;
+  if (name === "SqliteMissing" || name === "UnsupportedPlatform") return true;
+  if (code === "ENOSPC" || code === "SQLITE_FULL") return true;
   return cause instanceof Error && cause.name === "NotEnoughSpace";
 }

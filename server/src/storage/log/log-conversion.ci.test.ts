@@ -2,15 +2,17 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import Database from "better-sqlite3";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { LogEntry } from "../../raft/index.js";
 import { checksumOf } from "../checksum.js";
 import { openDataDirectory } from "../data-directory.js";
 import { CorruptData, UnusableDataDirectory } from "../errors.js";
+import { sqliteDriver } from "../sqlite-driver.js";
 import { entry } from "./log.test-support.js";
 import { openLog } from "./open-log.js";
 import { SqliteLog } from "./sqlite-log.js";
+
+const Database = sqliteDriver();
 
 const INCARNATION = "0123456789abcdef";
 const entries: readonly LogEntry[] = [

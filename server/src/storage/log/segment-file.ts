@@ -15,7 +15,7 @@ import {
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { freeingInBackground } from "../background-freeing.js";
-import { syncDirectory } from "../durable-file.js";
+import { canSyncDirectories, syncDirectory } from "../durable-file.js";
 import type { DiskWork } from "./disk-work.js";
 import type { Segments } from "./log-scan.js";
 
@@ -130,6 +130,7 @@ export class SegmentFolder {
       return;
     }
     renameSync(temporary, this.file(number));
+    if (!canSyncDirectories) return;
     const folder = await open(this.path, "r");
     try {
       await folder.sync();

@@ -1,9 +1,10 @@
 import { crc32 } from "node:zlib";
-import DatabaseConstructor, { type Database } from "better-sqlite3";
+import type { Database } from "better-sqlite3";
 import type { HardState, LogEntry, LogPosition } from "../../raft/index.js";
 import { checksumOf, extended } from "../checksum.js";
 import { CorruptData, UnusableDataDirectory } from "../errors.js";
 import { openDatabase } from "../sqlite.js";
+import { isSqliteBusy } from "../sqlite-driver.js";
 
 interface EntryRow {
   readonly idx: number;
@@ -121,7 +122,7 @@ function openExclusively(file: string): Database {
     return db;
   } catch (cause) {
     db?.close();
-    if (cause instanceof DatabaseConstructor.SqliteError && cause.code.startsWith("SQLITE_BUSY")) {
+    if (isSqliteBusy(cause)) {
       throw new UnusableDataDirectory(`${file} is in use by another process`, { cause });
     }
     throw cause;

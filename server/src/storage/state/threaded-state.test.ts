@@ -1,11 +1,11 @@
 import { statSync } from "node:fs";
-import Database from "better-sqlite3";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { del, put, type TestMachine } from "../../state-machine/machine.test-support.js";
 import { finish } from "../../state-machine/steps.js";
 import { CorruptData, NotEnoughSpace } from "../errors.js";
 import * as freeSpace from "../free-space.js";
 import { connect } from "../sqlite.js";
+import { sqliteDriver } from "../sqlite-driver.js";
 import {
   contentIn,
   contentOf,
@@ -16,6 +16,8 @@ import {
 } from "./state.test-support.js";
 import { connectWriter, STATE_FORMAT } from "./state-tables.js";
 import { ThreadedState } from "./threaded-state.js";
+
+const Database = sqliteDriver();
 
 let file: string;
 let copy: string;

@@ -1,0 +1,16 @@
+import { canSyncDirectories } from "./durable-file.js";
+import { UnsupportedPlatform } from "./errors.js";
+import { sqliteDriver } from "./sqlite-driver.js";
+
+/**
+ * Checks that this machine can write a data directory. Call it before creating any file.
+ * @throws UnsupportedPlatform on Windows; SqliteMissing
+ */
+export function requireDiskSupport(): void {
+  if (!canSyncDirectories) {
+    throw new UnsupportedPlatform(
+      "a data directory cannot be written on Windows, where Node.js cannot sync a directory, so a power cut could lose acknowledged writes. Use WSL or a container, or try `quorate dev --memory`",
+    );
+  }
+  sqliteDriver();
+}

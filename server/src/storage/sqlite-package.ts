@@ -1,0 +1,68 @@
+import { createRequire } from "node:module";
+import { dirname } from "node:path";
+import { shellWord } from "@quorate/common/shell-word";
+import type Driver from "better-sqlite3";
+import { SqliteMissing } from "./errors.js";
+
+/** A version of better-sqlite3, as the server's optional dependencies list it. */
+interface SqlitePackage {
+  readonly name: string;
+  /** The argument of `npm install`. */
+  readonly specifier: string;
+}
+
+/** Version 13 contains its binaries, and needs no install script. */
+const VERSION_13: SqlitePackage = {
+  name: "better-sqlite3-13",
+  specifier: "better-sqlite3-13@npm:better-sqlite3@13",
+};
+/** The install script of version 12 downloads or compiles a binary for one major version of Node.js. */
+const VERSION_12: SqlitePackage = { name: "better-sqlite3", specifier: "better-sqlite3@12" };
+
+/** Version 13 crashes a process that lacks this version of Node-API, which came with Node.js 22.14 and 23.6. */
+const NODE_API_MIN = 10;
+
+/**
+ * Loads the newest better-sqlite3 that works with this Node.js. Version 12 also serves where the binaries of
+ * version 13 do not load, as with a glibc older than 2.34.
+ * @throws SqliteMissing with the command that repairs the installation.
+ */
+export function loadSqlitePackage(
+  nodeApi = Number(process.versions.napi),
+  load = createRequire(import.meta.url),
+): typeof Driver {
+  const candidates = nodeApi >= NODE_API_MIN ? [VERSION_13, VERSION_12] : [VERSION_12];
+  let failure: SqliteMissing | undefined;
+  for (const candidate of candidates) {
+    let folder: string | undefined;
+    try {
+      folder = dirname(load.resolve(`${candidate.name}/package.json`));
+      const Database: typeof Driver = load(candidate.name);
+      // The binary is loaded with the first database.
+      new Database(":memory:").close();
+      return Database;
+    } catch (cause) {
+      const problem = folder === undefined ? notInstalled(candidate) : notLoadable(folder, cause);
+      failure ??= new SqliteMissing(`${problem}. \`quorate dev --memory\` needs no SQLite`, { cause });
+    }
+  }
+  throw failure;
+}
+
+function notInstalled(missing: SqlitePackage): string {
+  const tools = missing === VERSION_12 ? "; it may need a C++ compiler, make and Python 3" : "";
+  return `SQLite for Node.js ${process.version} is not installed, as after \`--omit=optional\` or a failed build. Run \`npm install ${missing.specifier}\` where Quorate is installed, with --global for a global installation${tools}`;
+}
+
+/** The advice runs a script by name, because `npm rebuild` does nothing where install scripts are blocked. */
+function notLoadable(folder: string, cause: unknown): string {
+  return `SQLite cannot be loaded by Node.js ${process.version}: ${reasonOf(cause)}. Run \`npm run build-release --prefix ${shellWord(folder)}\`, which needs a C++ compiler, make and Python 3`;
+}
+
+/** Shortens the loader's message, which may list every path that it tried, or advise `npm rebuild`. */
+function reasonOf(cause: unknown): string {
+  const message = cause instanceof Error ? cause.message : String(cause);
+  if (message.includes("Could not locate the bindings file")) return "its install script has not run";
+  if (message.includes("NODE_MODULE_VERSION")) return "it was compiled for another version of Node.js";
+  return message.replace(/\n.*/s, "");
+}
