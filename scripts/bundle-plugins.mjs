@@ -8,6 +8,9 @@ const exported = new Map([...Object.entries(etcd), ...Object.entries(proto)]);
 const filesOf = (module) =>
   Object.entries(module).flatMap(([name, { kind }]) => (kind === "file" ? [name] : []));
 
+/** Gives a path forward slashes, which the patterns below expect and which are valid on Windows too. */
+export const withSlashes = (path = "") => path.replaceAll("\\", "/");
+
 /** The relative path of the chunk that contains the protobuf library and all descriptors. */
 const library = "./protobuf.js";
 
@@ -19,7 +22,7 @@ export const descriptorsApart = {
   name: "descriptors-apart",
   resolveId(id, importer) {
     if (id === library) return { id, external: true };
-    return id === "@bufbuild/protobuf" && importer?.endsWith("/wire/codec.js")
+    return id === "@bufbuild/protobuf" && withSlashes(importer).endsWith("/wire/codec.js")
       ? "\0protobuf-apart"
       : undefined;
   },
@@ -29,7 +32,7 @@ export const descriptorsApart = {
          export const fromBinary = (desc, bytes) => require("${library}").fromBinary(desc, bytes);`
       : undefined,
   transform(code, id) {
-    if (!/\/proto\/dist\/gen\/.*_pb\.js$/.test(id)) return undefined;
+    if (!/\/proto\/dist\/gen\/.*_pb\.js$/.test(withSlashes(id))) return undefined;
     return code.replace(/(?<=^export const (\w+) = ).*\bserviceDesc\(.*$/gm, (_, name) =>
       outlineOf(exported.get(name)),
     );
@@ -57,7 +60,7 @@ function outlineOf({ typeName, methods }) {
 /** Builds the entry point `protobuf.js`, to which {@link descriptorsApart} moves the library. */
 export const descriptors = {
   name: "descriptors",
-  resolveId: (id) => (id.endsWith("/cli/dist/protobuf.js") ? "\0descriptors" : undefined),
+  resolveId: (id) => (withSlashes(id).endsWith("/cli/dist/protobuf.js") ? "\0descriptors" : undefined),
   load(id) {
     if (id !== "\0descriptors") return undefined;
     const [own, ofEtcd] = [filesOf(proto), filesOf(etcd)];
@@ -77,7 +80,7 @@ export const descriptors = {
 export const colonFirst = {
   name: "colon-first",
   resolveId: (id, importer) =>
-    id === "net" && importer?.includes("/@grpc/grpc-js/") ? "\0colon-first" : undefined,
+    id === "net" && withSlashes(importer).includes("/@grpc/grpc-js/") ? "\0colon-first" : undefined,
   load: (id) =>
     id === "\0colon-first"
       ? `const net = require("node:net");
@@ -96,7 +99,7 @@ export const leanYargs = {
   resolveId: (id) => (id === "string-width" ? "\0string-width" : undefined),
   load: (id) => (id === "\0string-width" ? "export default (text) => text.length;" : undefined),
   transform(code, id) {
-    if (!id.endsWith("/yargs/lib/platform-shims/esm.mjs")) return undefined;
+    if (!withSlashes(id).endsWith("/yargs/lib/platform-shims/esm.mjs")) return undefined;
     const search = "mainFilename || process.cwd()";
     if (!code.includes(search)) throw new Error(`${id} no longer contains ${search}: update leanYargs`);
     return code.replace(search, "__dirname");
@@ -110,7 +113,7 @@ export const leanYargs = {
 export const grpcClientOnly = {
   name: "grpc-client-only",
   load: (id) =>
-    /\/@grpc\/grpc-js\/build\/src\/server(-credentials|-interceptors)?\.js$/.test(id)
+    /\/@grpc\/grpc-js\/build\/src\/server(-credentials|-interceptors)?\.js$/.test(withSlashes(id))
       ? "module.exports = {};"
       : undefined,
 };

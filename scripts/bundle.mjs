@@ -21,6 +21,7 @@ import {
   descriptorsApart,
   grpcClientOnly,
   leanYargs,
+  withSlashes,
 } from "./bundle-plugins.mjs";
 import "./commonjs.mjs";
 import { noticesOf } from "./notices.mjs";
@@ -43,7 +44,7 @@ const cli = {
     protobuf: "protobuf.js",
   },
   plugins: [descriptorsApart, descriptors, colonFirst, grpcClientOnly, leanYargs],
-  inject: { performance: [join(root, "cli/dist/clock.js"), "performance"] },
+  inject: { performance: [withSlashes(join(root, "cli/dist/clock.js")), "performance"] },
   // Use CommonJS, which loads synchronously. ES modules take several event-loop iterations to load.
   output: { format: "cjs", minify: true },
 };
@@ -88,7 +89,7 @@ const testing = {
     [
       ...["performance", "setTimeout", "setInterval", "setImmediate"],
       ...["clearTimeout", "clearInterval", "clearImmediate"],
-    ].map((name) => [name, [join(root, "server/dist/process/virtual-clock.js"), name]]),
+    ].map((name) => [name, [withSlashes(join(root, "server/dist/process/virtual-clock.js")), name]]),
   ),
   // Use CommonJS, because Jest cannot load an ES module without a flag.
   output: { format: "cjs" },

@@ -3,7 +3,7 @@
 // export for a package that has two builds.
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { dirname, extname, join } from "node:path";
+import { dirname, extname, isAbsolute, join } from "node:path";
 
 /**
  * A rolldown plugin that leaves a package external only if `import` and `require` load the same CommonJS
@@ -18,7 +18,7 @@ export function commonJsExternals(shared) {
   return {
     name: "commonjs-externals",
     async resolveId(id, importer, { kind }) {
-      if (importer === undefined || !/^[@\w]/.test(id) || isBuiltin(id)) return null;
+      if (importer === undefined || !/^[@\w]/.test(id) || isAbsolute(id) || isBuiltin(id)) return null;
       const required = commonJsFile(id, importer);
       if (isShared(id)) {
         if (required === undefined) throw new Error(`${id} cannot be bundled, and has no CommonJS build`);

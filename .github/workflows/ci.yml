@@ -43,3 +43,17 @@ jobs:
           name: test-results-${{ matrix.node }}
           path: test-results
           if-no-files-found: ignore
+
+  macos:
+    name: macOS
+    runs-on: macos-15
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      # The other stages use Debian's packages.
+      - run: .ci/run test

@@ -1,4 +1,5 @@
-import { spawn } from "node:child_process";
+import { isWindows } from "./platform.js";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { constants } from "node:os";
 import { type ExitCode, exitCode, signalExitCode } from "../errors/exit-code.js";
 import { startFailure } from "../errors/start-failure.js";
@@ -21,42 +22,40 @@ export interface ProgramInput {
  * Runs a program and resolves with its exit code once it has ended. Its child processes are told to end with
  * it.
  *
+ * @param command a program with its arguments, or a line for the system's shell.
  * @param signal ends the program when aborted, with the signal given as its reason.
  * @throws CommandFailure (127 or 126, as in shells) when it cannot be started.
  */
 export async function runProgram(
-  [program, ...args]: ProgramLine,
+  command: ProgramLine | string,
   { environment, input }: ProgramInput,
   signal: AbortSignal,
 ): Promise<ExitCode> {
+  const shell = typeof command === "string";
+  const [program, ...args]: ProgramLine = shell ? [command] : command;
   const child = spawn(program, args, {
+    shell,
     stdio: ["pipe", "inherit", "inherit"],
     env: { ...process.env, ...environment },
     // Use a new process group so that signals also reach the program's children. A shell would not forward
     // them.
-    detached: true,
+    detached: !isWindows,
   });
-  const signalAll = (name: NodeJS.Signals): void => {
-    try {
-      if (child.pid !== undefined) process.kill(-child.pid, name);
-    } catch {
-      // All processes in the group have already exited.
-    }
-  };
   // A program need not read its stdin.
   child.stdin.on("error", () => undefined);
   child.stdin.end(input);
   let killing: NodeJS.Timeout | undefined;
   const stop = (): void => {
-    signalAll(endingSignalOf(signal.reason));
-    killing = setTimeout(() => signalAll("SIGKILL"), KILL_GRACE_MS);
+    signalAll(child, endingSignalOf(signal.reason));
+    killing = setTimeout(() => signalAll(child, "SIGKILL"), KILL_GRACE_MS);
   };
   signal.addEventListener("abort", stop, { once: true });
   if (signal.aborted) stop();
   try {
     return await new Promise<ExitCode>((resolve, reject) => {
       child.once("error", (error: NodeJS.ErrnoException) => {
-        reject(startFailure(program, error.code ?? "", error.message, error));
+        // A shell's line may contain a secret.
+        reject(startFailure(shell ? "the shell" : program, error.code ?? "", error.message, error));
       });
       child.once("close", (code, by) =>
         resolve(by === null ? (code ?? exitCode.failed) : signalExitCode(by)),
@@ -65,7 +64,22 @@ export async function runProgram(
   } finally {
     signal.removeEventListener("abort", stop);
     clearTimeout(killing);
-    if (signal.aborted) signalAll("SIGKILL");
+    if (signal.aborted) signalAll(child, "SIGKILL");
+  }
+}
+
+/** Signals a program and its children. Windows can only kill them, and only while the program runs. */
+function signalAll({ pid, exitCode, signalCode }: ChildProcess, signal: NodeJS.Signals): void {
+  if (pid === undefined) return;
+  if (isWindows) {
+    const isRunning = exitCode === null && signalCode === null;
+    if (isRunning) spawnSync("taskkill", ["/pid", String(pid), "/t", "/f"], { stdio: "ignore" });
+    return;
+  }
+  try {
+    process.kill(-pid, signal);
+  } catch {
+    // All processes in the group have already exited.
   }
 }
 

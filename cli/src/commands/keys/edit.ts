@@ -1,3 +1,4 @@
+import { isWindows } from "../../programs/platform.js";
 import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -13,6 +14,7 @@ import { publishEdited } from "../config/edited-key.js";
 import { keptLease } from "./kept-lease.js";
 
 const LINE_FEED = 0x0a;
+const DEFAULT_EDITOR = isWindows ? "notepad" : "vi";
 
 /**
  * `quorate edit KEY`: opens a value in an editor and writes it back, unless somebody else changed it
@@ -36,17 +38,17 @@ export const edit = defineCommand({
     if (!chosen && !canPrompt) {
       throw new CommandFailure(
         exitCode.usage,
-        "edit: stdin is not a terminal, which vi needs: set EDITOR to a command that edits a file, or use `quorate put`",
+        `edit: stdin is not a terminal, which ${DEFAULT_EDITOR} needs: set EDITOR to a command that edits a file, or use \`quorate put\``,
       );
     }
     const entry = await withClient(context, { session: "none" }, (client) => client.get(key));
     const before = entry?.value ?? new Uint8Array();
     const folder = await mkdtemp(join(tmpdir(), "quorate-edit-"));
-    const file = join(folder, key.slice(key.lastIndexOf("/") + 1) || "value");
+    const file = join(folder, fileNameOf(key));
     let kept = false;
     try {
       await writeFile(file, before, { mode: 0o600 });
-      await openEditor(chosen || "vi", file);
+      await openEditor(chosen || DEFAULT_EDITOR, file);
       const after = withoutAddedNewline(before, await readFile(file));
       if (Buffer.compare(before, after) === 0) {
         context.terminal.error(`quorate: ${key} ${entry === undefined ? "was not created" : "is unchanged"}`);
@@ -91,6 +93,13 @@ export const edit = defineCommand({
   },
 });
 
+/** Names the file after the key, so that the editor recognizes its format. */
+function fileNameOf(key: string): string {
+  const name = key.slice(key.lastIndexOf("/") + 1) || "value";
+  // On Windows, other characters and names such as CON have a meaning in a path or to the shell.
+  return isWindows ? `key-${name.replace(/[^\w.-]/g, "_")}` : name;
+}
+
 /** Strips the trailing newline that editors add, if the original value had none. */
 function withoutAddedNewline(before: Uint8Array, after: Buffer): Uint8Array {
   const isAdded = after.at(-1) === LINE_FEED && before.at(-1) !== LINE_FEED;
@@ -104,7 +113,7 @@ async function openEditor(editor: string, file: string): Promise<void> {
   // Leave Ctrl-C to the editor: exiting here would orphan it on the terminal.
   const ignored = (): void => {};
   process.on("SIGINT", ignored);
-  const child = spawn("sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
+  const child = isWindows ? spawn(`${editor} "${file}"`, { shell: true, stdio: "inherit" }) : spawn("sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
   const code = await new Promise<number | null>((resolve, reject) => {
     child.once("error", reject);
     child.once("close", resolve);

@@ -1,3 +1,4 @@
+import { requireProcessGroups } from "../../programs/platform.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -36,6 +37,7 @@ export const cron = defineCommand({
   async run(argv, context) {
     const { terminal } = context;
     const command = readRequiredCommand(context.afterDashes, "cron", "cron KEY PATTERN -- COMMAND…");
+    requireProcessGroups();
     const interruptedBy = await untilInterrupted(terminal, (signal) =>
       withClient(context, { session: "lasting", signal }, (client) =>
         client.everyCron(

@@ -1,3 +1,4 @@
+import { requireProcessGroups } from "../../programs/platform.js";
 import type { Ownership, Quorate } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import type { CommandContext } from "../../command.js";
@@ -65,6 +66,7 @@ export async function holdWhileRunning(
   { sessionTtlMs, ...times }: HoldTimes,
   request: HoldRequest,
 ): Promise<void> {
+  if (request.command !== undefined) requireProcessGroups();
   await withClient(context, { session: "lasting", sessionTtlMs }, async (client) => {
     if ((await request.isDone?.(client)) === true) return;
     context.exitWith(await acquireAndRun(client, { ...request, ...times }, context));

@@ -1,3 +1,4 @@
+import { requireProcessGroups } from "../../programs/platform.js";
 import type { Message } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
@@ -40,6 +41,7 @@ export const queueConsume = defineCommand({
     const countMax = wholeNumber("count", argv.count, 1);
     let count = 0;
     const command = readRequiredCommand(context.afterDashes, "queue consume", "consume KEY -- COMMAND…");
+    requireProcessGroups();
     const unusable = new AbortController();
     const work = async (signal: AbortSignal, message: Message): Promise<void> => {
       const environment = {

@@ -106,6 +106,6 @@ function readMetadata(text: string): [name: string, value: string] {
  * contain a secret.
  */
 async function runCheck(command: string, signal: AbortSignal): Promise<void> {
-  const code = await runProgram(["sh", "-c", command], { environment: {}, input: undefined }, signal);
+  const code = await runProgram(command, { environment: {}, input: undefined }, signal);
   if (code !== exitCode.ok) throw new Error(`the check exited with code ${code}`);
 }

@@ -1,0 +1,86 @@
+import { execFile } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { promisify } from "node:util";
+import { connect } from "@quorate/sdk";
+import { startCluster } from "@quorate/testing";
+import { afterAll, expect, it, onTestFinished } from "vitest";
+import * as plugins from "../../scripts/bundle-plugins.mjs";
+import { eventually } from "../eventually.js";
+import { root } from "./cli-run.js";
+
+// These tests imitate Windows; they do not run on it.
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-windows-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const env = {
+  NODE_OPTIONS: `--require ${JSON.stringify(join(import.meta.dirname, "like-windows.cjs"))}`,
+  PATH: [folder, process.env.PATH].join(delimiter),
+  TEMP: folder,
+  comspec: "sh",
+};
+const node = (args: string[], options: object) => promisify(execFile)(process.execPath, args, options);
+const quorate = (args: string[], variables = {}) =>
+  node([join(root, "cli/bundle/main.js"), ...args], { cwd: folder, env: { ...env, ...variables } });
+
+it.each([
+  "server --name n1 --initial-cluster n1=127.0.0.1:1 --data-dir data",
+  "dev --nodes 1 --port 0",
+  "auth regain root --data-dir data",
+  "lock /a -- true",
+  "once /a -- true",
+  "elect /a me -- true",
+  "cron /a @daily -- true",
+  "queue consume /a -- true",
+])("on Windows, `quorate %s` stops and names WSL", async (line) => {
+  const variables = line.includes(" -- ") ? { QUORATE_ENDPOINTS: "127.0.0.1:1" } : {};
+  await expect(quorate(line.split(" "), variables)).rejects.toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("WSL"),
+  });
+  expect(existsSync(join(folder, "data"))).toBe(false);
+});
+
+it("on Windows, the SDK takes a lock in a test cluster", async () => {
+  const program = `import { connect } from "@quorate/sdk";
+    import { startCluster } from "@quorate/testing";
+    const cluster = await startCluster();
+    const client = await connect(cluster.endpoints);
+    await client.withLock("/a", () => console.log("held"));
+    await client.close();
+    await cluster[Symbol.asyncDispose]();`;
+  expect((await node(["--input-type=module", "-e", program], { cwd: root, env })).stdout).toBe("held\n");
+});
+
+it("on Windows, `edit` keeps a key's name from the shell, and `watch` ends its command", async () => {
+  await using cluster = await startCluster();
+  await using client = await connect(cluster.endpoints);
+  const variables = { QUORATE_ENDPOINTS: cluster.endpoints.join(), EDITOR: "printf edited >" };
+  const key = '/a" & b';
+  await quorate(["edit", key], variables);
+  expect((await client.get(key))?.text()).toBe("edited");
+
+  writeFileSync(join(folder, "taskkill"), '#!/bin/sh\necho "$3 $4" > killed\nkill -9 "$2"\n', { mode: 0o755 });
+  const watch = quorate(["watch", key, "--initial", "--", "sh", "-c", ": > started; exec sleep 60"], variables);
+  onTestFinished(() => void watch.child.kill("SIGKILL"));
+  await eventually(() => existsSync(join(folder, "started")));
+  watch.child.kill("SIGINT");
+  await Promise.allSettled([watch]);
+  expect(readFileSync(join(folder, "killed"), "utf8")).toBe("/t /f\n");
+});
+
+it("the bundler's plugins recognize paths with backslashes", () => {
+  const at = (path: string) => `C:/quorate/${path}`.replaceAll("/", "\\");
+  const grpc = at("node_modules/@grpc/grpc-js/build/src/server.js");
+  const shim = at("node_modules/yargs/lib/platform-shims/esm.mjs");
+  expect([
+    plugins.descriptors.resolveId(at("cli/dist/protobuf.js")),
+    plugins.descriptorsApart.resolveId("@bufbuild/protobuf", at("proto/dist/wire/codec.js")),
+    plugins.descriptorsApart.transform("", at("proto/dist/gen/quorate/v1/types_pb.js")),
+    plugins.colonFirst.resolveId("net", grpc),
+    plugins.grpcClientOnly.load(grpc),
+    plugins.leanYargs.transform("mainFilename || process.cwd()", shim),
+  ]).not.toContain(undefined);
+});
