@@ -77,6 +77,14 @@ function show(value: unknown): string {
   return value === undefined ? "nothing" : canonical(value);
 }
 
+/**
+ * Returns the `time` of an event or a fault, before validation. EDN's large integers are rounded as JSON's
+ * are, which changes no verdict, because the order of the lines counts.
+ */
+export function eventTime({ time }: Fields): unknown {
+  return typeof time === "bigint" ? Number(time) : (time ?? undefined);
+}
+
 /** Makes an event from the fields in a file; throws {@link HistoryError} if they are invalid. */
 export function eventOf(fields: Fields, line: number): ParsedEvent {
   const process = fields.process;
@@ -97,7 +105,7 @@ export function eventOf(fields: Fields, line: number): ParsedEvent {
   if (result !== undefined && typeof result !== "boolean") {
     throw new HistoryError(line, `expected "result" as true or false, or absent, found ${show(result)}`);
   }
-  const time = fields.time ?? undefined;
+  const time = eventTime(fields);
   if (time !== undefined && (typeof time !== "number" || !Number.isFinite(time))) {
     throw new HistoryError(line, `expected "time" as a number, found ${show(time)}`);
   }

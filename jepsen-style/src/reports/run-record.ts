@@ -3,6 +3,7 @@ import { readLines } from "../checks/lines.js";
 import { textOf } from "../history/canonical.js";
 import type { DialectName } from "../history/dialect.js";
 import type { EventType, Fields, LocatedEvent } from "../history/event.js";
+import { eventTime } from "../history/event.js";
 import { EventReader, type HistoryText } from "../history/event-reader.js";
 import { type Invocation, OpenInvocations } from "../history/invocation.js";
 import { type OutcomeCounts, outcomeOf, Tally } from "./tally.js";
@@ -112,7 +113,9 @@ export function recordOfTexts(
     if (invocation !== undefined) take(invocation, last);
   };
   const marks: RecordedFault[] = [];
-  const onFault = ({ f = "nemesis", value, error = "", time }: Fields): void => {
+  const onFault = (fields: Fields): void => {
+    const { f = "nemesis", value, error = "" } = fields;
+    const time = eventTime(fields);
     const at = isTimed && first !== undefined && typeof time === "number" ? time / NS_PER_MS - first : last;
     const description = shortened(
       `${f} ${value === undefined || value === null ? error : textOf(value)}`.trim(),
