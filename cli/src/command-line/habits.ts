@@ -74,7 +74,11 @@ export const habits: readonly (readonly [service: string, typed: string, here: s
     "quorate role set NAME --allow RIGHTS:PATH, which replaces the rules of an existing role",
   ],
   ["consul", "acl bootstrap", "quorate auth enable"],
-  ["zkCli", "create", "quorate put KEY VALUE --if-mod-revision 0"],
+  [
+    "zkCli",
+    "create",
+    "quorate put KEY VALUE --if-mod-revision 0, which makes a permanent key; for -e, add --lease ID and run `quorate lease keep-alive ID`; for -s, use --sequential instead of the condition; for -t, add --ttl TIME",
+  ],
   ["zkCli", "deleteall", "quorate del PATH --recursive"],
   ["zkCli", "rmr", "quorate del PATH --recursive"],
   ["zkCli", "getAcl", "quorate role ls"],
@@ -142,7 +146,12 @@ export const foreignOptions: ReadonlyMap<string, string> = new Map([
   ["--request-timeout", "--timeout"],
 ]);
 
-/** Advice for options of other tools that have no Quorate equivalent. */
+const TXN_ADVICE = "use --if, --then and --else, or run `quorate txn -` and type one clause on each line";
+
+/**
+ * Advice for options of other tools that have no Quorate equivalent. An option whose meaning depends on the
+ * command is listed after that command's name.
+ */
 export const optionAdvice: ReadonlyMap<string, string> = new Map([
   ["--json", "use --output json"],
   ["--keys-only", "`quorate ls PATH --prefix` prints only the keys"],
@@ -152,5 +161,9 @@ export const optionAdvice: ReadonlyMap<string, string> = new Map([
   ["--from-key", "keys are paths, so use --recursive to select a subtree instead of a range"],
   ["--peer-urls", "a peer address is HOST:PORT, as in `quorate member add n4 10.0.0.4:7401`"],
   ["--user", "run `export QUORATE_TOKEN=$(quorate login USER)` to authenticate as that user"],
+  ["txn -i", TXN_ADVICE],
+  ["txn --interactive", TXN_ADVICE],
+  ["get -s", "--long also shows the revisions, version and lease"],
+  ["ls -s", "--long also shows versions and revisions"],
   ["--token-file", "set QUORATE_TOKEN_FILE to read a token from a file"],
 ]);

@@ -66,7 +66,8 @@ export function unknownCommand(
 export function unknownOption(name: string, topic: Topic): CommandFailure {
   const problem = `there is no option ${name}`;
   const near = nearest(name.replace(/^-+/, ""), Object.keys(optionsOf(topic)).map(flagOf));
-  const hint = optionAdvice.get(name) ?? (near === undefined ? undefined : `did you mean --${near}?`);
+  const advice = optionAdvice.get(`${topic?.name} ${name}`) ?? optionAdvice.get(name);
+  const hint = advice ?? (near === undefined ? undefined : `did you mean --${near}?`);
   if (hint !== undefined || topic === undefined || "commands" in topic) {
     return failure(topic, `${problem}; ${hint ?? `see ${helpCall(topic)}`}`);
   }
