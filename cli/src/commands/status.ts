@@ -1,14 +1,11 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { parseDurationMs } from "../arguments/duration.js";
 import { clusterStatus } from "../cluster/cluster-status.js";
+import { hasResponded, waitForLeader } from "../cluster/leader-wait.js";
 import { nodeTable } from "../cluster/node-table.js";
 import { defineCommand } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { count } from "../output/quantity.js";
-
-/** Milliseconds between two attempts of `--wait`. */
-const RETRY_INTERVAL_MS = 250;
 
 /** `quorate status`: shows the role and progress of each node. Exits with code 3 if there is no leader. */
 export const status = defineCommand({
@@ -28,12 +25,8 @@ export const status = defineCommand({
     ],
   ],
   async run({ wait }, { terminal, output, options }) {
-    const deadlineMs = performance.now() + (wait === undefined ? 0 : parseDurationMs("wait", wait));
-    let cluster = await clusterStatus(options);
-    while (cluster.leadership.state !== "led" && performance.now() < deadlineMs) {
-      await sleep(RETRY_INTERVAL_MS);
-      cluster = await clusterStatus(options);
-    }
+    const waitMs = wait === undefined ? 0 : parseDurationMs("wait", wait);
+    const cluster = await waitForLeader(() => clusterStatus(options), waitMs);
     const { nodes, strangers, leadership, membersProblem } = cluster;
     output.document(
       { nodes, strangers },
@@ -68,9 +61,10 @@ export const status = defineCommand({
     }
     if (leadership.state === "led") {
       if (leadership.isReachable) return;
-      terminal.error(
-        `quorate: the other nodes report ${leadership.leader} as the leader, but it cannot be reached from here`,
-      );
+      const doubt = hasResponded(cluster, leadership.leader)
+        ? "it did not lead when it responded: the leader may be changing"
+        : "it cannot be reached from here";
+      terminal.error(`quorate: the other nodes report ${leadership.leader} as the leader, but ${doubt}`);
       return;
     }
     if (leadership.state === "not-begun") {
