@@ -26,7 +26,7 @@ async function runTests(files) {
   for (const [name, text] of Object.entries({ ...files, "vitest.config.mjs": config }))
     writeFileSync(join(project, name), text);
   const vitest = [join(root, "node_modules/vitest/vitest.mjs"), "run"];
-  const env = { PATH: process.env.PATH, NO_COLOR: "1" };
+  const env = { PATH: process.env.PATH, CI: "true" };
   const { isOk, output } = await new Promise((resolve) =>
     execFile(process.execPath, vitest, { cwd: project, env }, (error, stdout, stderr) =>
       resolve({ isOk: error === null, output: stdout + stderr }),
@@ -60,6 +60,7 @@ it("a failed run prints and keeps the errors and logs of the failed files only",
     "warning.test.mjs": 'it("warns", () => process.emitWarning("unasserted")); it("is innocent", () => {});',
   });
   expect(isOk).toBe(false);
+  expect(output, "a pipe gets no colour codes").not.toContain("\x1b");
   expect(output).toContain("chatter of failure");
   expect(output).not.toContain("chatter of success");
   expect(readdirSync(kept[0]).sort()).toEqual(["bad.test.mjs", "report.txt"]);

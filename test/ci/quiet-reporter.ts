@@ -25,6 +25,7 @@ export default class QuietReporter extends DefaultReporter {
   #progressTimer: NodeJS.Timeout | undefined;
 
   override onInit(vitest: Vitest): void {
+    if (!process.env.FORCE_COLOR) removeColours(vitest.logger);
     super.onInit(vitest);
     const time = new Date().toISOString().slice(0, 19).replaceAll(":", "-");
     this.#folder = join(vitest.config.root, "test-results", `${time}-${process.pid}`);
@@ -93,6 +94,19 @@ export default class QuietReporter extends DefaultReporter {
       mkdirSync(this.#folder, { recursive: true });
       appendFileSync(this.#report, stripVTControlCharacters(`FAIL ${place}\n${describe(error)}\n\n`));
     }
+  }
+}
+
+/** Vitest writes colour codes into pipes and files too. */
+function removeColours({ outputStream, errorStream }: Vitest["logger"]): void {
+  for (const stream of [outputStream, errorStream]) {
+    if ("isTTY" in stream && stream.isTTY) continue;
+    const { write } = stream;
+    stream.write = (chunk: unknown, ...rest: unknown[]) =>
+      Reflect.apply(write, stream, [
+        typeof chunk === "string" ? stripVTControlCharacters(chunk) : chunk,
+        ...rest,
+      ]);
   }
 }
 
