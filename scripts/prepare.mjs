@@ -65,9 +65,13 @@ function installed(lock) {
   return true;
 }
 
+/**
+ * No dependency needs its install script. From a lock file, npm would run node-gyp for better-sqlite3 13, and
+ * drop that package on a machine without make or Python.
+ */
 async function install(lock) {
   const isInstalled = await step({ name: "installing dependencies", note: "npm ci" }, (run) =>
-    run("npm", ["ci", "--no-audit", "--no-fund"], { cwd: root }),
+    run("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: root }),
   );
   if (!isInstalled) fail("npm ci failed; its own message is above.");
   writeFileSync(stamp, sha256(lock));

@@ -24,13 +24,14 @@ function declaredPackages(): DeclaredPackages {
   return new Map([
     ["", new Set(Object.keys(manifest("").devDependencies ?? {}))],
     ...workspaces.map((name) => {
-      const { dependencies, peerDependencies, devDependencies } = manifest(name);
+      const { dependencies, optionalDependencies, peerDependencies, devDependencies } = manifest(name);
       // A bundle includes its dependencies, so they are not installed with it.
       return [
         name,
         new Set(
           Object.keys({
             ...dependencies,
+            ...optionalDependencies,
             ...peerDependencies,
             ...(bundled.has(name) ? devDependencies : {}),
           }),

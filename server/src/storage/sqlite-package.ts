@@ -7,17 +7,17 @@ import { SqliteMissing } from "./errors.js";
 /** A version of better-sqlite3, as the server's optional dependencies list it. */
 interface SqlitePackage {
   readonly name: string;
-  /** The argument of `npm install`. */
-  readonly specifier: string;
+  /** The arguments of `npm install`. */
+  readonly installArguments: string;
 }
 
-/** Version 13 contains its binaries, and needs no install script. */
+/** Version 13 contains its binaries, and needs no install script, although npm may assume one. */
 const VERSION_13: SqlitePackage = {
   name: "better-sqlite3-13",
-  specifier: "better-sqlite3-13@npm:better-sqlite3@13",
+  installArguments: "better-sqlite3-13@npm:better-sqlite3@13 --ignore-scripts",
 };
 /** The install script of version 12 downloads or compiles a binary for one major version of Node.js. */
-const VERSION_12: SqlitePackage = { name: "better-sqlite3", specifier: "better-sqlite3@12" };
+const VERSION_12: SqlitePackage = { name: "better-sqlite3", installArguments: "better-sqlite3@12" };
 
 /** Version 13 crashes a process that lacks this version of Node-API, which came with Node.js 22.14 and 23.6. */
 const NODE_API_MIN = 10;
@@ -51,7 +51,7 @@ export function loadSqlitePackage(
 
 function notInstalled(missing: SqlitePackage): string {
   const tools = missing === VERSION_12 ? "; it may need a C++ compiler, make and Python 3" : "";
-  return `SQLite for Node.js ${process.version} is not installed, as after \`--omit=optional\` or a failed build. Run \`npm install ${missing.specifier}\` where Quorate is installed, with --global for a global installation${tools}`;
+  return `SQLite for Node.js ${process.version} is not installed, as after \`--omit=optional\` or a failed build. Run \`npm install ${missing.installArguments}\` where Quorate is installed, with --global for a global installation${tools}`;
 }
 
 /** The advice runs a script by name, because `npm rebuild` does nothing where install scripts are blocked. */
