@@ -25,7 +25,7 @@ function mutating(): Plugin[] {
 }
 
 /** The suffix of a test file selects its group, as docs/testing.md describes. A unit test has none. */
-const groupOf = (file: string): string => /\.(smoke|ci|nightly)\.test\.ts$/.exec(file)?.[1] ?? "unit";
+const groupOf = (file: string): string => /\.(smoke|slow|ci|nightly)\.test\.ts$/.exec(file)?.[1] ?? "unit";
 
 const inProcess = {
   pool: "forks",
@@ -53,6 +53,7 @@ const withServers = {
 const groups = {
   unit: inProcess,
   smoke: withServers,
+  slow: inProcess,
   ci: { ...withServers, maxWorkers: 3, sequence: { groupOrder: 1 } },
   // These tests keep a core busy, or must complete enough operations within a time limit.
   nightly: { ...withServers, maxWorkers: 2, sequence: { groupOrder: 2 } },
@@ -75,7 +76,7 @@ const isolated = filesToIsolate(import.meta.dirname);
 const projects = Object.entries(groups).flatMap(([name, settings]) => {
   const alone = isolated.filter((file) => groupOf(file) === name);
   const ending = name === "unit" ? "test.ts" : `${name}.test.ts`;
-  const others = name === "unit" ? ["**/*.{smoke,ci,nightly}.test.ts"] : [];
+  const others = name === "unit" ? ["**/*.{smoke,slow,ci,nightly}.test.ts"] : [];
   return [
     {
       ...settings,

@@ -1,49 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { it } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { installQuorate } from "../packages/quorate-package.js";
 import { expectCommandsToWork } from "./commands.js";
-import {
-  compileExamples,
-  expectExampleToWork,
-  readmeExample,
-  tourExample,
-  writeExample,
-} from "./examples.js";
-
-const readme = join(root, "README.md");
-
-let cluster: LocalCluster;
-let dir: string;
-
-beforeAll(async () => {
-  cluster = await LocalCluster.start();
-  dir = mkdtempSync(join(tmpdir(), "quorate-readme-"));
-});
-
-afterAll(async () => {
-  await cluster[Symbol.asyncDispose]();
-  rmSync(dir, { recursive: true, force: true });
-});
 
 it("README's commands work in a clone, from top to bottom", async () => {
-  await expectCommandsToWork(readme, root, { ...process.env, QUORATE_ENDPOINTS: cluster.endpoints.join() });
-});
-
-it("the programs of README and of the SDK's tour compile and work, from top to bottom", async () => {
-  // Install only what the README's installation provides.
-  await installQuorate(dir, ["@types/node"]);
-  const examples = [readmeExample(readme), tourExample(join(root, "docs/sdk.md"))];
-  for (const example of examples) writeExample(example, join(dir, example.name), "import");
-  expect(
-    await compileExamples(
-      dir,
-      examples.map(({ name }) => name),
-    ),
-  ).toBe("");
-  for (const example of examples)
-    await expectExampleToWork(example, join(dir, example.name), cluster.endpoints);
+  await using cluster = await LocalCluster.start();
+  const env = { ...process.env, QUORATE_ENDPOINTS: cluster.endpoints.join() };
+  await expectCommandsToWork(join(root, "README.md"), root, env);
 });

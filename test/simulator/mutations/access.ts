@@ -134,6 +134,6 @@ export const accessMutations: readonly Mutation[] = [
     ),
     violates: ["WATCH"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/watch/watch.test.ts"],
+    tests: ["sdk/src/watch/watch.slow.test.ts"],
   },
 ];

@@ -2,8 +2,8 @@ import type { Overrides } from "../run/options.js";
 import type { Edit, Mutation } from "./mutation.js";
 
 const PIPELINE_TESTS = "sdk/src/session/write-pipeline.test.ts";
-const AVAILABILITY_TESTS = "sdk/src/session/availability.test.ts";
-const CONNECTION_TESTS = "sdk/src/connection/connections.test.ts";
+const AVAILABILITY_TESTS = "sdk/src/session/availability.slow.test.ts";
+const CONNECTION_TESTS = "sdk/src/connection/connections.slow.test.ts";
 const LEADERSHIP = "server/src/node/members/leadership";
 
 /** A bug that makes clients wait for longer than the promised recovery time. */
@@ -59,7 +59,7 @@ export const availabilityMutations: readonly Mutation[] = [
   tested(
     "backlog-expires-session",
     "a session expires while its node does not read its keepalives",
-    "server/src/api/native/streams.test.ts",
+    "server/src/api/native/streams.slow.test.ts",
     { file: "server/src/api/native/session-intake.ts", find: "this.#renewSession();", replace: "" },
   ),
   tested(
@@ -150,7 +150,7 @@ export const availabilityMutations: readonly Mutation[] = [
   tested(
     "spare-keepalive-retires-connection",
     "a distant client dials for each renewal",
-    "sdk/src/lease/keep-alives.test.ts",
+    "sdk/src/lease/keep-alives.slow.test.ts",
     {
       file: "sdk/src/lease/keep-alives.ts",
       find: "isSpare = signal.aborted",

@@ -32,7 +32,7 @@ export const connectionMutations: readonly Mutation[] = [
     violates: ["CLIENT"],
     // Too few simulated runs expose it.
     caughtBy: "unit tests",
-    tests: ["sdk/src/connection/connections.test.ts"],
+    tests: ["sdk/src/connection/connections.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/endpoints/endpoint-pool.ts",
@@ -61,7 +61,7 @@ export const connectionMutations: readonly Mutation[] = [
     wrong: "two hung nodes behind a proxy delay a connect",
     violates: ["PROGRESS"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/session/session-connection.test.ts"],
+    tests: ["sdk/src/session/session-connection.slow.test.ts"],
     edits: [{ file: "sdk/src/session/session-connection.ts", find: "next: 400", replace: "next: 1_400" }],
   },
   {
@@ -77,7 +77,7 @@ export const connectionMutations: readonly Mutation[] = [
     wrong: "a busy client dials without a limit while its cluster has no quorum",
     violates: ["CLIENT"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/connection/connections.test.ts"],
+    tests: ["sdk/src/connection/connections.slow.test.ts"],
     edits: [{ file: "sdk/src/connection/connections.ts", find: ", dialAtMs - nowMs", replace: "" }],
   },
   {
@@ -85,7 +85,7 @@ export const connectionMutations: readonly Mutation[] = [
     wrong: "short-lived watches delay the dials of later watches without a limit",
     violates: ["PROGRESS"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/connection/connections.test.ts"],
+    tests: ["sdk/src/connection/connections.slow.test.ts"],
     edits: [{ file: "sdk/src/connection/connections.ts", find: "-= bounds.dialIntervalMs", replace: "-= 0" }],
   },
 ];

@@ -59,7 +59,7 @@ export const discoveryMutations: readonly Mutation[] = [
     wrong: "a registration that replaces another one and then fails leaves the other's key on the session",
     violates: ["DISCOVERY"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/discovery/registration.test.ts"],
+    tests: ["sdk/src/recipes/discovery/registration.slow.test.ts"],
     edits: [{ file: persistentKey, find: "    return this.#session;\n", replace: "    return undefined;\n" }],
   },
 ];

@@ -10,7 +10,7 @@ export const historyMutations: readonly Mutation[] = [
     wrong: "a node that lags takes what its clients saw elsewhere for lost",
     violates: ["CODE"],
     caughtBy: "unit tests",
-    tests: ["server/src/api/native/streams.test.ts"],
+    tests: ["server/src/api/native/streams.slow.test.ts"],
     edits: [
       {
         file: "server/src/operations/sessions/session-opening.ts",
@@ -261,7 +261,7 @@ export const historyMutations: readonly Mutation[] = [
     violates: ["ASSERT"],
     // The simulator never recovers a cluster from a surviving node.
     caughtBy: "unit tests",
-    tests: ["server/src/repair/recovery.test.ts"],
+    tests: ["server/src/repair/recovery.slow.test.ts"],
     edits: [
       {
         file: "server/src/repair/new-cluster.ts",

@@ -4,7 +4,7 @@ const APPLIER = "server/src/state-machine/applier.ts";
 const ORDER_TESTS = "server/src/state-machine/leases/write-order.test.ts";
 const SCHEDULER = "server/src/operations/limits/request-scheduler.ts";
 const SCHEDULER_TESTS = "server/src/operations/limits/request-scheduler.test.ts";
-const FLEET_TESTS = "sdk/src/session/large-fleet.test.ts";
+const FLEET_TESTS = "sdk/src/session/large-fleet.slow.test.ts";
 
 function tested(name: string, wrong: string, tests: string, edit: Edit): Mutation {
   return { name, wrong, violates: ["LIVE"], caughtBy: "unit tests", tests: [tests], edits: [edit] };
@@ -54,7 +54,7 @@ export const loadMutations: readonly Mutation[] = [
   tested(
     "unrenewed-session-stays",
     "a session stays on a node that does not renew it",
-    "sdk/src/session/session-connection.test.ts",
+    "sdk/src/session/session-connection.slow.test.ts",
     {
       file: "sdk/src/session/session-connection.ts",
       find: "this.#renewByMs = Math.max(this.#renewedAtMs + thirdMs, performance.now()) + thirdMs;",

@@ -12,7 +12,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "a timeout says that the lock is busy although no node responded",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/ownership/wait-account.test.ts"],
+    tests: ["sdk/src/recipes/ownership/wait-account.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/ownership/wait-account.ts",
@@ -26,7 +26,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "the waiters of a client do not share the reads that explain their timeouts",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/ownership/wait-account.test.ts"],
+    tests: ["sdk/src/recipes/ownership/wait-account.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/ownership/queue-survey.ts",
@@ -40,7 +40,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "a mutex on the key of a read-write lock emits no warning",
     violates: ["MUTEX"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/ownership/wait-account.test.ts"],
+    tests: ["sdk/src/recipes/ownership/wait-account.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/ownership/queue-wait.ts",
@@ -91,7 +91,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "a waiter takes a permit although its queue entry was deleted after it counted",
     violates: ["MUTEX"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/locks/shared-locks.test.ts"],
+    tests: ["sdk/src/recipes/locks/shared-locks.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/ownership/turn.ts",
@@ -179,7 +179,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "withLock resolves although the lock was lost while the work ran",
     violates: ["MUTEX"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/locks/with-lock.test.ts"],
+    tests: ["sdk/src/recipes/locks/with-lock.slow.test.ts"],
     edits: [{ file: withLock, find: "if (loss !== undefined) throw withUnknownOutcome(loss);", replace: "" }],
   },
   {

@@ -41,7 +41,7 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "work that fails because no node could be reached is never begun again",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/ownership/run-while-owned.test.ts"],
+    tests: ["sdk/src/recipes/ownership/run-while-owned.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/ownership/run-failure.ts",
@@ -55,7 +55,7 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "the signal of work that blocked the process says that all is well until a timer runs",
     violates: ["MUTEX"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/ownership/run-while-owned.test.ts"],
+    tests: ["sdk/src/recipes/ownership/run-while-owned.slow.test.ts"],
     edits: [
       {
         file: runs,

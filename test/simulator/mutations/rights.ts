@@ -145,7 +145,7 @@ export const rightMutations: readonly Mutation[] = [
       find: "    if (!this.#watches.isAllowed(this)) return;\n",
       replace: "",
     },
-    ["server/src/api/native/streams.test.ts"],
+    ["server/src/api/native/streams.slow.test.ts"],
   ),
   permissionBug(
     "restored-users-join-others",

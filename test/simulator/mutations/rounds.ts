@@ -9,7 +9,7 @@ export const roundMutations: readonly Mutation[] = [
     wrong: "a round of a barrier begins with everybody who waits, however many they are",
     violates: ["BARRIER"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
+    tests: ["sdk/src/recipes/barriers/barriers.slow.test.ts"],
     edits: [{ file: barrier, find: "return waiting.slice(0, this.#parties);", replace: "return waiting;" }],
   },
   {
@@ -17,7 +17,7 @@ export const roundMutations: readonly Mutation[] = [
     wrong: "who gave up waiting comes into the round all the same, and the others go on without it",
     violates: ["BARRIER"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
+    tests: ["sdk/src/recipes/barriers/barriers.slow.test.ts"],
     edits: [
       {
         file: barrier,
@@ -33,7 +33,7 @@ export const roundMutations: readonly Mutation[] = [
     violates: ["BARRIER"],
     caughtBy: "unit tests",
     // The simulator cannot catch this, because its clients always wait with a timeout.
-    tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
+    tests: ["sdk/src/recipes/barriers/barriers.slow.test.ts"],
     edits: [{ file: barrier, find: "    this.#opening = false;\n", replace: "" }],
   },
   {

@@ -208,7 +208,7 @@ export const serviceMutations: readonly Mutation[] = [
     wrong: "a snapshot's timeout is not restarted when a piece is acknowledged",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/snapshots/snapshot-sender.test.ts"],
+    tests: ["server/src/node/snapshots/snapshot-sender.slow.test.ts"],
     edits: [
       {
         file: "server/src/transport/snapshot-call.ts",

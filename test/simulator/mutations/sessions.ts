@@ -23,7 +23,7 @@ export const sessionMutations: readonly Mutation[] = [
     wrong: "a keepalive that one node refuses is not sent to another, and not again",
     violates: ["LEASE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/lease/keep-alives.test.ts"],
+    tests: ["sdk/src/lease/keep-alives.slow.test.ts"],
     edits: [
       {
         file: renewing,

@@ -86,7 +86,7 @@ export const slowReaderMutations: readonly Mutation[] = [
     wrong: "a watch that catches up is sent what it has of a revision, and goes on with the next one",
     violates: ["WATCH"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/watches/catching-up.test.ts"],
+    tests: ["server/src/node/watches/catching-up.slow.test.ts"],
     edits: [{ file: historyScan, find: "this.#within = last;", replace: "this.#next += 1;" }],
   },
   {
@@ -94,7 +94,7 @@ export const slowReaderMutations: readonly Mutation[] = [
     wrong: "a watch joins a scan of the history that has already passed its position",
     violates: ["WATCH"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/watches/history-scan.test.ts"],
+    tests: ["server/src/node/watches/history-scan.slow.test.ts"],
     edits: [{ file: historyScan, find: "watch.nextRevision < first", replace: "first < 0" }],
   },
   {
@@ -102,7 +102,7 @@ export const slowReaderMutations: readonly Mutation[] = [
     wrong: "a watch joins a scan that has read a part of its first revision",
     violates: ["WATCH"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/watches/history-scan.test.ts"],
+    tests: ["server/src/node/watches/history-scan.slow.test.ts"],
     edits: [{ file: historyScan, find: "this.#within.revision + 1;", replace: "this.#within.revision;" }],
   },
   {
@@ -110,7 +110,7 @@ export const slowReaderMutations: readonly Mutation[] = [
     wrong: "a nearly current watch waits for the backlog of other watches",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/watches/history-scan.test.ts"],
+    tests: ["server/src/node/watches/history-scan.slow.test.ts"],
     edits: [{ file: "server/src/node/watches/catch-up.ts", find: "1 / 512, 1 / 64, 1 / 8, ", replace: "" }],
   },
   {

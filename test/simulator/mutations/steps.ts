@@ -63,7 +63,7 @@ export const stepMutations: readonly Mutation[] = [
     wrong: "a keepalive is not answered while an entry is applied in steps",
     violates: ["LEASE"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/node.test.ts"],
+    tests: ["server/src/node/node.slow.test.ts"],
     edits: [{ file: node, find: "    reads.requestUrgent(performance.now());\n", replace: "" }],
   },
   {
@@ -71,7 +71,7 @@ export const stepMutations: readonly Mutation[] = [
     wrong: "a keepalive succeeds for a lease whose revocation is committed and not applied yet",
     violates: ["LEASE"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/node.test.ts"],
+    tests: ["server/src/node/node.slow.test.ts"],
     edits: [{ file: lessor, find: "revocations.has(id) || ", replace: "" }],
   },
   {

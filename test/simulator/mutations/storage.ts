@@ -115,7 +115,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "what a killed process left in the log is acted upon before it is synced",
     violates: ["DUR", "ES", "LC", "MONO"],
     caughtBy: "storage tests",
-    tests: ["test/simulator/disk/log-store.test.ts"],
+    tests: ["test/simulator/disk/log-store.slow.test.ts"],
     edits: [{ file: segmentWriter, find: "    writeAgain(folder, file, lastGroup);\n", replace: "" }],
   },
   {
@@ -155,7 +155,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "a snapshot resets the log while a sync of it is running",
     violates: ["DUR"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/node-storage.test.ts"],
+    tests: ["server/src/node/node-storage.slow.test.ts"],
     edits: [
       {
         file: "server/src/node/node.ts",
@@ -183,7 +183,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "the log is cut although the state was not synced",
     violates: ["DUR"],
     caughtBy: "unit tests",
-    tests: ["server/src/storage/state/threaded-state.test.ts"],
+    tests: ["server/src/storage/state/threaded-state.slow.test.ts"],
     edits: [
       {
         file: "server/src/storage/state/state-tables.ts",
@@ -211,7 +211,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "a watch skips a change whose row is missing",
     violates: ["WATCH"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/state/stored-values.test.ts"],
+    tests: ["server/src/node/state/stored-values.slow.test.ts"],
     edits: [
       {
         file: "server/src/node/state/state-keeper.ts",
@@ -225,7 +225,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "the entries of a Ready are applied however much waits for the storage",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/node-storage.test.ts"],
+    tests: ["server/src/node/node-storage.slow.test.ts"],
     edits: [{ file: "server/src/node/node.ts", find: "if (flusher.isBehind || ", replace: "if (" }],
   },
 ];

@@ -27,7 +27,7 @@ export const transactionMutations: readonly Mutation[] = [
     caughtBy: "unit tests",
     // The simulator cannot catch this: there, a transaction with an unknown outcome has already timed out, so
     // it is not retried.
-    tests: ["sdk/src/recipes/stm/transact.test.ts"],
+    tests: ["sdk/src/recipes/stm/transact.slow.test.ts"],
     edits: [
       {
         file: loop,

@@ -28,7 +28,7 @@ export const watchMutations: readonly Mutation[] = [
     wrong: "a stream that nothing was watched by for a while ends although somebody watches by it again",
     violates: ["WATCH", "LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/watch/watch.test.ts"],
+    tests: ["sdk/src/watch/watch.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/watch/watch-connection.ts",
