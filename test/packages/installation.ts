@@ -26,10 +26,11 @@ export interface Installation {
   readonly megabytes: number;
 }
 
-/** Runs `npm install` in an empty folder. */
+/** Runs the shell commands of an installation in an empty project. They get `args` as `"$@"`. */
 export async function install(
   { env }: Runtime,
   folder: string,
+  commands: string,
   args: readonly string[],
 ): Promise<Installation> {
   mkdirSync(folder, { recursive: true });
@@ -39,10 +40,10 @@ export async function install(
   writeFileSync(make, `#!/bin/sh\n${env.MAKE ?? "make"} "$@" && times >> '${compilations}'\n`);
   chmodSync(make, 0o755);
   const started = performance.now();
-  const script = 'npm install --no-audit --no-fund "$@" > /dev/null && times';
-  const { stdout } = await run("sh", ["-c", script, "sh", ...args], {
+  const script = `{\n${commands}\n} >&2; times`;
+  const { stdout } = await run("sh", ["-ec", script, "sh", ...args], {
     cwd: folder,
-    env: { ...env, MAKE: make },
+    env: { ...env, MAKE: make, npm_config_audit: "false", npm_config_fund: "false" },
   });
   return {
     folder,

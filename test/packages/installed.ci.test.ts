@@ -13,11 +13,11 @@ import { expectCommandsToWork, HANG_MS } from "../readme/commands.js";
 import {
   compileExamples,
   expectExampleToWork,
-  readmeExample,
   recipesExample,
   tourExample,
   writeExample,
 } from "../readme/examples.js";
+import { readmeExample } from "../readme/readme-example.js";
 import { loaders } from "./loaders.js";
 import { installQuorate } from "./quorate-package.js";
 import { sqlitePackages } from "./sqlite.js";

@@ -162,16 +162,13 @@ describe("the package quorate", () => {
     });
   });
 
-  it.each(["inspect", "doctor --data-dir"])(
-    "without SQLite, `quorate %s` prints the same advice",
-    async (words) => {
-      const args = [command, ...words.split(" "), folder, "--endpoints", "127.0.0.1:1"];
-      await expect(run(process.execPath, args)).rejects.toMatchObject({
-        code: 2,
-        stderr: expect.stringMatching(/^quorate: SQLite .* is not installed.*npm install/),
-      });
-    },
-  );
+  it.each(["inspect", "doctor"])("without SQLite, `quorate %s` prints the same advice", async (name) => {
+    const args = [command, name, folder];
+    await expect(run(process.execPath, args)).rejects.toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/^quorate: SQLite .* is not installed.*npm install/),
+    });
+  });
 
   it("without SQLite, an in-memory server warns that it persists nothing, and serves a lock", async () => {
     const temporary = join(folder, "temporary");

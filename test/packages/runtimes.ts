@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 
@@ -32,9 +33,32 @@ export async function findRuntime(wanted: string, folder: string): Promise<Runti
   const env = {
     ...process.env,
     PATH: [join(home, "bin"), home, process.env.PATH].join(delimiter),
-    // Compile better-sqlite3 against the headers included with this Node.js.
+    // Compile better-sqlite3 12 against the headers included with this Node.js.
     npm_config_nodedir: home,
   };
   const { stdout } = await run("node", ["--version"], { env });
   return { version: stdout.trim(), env };
+}
+
+/** The programs that installations and the launchers of commands use, apart from compilers. */
+const BASIC_PROGRAMS = ["node", "sh", "git", "sed", "dirname", "basename", "uname", "readlink"];
+
+/** Returns the runtime with a PATH that has no compiler, make or Python, and no package manager. */
+export async function withoutCompiler({ version, env }: Runtime, folder: string): Promise<Runtime> {
+  mkdirSync(folder, { recursive: true });
+  for (const program of BASIC_PROGRAMS) {
+    const { stdout } = await run("sh", ["-c", `command -v ${program}`], { env });
+    symlinkSync(stdout.trim(), join(folder, program));
+  }
+  return { version, env: { ...env, PATH: folder } };
+}
+
+/** Installs a package manager, such as `npm@12`, into `folder`, and puts it first on the runtime's PATH. */
+export async function withPackageManager(
+  { version, env }: Runtime,
+  manager: string,
+  folder: string,
+): Promise<Runtime> {
+  await run("npm", ["install", "--global", "--prefix", folder, manager]);
+  return { version, env: { ...env, PATH: [join(folder, "bin"), env.PATH].join(delimiter) } };
 }

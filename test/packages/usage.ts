@@ -1,8 +1,10 @@
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { root } from "../cli/cli-run.js";
+import { readmeExample } from "../readme/readme-example.js";
 import type { Runtime } from "./runtimes.js";
 
 const run = promisify(execFile);
@@ -16,27 +18,34 @@ await lock.release();
 await quorate.close();`;
 
 /**
- * Starts a cluster with one `quorate`, runs a locking program of each module type against it, and reads their
- * writes with another `quorate`.
+ * Starts a cluster on disk with one `quorate`, runs README's program and a locking program of each module
+ * type against it, and reads their writes with another `quorate`.
  */
 export async function use(
   { env, version }: Runtime,
   { server, command, programs, sdk }: Readonly<Record<"server" | "command" | "programs" | "sdk", string>>,
 ): Promise<void> {
-  const cluster = spawn(server, ["dev", "--nodes", "1", "--port", "0"], {
+  const dataDir = mkdtempSync(join(programs, "data-"));
+  const cluster = spawn(server, ["dev", "--port", "0", "--data-dir", dataDir], {
     cwd: programs,
     env,
     stdio: ["ignore", "pipe", "inherit"],
   });
   try {
     let printed = "";
-    for await (const text of cluster.stdout.setEncoding("utf8")) {
+    for await (const text of cluster.stdout.setEncoding("utf8").iterator({ destroyOnReturn: false })) {
       printed += text;
       if (/^ready: /m.test(printed)) break;
     }
+    // The cluster would stop if its output were closed.
+    cluster.stdout.resume();
     const endpoint = /^ready: (\S+)/m.exec(printed)?.[1];
     if (endpoint === undefined) throw new Error(`no cluster came up: ${printed}`);
     const here = { cwd: programs, env: { ...env, QUORATE_ENDPOINTS: endpoint } };
+    const example = readmeExample(join(root, "README.md"));
+    writeFileSync(join(programs, "app.mjs"), example.main.replace('from "quorate"', `from "${sdk}"`));
+    const { stdout: output } = await run("node", ["app.mjs"], here);
+    if (output.trim() !== example.output.join("\n")) throw new Error(`README's program printed ${output}`);
     writeFileSync(join(programs, "main.mjs"), `import { connect } from "${sdk}";\n${program}`);
     const required = `const { connect } = require("${sdk}");\n(async () => {\n${program}\n})();`;
     writeFileSync(join(programs, "main.cjs"), required);

@@ -12,3 +12,8 @@ export function codeBlocks(markdown: string): CodeBlock[] {
     code,
   }));
 }
+
+/** The code blocks of a page in one language. Fragments, marked `ts no-run`, do not count as `ts`. */
+export function examplesOf(text: string, language: "js" | "ts"): string[] {
+  return codeBlocks(text).flatMap((block) => (block.language === language ? block.code : []));
+}

@@ -5,13 +5,11 @@ import { promisify } from "node:util";
 import { expect } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { recipesText } from "../docs/recipes-text.js";
-import { codeBlocks } from "./code-block.js";
+import { examplesOf } from "./code-block.js";
 import { HANG_MS } from "./commands.js";
+import { ENDPOINTS, type Example } from "./readme-example.js";
 
 const run = promisify(execFile);
-
-/** The endpoints of a local cluster, as they appear in README's program. */
-const PRINTED_ENDPOINTS = '"127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"';
 
 /** The output of the SDK's tour, since 0.3.0. */
 const tourOutput = [
@@ -27,35 +25,6 @@ const tourOutput = [
   expect.stringMatching(/^worker-1 \d+$/),
   "refused: the lock is not held under that token",
 ];
-
-/** The code blocks of a page in one language. Fragments, marked `ts no-run`, do not count as `ts`. */
-function examplesOf(text: string, language: "js" | "ts"): string[] {
-  return codeBlocks(text).flatMap((block) => (block.language === language ? block.code : []));
-}
-
-/** A program that is made of a page's examples. It connects to `QUORATE_ENDPOINTS`. */
-export interface Example {
-  readonly name: string;
-  /** The source of `main.ts`, which may use `await` at its top level. */
-  readonly main: string;
-  /** The sources of the other modules, by name. */
-  readonly modules?: Readonly<Record<string, string>>;
-  /** The lines that it prints. */
-  readonly output: readonly unknown[];
-}
-
-const ENDPOINTS = 'process.env.QUORATE_ENDPOINTS ?? ""';
-
-/** README's program. */
-export function readmeExample(page: string): Example {
-  const code = examplesOf(readFileSync(page, "utf8"), "js").join("\n");
-  if (!code.includes(PRINTED_ENDPOINTS)) throw new Error(`${page} does not connect to ${PRINTED_ENDPOINTS}`);
-  return {
-    name: "README",
-    main: code.replace(PRINTED_ENDPOINTS, ENDPOINTS),
-    output: ["postgres://db1", "worker-1"],
-  };
-}
 
 /** The SDK's tour, whose blocks form one program. */
 export function tourExample(page: string): Example {

@@ -5,13 +5,8 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { installQuorate } from "../packages/quorate-package.js";
-import {
-  compileExamples,
-  expectExampleToWork,
-  readmeExample,
-  tourExample,
-  writeExample,
-} from "./examples.js";
+import { compileExamples, expectExampleToWork, tourExample, writeExample } from "./examples.js";
+import { readmeExample } from "./readme-example.js";
 
 const readme = join(root, "README.md");
 
