@@ -174,6 +174,7 @@ const pureFolders = ["server/src/raft/", "server/src/state-machine/"];
 const insiders = [
   ...["test/simulator/", "test/docs/", "test/deploy/", "test/promises/", "test/bench/turns/fill/"],
   "test/cli/cli-run.ts",
+  "test/cluster/database.test-support.ts",
   // Turns off a timer of the server.
   "test/cluster/credential-changes.ci.test.ts",
 ];

@@ -2,12 +2,10 @@ import { cpSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } fro
 import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { sqliteDriver } from "../../server/src/storage/sqlite-driver.js";
+import { Database } from "../cluster/database.test-support.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { runServer, type ServerEnd } from "../cluster/server-run.js";
 import { eventually } from "../eventually.js";
-
-const Database = sqliteDriver();
 
 /** The first segment of a log that has not been truncated yet. */
 const FIRST_SEGMENT = "000000000001.log";

@@ -7,12 +7,10 @@ import { gzipSync } from "node:zlib";
 import { SnapshotReader, snapshotPieces } from "@quorate/common/backup/snapshot-file";
 import { Compacted, PermissionDenied, type Quorate, Unauthenticated } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { sqliteDriver } from "../../server/src/storage/sqlite-driver.js";
+import { Database } from "../cluster/database.test-support.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
 import { type CliEnd, CliProcess, cli } from "./cli-run.js";
-
-const Database = sqliteDriver();
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-snapshot-"));
 const file = join(dir, "saved.snapshot");

@@ -6,7 +6,6 @@ import { promisify } from "node:util";
 import { connect } from "@quorate/sdk";
 import { startCluster } from "@quorate/testing";
 import { afterAll, expect, it, onTestFinished } from "vitest";
-import * as plugins from "../../scripts/bundle-plugins.mjs";
 import { eventually } from "../eventually.js";
 import { root } from "./cli-run.js";
 
@@ -62,8 +61,13 @@ it("on Windows, `edit` keeps a key's name from the shell, and `watch` ends its c
   await quorate(["edit", key], variables);
   expect((await client.get(key))?.text()).toBe("edited");
 
-  writeFileSync(join(folder, "taskkill"), '#!/bin/sh\necho "$3 $4" > killed\nkill -9 "$2"\n', { mode: 0o755 });
-  const watch = quorate(["watch", key, "--initial", "--", "sh", "-c", ": > started; exec sleep 60"], variables);
+  writeFileSync(join(folder, "taskkill"), '#!/bin/sh\necho "$3 $4" > killed\nkill -9 "$2"\n', {
+    mode: 0o755,
+  });
+  const watch = quorate(
+    ["watch", key, "--initial", "--", "sh", "-c", ": > started; exec sleep 60"],
+    variables,
+  );
   onTestFinished(() => void watch.child.kill("SIGKILL"));
   await eventually(() => existsSync(join(folder, "started")));
   watch.child.kill("SIGINT");
@@ -71,7 +75,8 @@ it("on Windows, `edit` keeps a key's name from the shell, and `watch` ends its c
   expect(readFileSync(join(folder, "killed"), "utf8")).toBe("/t /f\n");
 });
 
-it("the bundler's plugins recognize paths with backslashes", () => {
+it("the bundler's plugins recognize paths with backslashes", async () => {
+  const plugins = await import(join(root, "scripts/bundle-plugins.mjs"));
   const at = (path: string) => `C:/quorate/${path}`.replaceAll("/", "\\");
   const grpc = at("node_modules/@grpc/grpc-js/build/src/server.js");
   const shim = at("node_modules/yargs/lib/platform-shims/esm.mjs");

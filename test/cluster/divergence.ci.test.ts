@@ -2,11 +2,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { expect, it } from "vitest";
-import { sqliteDriver } from "../../server/src/storage/sqlite-driver.js";
+import { Database } from "./database.test-support.js";
 import { LocalCluster } from "./local-cluster.js";
 import { runServer } from "./server-run.js";
-
-const Database = sqliteDriver();
 
 interface Applied {
   readonly index: number;

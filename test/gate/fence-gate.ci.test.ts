@@ -5,15 +5,13 @@ import { connect, fenceGate, type Ownership } from "@quorate/sdk";
 import { startCluster } from "@quorate/testing";
 import { Client, Pool } from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { sqliteDriver } from "../../server/src/storage/sqlite-driver.js";
 import { root } from "../cli/cli-run.js";
+import { Database } from "../cluster/database.test-support.js";
 import { eventually } from "../eventually.js";
 import { codeBlocks } from "../readme/code-block.js";
 import { expectWarnings } from "../warnings.js";
 import { Postgres } from "./postgres.js";
 import { postgresPrograms } from "./postgres-programs.js";
-
-const Database = sqliteDriver();
 
 const old = { key: "/locks/report", token: 7 };
 const next = { key: "/locks/report", token: 12 };

@@ -123,7 +123,7 @@ interface RetainedResults {
   readonly results: readonly { readonly sequence: number; readonly revision: number }[];
 }
 
-/** What an application may have stored: a detached lock, the IDs of mutations, and the fences of Web Locks. */
+/** What an application may have stored: a detached lock, mutation IDs, and the fences of Web Locks. */
 interface Handles {
   readonly detachedLock: DetachedLock;
   readonly retainedResults?: RetainedResults;

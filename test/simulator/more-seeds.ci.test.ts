@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 
-/** Continues after the seeds of `first-seeds.smoke.test.ts`. */
+/** Continues after the seeds of `first-seeds.ci.test.ts`. */
 const FIRST = 5;
 const SEEDS = 36;
 /** Three of these seeds have a fleet. */

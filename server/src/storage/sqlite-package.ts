@@ -19,7 +19,7 @@ const VERSION_13: SqlitePackage = {
 /** The install script of version 12 downloads or compiles a binary for one major version of Node.js. */
 const VERSION_12: SqlitePackage = { name: "better-sqlite3", installArguments: "better-sqlite3@12" };
 
-/** Version 13 crashes a process that lacks this version of Node-API, which came with Node.js 22.14 and 23.6. */
+/** Version 13 crashes without this version of Node-API, which came with Node.js 22.14 and 23.6. */
 const NODE_API_MIN = 10;
 
 /**
