@@ -1,4 +1,6 @@
 import { expect, it } from "vitest";
+import { eventually, sleep } from "../../../../test/eventually.js";
+import { collectWarnings, expectWarnings } from "../../../../test/warnings.js";
 import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { nameOfSegment, segmentOfName } from "./web-lock-names.js";
@@ -15,6 +17,69 @@ it("a request that finds the lock unavailable writes nothing, so it cannot make 
     Promise.all(["exclusive", "shared"].map(attempt)),
   );
   expect(await modes).toEqual([undefined, "shared"]);
+});
+
+/** Holds a lock in a callback that runs until `finish` is called. `ended` is the request's outcome. */
+async function lead(client) {
+  let granted: object | undefined;
+  const ended = client
+    .lockManager("/l")
+    .request(
+      "a",
+      (lock) =>
+        new Promise((finish) => {
+          granted = { lock, finish };
+        }),
+    )
+    .catch((error) => error);
+  return { ...(await eventually(() => granted)), ended };
+}
+
+it.each([
+  ["its entry is deleted", "FENCED", ({ client, lock }) => client.delete(lock.path)],
+  ["its client is closed", "CLOSED", ({ client }) => client.close()],
+  ["no node responds", "SESSION_EXPIRED", ({ node }) => node.stop()],
+])("a request rejects without waiting for its callback or its release when %s", async (_, code, lose) => {
+  const node = await startNode();
+  const client = await open(node, { sessionTtlMs: 2_000, requestTimeoutMs: 1_000 });
+  const { lock, finish, ended } = await lead(client);
+  void lose({ node, client, lock });
+  await eventually(() => !lock.held);
+  expect(await Promise.race([ended, sleep(100)])).toMatchObject({ code, outcome: "unknown" });
+  finish();
+});
+
+it("a callback that outlasts its lock causes a warning, unless it only waits for a call's timeout", async () => {
+  const { codes, messages } = collectWarnings();
+  const client = await open(await startNode());
+  const stopping = await lead(client);
+  await client.delete(stopping.lock.path);
+  setTimeout(stopping.finish, client.requestTimeoutMs);
+  const endless = await lead(client);
+  await client.delete(endless.lock.path);
+  await sleep(7_000);
+  expect(codes()).toEqual(["QUORATE_WEB_LOCK_LOST"]);
+  expect(messages()[0]).toMatch(/^\/l\/a: the lock was lost 6 s ago/);
+});
+
+it("a callback that releases its lock early has not lost it", async () => {
+  expectWarnings();
+  const { lock, finish, ended } = await lead(await open(await startNode()));
+  await lock[Symbol.asyncDispose]();
+  finish("done");
+  expect(await ended).toBe("done");
+});
+
+it("the options of other locks cause a warning each, and an application's own do not", async () => {
+  const { messages } = collectWarnings();
+  const locks = (await open(await startNode())).lockManager("/l");
+  const ignored = { timeoutMs: 1, onWait() {}, value: "", holdMaxMs: 1 };
+  await locks.request("a", { ...ignored, signal: new AbortController().signal, label: "mine" }, () => 1);
+  expect(messages()).toEqual(
+    Object.keys(ignored).map((name) =>
+      expect.stringMatching(`^request: the option .${name}. is ignored.*the options are`),
+    ),
+  );
 });
 
 it("every name has a path segment of its own", () => {

@@ -7,9 +7,9 @@ import { Held } from "../ownership/held.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { Taken, type Turn } from "../ownership/turn.js";
 import { contendReadWrite } from "./read-write-lock.js";
+import { runCallback } from "./web-lock-callback.js";
 import { nameOfSegment, segmentOfName } from "./web-lock-names.js";
 import { notSupported, readRequest, type WebLockMode, type WebLockOptions } from "./web-lock-request.js";
-import { runOnce } from "./with-lock.js";
 
 /** The longest key, in bytes of UTF-8. A path has 1,024, and an entry with a release request adds 31. */
 const KEY_BYTES_MAX = 993;
@@ -78,7 +78,8 @@ export class LockManager {
 
   /**
    * Waits without a time limit for the exclusive lock of this name, runs `callback`, releases the lock, and
-   * settles like the callback. If the lock is lost, it aborts `lock.signal` and rejects as `withLock` does.
+   * settles like the callback. If the lock is or may have been lost, it aborts `lock.signal` and rejects at
+   * once with that signal's reason. The callback may still be running then: stop its work, or exit.
    * Rejects with TypeError for an invalid argument, and with NotSupportedError for a name that begins with
    * "-" or does not fit in a path.
    */
@@ -109,7 +110,8 @@ export class LockManager {
       this.#track(contender.finish());
       throw signal.reason;
     }
-    return runOnce(new WebLock(contender, name, mode), (_, lock) => callback(lock), {});
+    const lock = new WebLock(contender, name, mode);
+    return runCallback(lock, () => callback(lock));
   }
 
   /** Returns the held locks and pending requests of all clients, after this manager's earlier calls. */

@@ -1,4 +1,6 @@
+import { setCallName, warnOfStray } from "../../arguments/stray-options.js";
 import { propertyOf } from "../../errors/property.js";
+import { lockOptions } from "../ownership/arguments.js";
 
 /** Whether a lock excludes all other holders, or only exclusive ones. */
 export type WebLockMode = "exclusive" | "shared";
@@ -39,8 +41,18 @@ export function readRequest(given: readonly unknown[]) {
     throw notSupported("a cluster cannot steal a lock; use requestRelease, or `quorate unlock`");
   }
   if (ifAvailable && signal !== undefined) throw notSupported("pass either ifAvailable or signal, not both");
+  warnOfLockOptions(options);
   signal?.throwIfAborted();
   return { name, mode, ifAvailable, signal, callback } as const;
+}
+
+/** The standard ignores unknown options, but a caller would rely on those that the SDK's other locks have. */
+function warnOfLockOptions(options: unknown): void {
+  const supported = ["mode", "ifAvailable", "signal"];
+  setCallName("request");
+  for (const name of Object.keys(lockOptions.readers)) {
+    if (!supported.includes(name) && propertyOf(options, name) !== undefined) warnOfStray(name, supported);
+  }
 }
 
 /** The standard's error for a request that cannot be carried out. */

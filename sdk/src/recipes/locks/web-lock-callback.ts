@@ -1,0 +1,48 @@
+import { queueAt } from "#common/recipes/lock-queues";
+import { duration } from "../../errors/duration.js";
+import { withUnknownOutcome } from "../../errors/error-class.js";
+import { onAbort } from "../../process/abort-listeners.js";
+import { warn } from "../../process/warning.js";
+import { Held } from "../ownership/held.js";
+import { runOnce } from "./with-lock.js";
+
+/**
+ * How long a callback may outlast its lock without a warning, in milliseconds. It exceeds the default
+ * request timeout, so that a call which is in progress during an outage can fail first.
+ */
+const LOST_CALLBACK_GRACE_MS = 6_000;
+
+/**
+ * Runs the callback of a Web Lock, and releases the lock.
+ *
+ * Invariant: a loss rejects at once, without waiting for the callback or for the release. Standard code leads
+ * in a callback that never settles, and learns of a loss only from this rejection.
+ */
+export function runCallback(lock: Held, callback: () => unknown): Promise<unknown> {
+  const contender = Held.contenderOf(lock);
+  if (contender.loss !== undefined) return Promise.reject(contender.loss);
+  let isRunning = false;
+  const run = async (): Promise<unknown> => {
+    isRunning = true;
+    try {
+      return await callback();
+    } finally {
+      isRunning = false;
+    }
+  };
+  const warnIfRunning = (): void => {
+    if (!isRunning) return;
+    warn(
+      "QUORATE_WEB_LOCK_LOST",
+      `${queueAt(lock.key).key}: the lock was lost ${duration(LOST_CALLBACK_GRACE_MS)} ago, but its callback has not settled, and another client may hold the lock; when request rejects, stop the callback's work or exit`,
+    );
+  };
+  return new Promise((resolve, reject) => {
+    onAbort(lock.signal, () => {
+      if (contender.isReleased) return;
+      reject(withUnknownOutcome(contender.loss));
+      setTimeout(warnIfRunning, LOST_CALLBACK_GRACE_MS).unref();
+    });
+    runOnce(lock, run, {}).then(resolve, reject);
+  });
+}
