@@ -1,7 +1,7 @@
 import { formatClient } from "@quorate/common/client-info";
 import { detachedText, span } from "@quorate/common/format";
 import { type ContenderTimes, withOwners, withTimes } from "@quorate/common/recipes/contender-details";
-import { readContenders } from "@quorate/common/recipes/lock-contenders";
+import { readNamedLock } from "@quorate/common/recipes/named-lock";
 import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withoutSlash } from "../../arguments/option.js";
 import { isSelected } from "../../arguments/prefix.js";
@@ -41,7 +41,7 @@ export const who = defineCommand({
     const key = argv.recursive ? withoutSlash(given) : await lockKeyOf(given, context, consistency);
     const isMany = argv.recursive || key === "/";
     const { contenders, cells, total } = await withClient(context, { session: "none" }, async (client) => {
-      const read = await (isMany ? contendersBelow : readContenders)(client, key, { consistency });
+      const read = await (isMany ? contendersBelow : readNamedLock)(client, key, { consistency });
       const queued = read.contenders.filter((each) => isSelected(context.prefix, each.key));
       // Looking up a lease or a session needs a quorum.
       const found = await withOwners(consistency === "serializable" ? undefined : client, queued);
