@@ -27,7 +27,7 @@ const brief = { timeoutMs: 100 };
 const timesOut = (call: () => Promise<unknown>, error: object) =>
   eventuallyPasses(() => expect(call()).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED", ...error }));
 
-it("who and a timeout name the holder's process, and say how long it has held the lock", async () => {
+it("who and a timeout name the holder's process, and only who reads how long it has held the lock", async () => {
   const { token } = await holder.lock("/report", { value: "nightly" });
   for (const value of ["second", "third"]) holder.lock("/report", { value }).catch(() => undefined);
   await eventually(async () => (await other.who("/report")).waiters.length === 2);
@@ -40,9 +40,16 @@ it("who and a timeout name the holder's process, and say how long it has held th
   });
   await timesOut(() => other.withLock("/report", () => 1, brief), {
     message: expect.stringMatching(
-      /^\/report: not acquired within 100 ms: held by billing on .+ \(PID \d+\) for [\d.]+ m?s, 2 waiting$/,
+      /^\/report: not acquired within 100 ms: held by billing on .+ \(PID \d+\), 2 waiting$/,
     ),
-    wait: { reason: "busy", key: "/report", holder: first, holding: 1, waiting: 2, isPartial: false },
+    wait: {
+      reason: "busy",
+      key: "/report",
+      holder: { ...first, queuedAt: null, acquiredAt: null },
+      holding: 1,
+      waiting: 2,
+      isPartial: false,
+    },
   });
   expect(await other.who("/nothing")).toEqual({ holders: [], waiters: [] });
   await expect(other.who("/report", { signal: AbortSignal.abort() })).rejects.toMatchObject({
@@ -71,6 +78,23 @@ it("every kind of wait explains its timeout", async () => {
     () => holder.writeLock("/rw", brief),
     busy("/rw", {}, "held by another call of this client and by 1 more"),
   );
+});
+
+it("who shows the whole lock for the key of a permit or write lock, but not for a mutex of such a name", async () => {
+  const counts = async (key: string) => {
+    const { holders, waiters } = await other.who(key);
+    return [holders.length, waiters.length];
+  };
+  const [permit] = await Promise.all([1, 2, 3].map(() => holder.semaphore("/pool", 3)));
+  expect(await counts(permit.key)).toEqual([3, 0]);
+  const [reader] = await Promise.all([holder.readLock("/book"), holder.readLock("/book")]);
+  await new Promise((onWait) => holder.writeLock("/book", { onWait }).catch(() => undefined));
+  for (const key of [reader.key, "/book/write"]) expect(await counts(key)).toEqual([2, 1]);
+  for (const key of ["/jobs/read", "/tasks/write", "/game/turn"]) {
+    await holder.lock(key);
+    await new Promise((onWait) => holder.lock(key, { onWait }).catch(() => undefined));
+    expect(await counts(key)).toEqual([1, 1]);
+  }
 });
 
 it("an etcd client that holds the lock is found behind a long queue", async () => {

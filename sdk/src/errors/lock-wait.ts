@@ -25,7 +25,10 @@ export type LockWait =
       readonly reason: "busy";
       /** The lock. For `lockAll`, the one that the call was waiting for. */
       readonly key: string;
-      /** The oldest holder, with the details that arrived in time; undefined if it is unknown. */
+      /**
+       * The oldest holder, with the details that arrived in time; undefined if it is unknown. Its `queuedAt`
+       * and `acquiredAt` are null: `who` reads them.
+       */
       readonly holder: Omit<LockContender, "name"> | undefined;
       /** The number of holders. */
       readonly holding: number;
@@ -36,8 +39,8 @@ export type LockWait =
     }
   | {
       /**
-       * `no-response`: no node responded for a second, or the connection had failed. `unknown`: at the
-       * deadline the request was on its way, the lock was free, or its queue could not be read promptly.
+       * `no-response`: no node responded for about a second, or the connection had failed. `unknown`: at
+       * the deadline the request was unconfirmed, the lock was free, or its queue was not read in time.
        */
       readonly reason: "no-response" | "unknown";
       /** The lock. For `lockAll`, the one that the call was waiting for. */

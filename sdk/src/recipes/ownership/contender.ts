@@ -77,13 +77,14 @@ export class Contender implements Ownership {
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
     const account = new WaitAccount();
+    const lock = turn.lock ?? key;
     // A caller that listens for the entry also has the timeout, and explains it.
-    const onQueued = turn.onQueued ?? account.request(turn.lock ?? key, [key, ...turn.others]);
+    const onQueued = turn.onQueued ?? account.request(lock, [key, ...turn.others]);
     const contend = async (stop: AbortController): Promise<Contender> => {
       const admitted = await waitInQueue(client, key, value, stop, { ...turn, onWait, onQueued });
       return new Contender(client, admitted, turn.shared, options.holdMaxMs);
     };
-    return whileWaiting(client, key, options, contend, account);
+    return whileWaiting(client, lock, options, contend, account);
   }
 
   /**

@@ -2,7 +2,7 @@ import { expect, it, vi } from "vitest";
 import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { PermissionDenied } from "../../errors/quorate-error.js";
-import { surveyQueues } from "./queue-survey.js";
+import { describeHolder, surveyQueues } from "./queue-survey.js";
 
 steadyClock();
 
@@ -13,7 +13,8 @@ it("a client that may not see a holder's session asks only once", async () => {
   const { token } = await client.lock("/l");
   const page = await client.list("/l");
   const leaseStatus = vi.fn().mockRejectedValue(new PermissionDenied("another user's session"));
-  const reader = { list: async () => page, timeline: async () => [], leaseStatus };
-  for (const _ of [1, 2]) expect((await surveyQueues(reader, "/l", ["/l"], 1_000)).holder.token).toBe(token);
+  const reader = { list: async () => page, leaseStatus };
+  const { holder } = await surveyQueues(reader, "/l", ["/l"], 1_000);
+  for (const _ of [1, 2]) expect((await describeHolder(reader, holder, 1_000)).token).toBe(token);
   expect(leaseStatus).toHaveBeenCalledTimes(1);
 });

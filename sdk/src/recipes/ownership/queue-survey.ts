@@ -1,12 +1,10 @@
-import { withOwners, withTimes } from "#common/recipes/contender-details";
-import { type Contender, contendersOf, type QueueRead } from "#common/recipes/lock-contenders";
+import { type Contender, contendersOf } from "#common/recipes/lock-contenders";
+import { detachedRemainingMs } from "#common/recipes/lock-holders";
 import { etcdEnd, etcdStart, isEtcdContender, queueStart } from "#common/recipes/lock-queues";
+import type { LockContender } from "../../errors/lock-wait.js";
 import { PermissionDenied } from "../../errors/quorate-error.js";
-import { timeLeft } from "../../process/time-left.js";
-import { within } from "../../process/timeout.js";
-import { readSince } from "./queue.js";
 import type { ContenderReader } from "./queue-client.js";
-import { boundReader, described } from "./who.js";
+import { described } from "./who.js";
 
 /** The reads that each client has in progress, by name, so that a burst of its calls needs only a few. */
 class SharedReads<Result> {
@@ -25,38 +23,32 @@ class SharedReads<Result> {
 const SURVEY_NODES = 32;
 
 /**
- * How long a survey looks for the holder's process and times, in milliseconds. It delays an error, and allows
- * about twenty round trips within a region.
- */
-export const DETAILS_WAIT_MS = 250;
-
-/**
  * The clients that were denied a look at a holder's session. They do not ask again, since each denial is
  * audited and counts as a failed request.
  */
 const deniedClients = new WeakSet<ContenderReader>();
 
 const surveys = new SharedReads<Awaited<ReturnType<typeof survey>>>();
-const timelines = new SharedReads<Awaited<ReturnType<ContenderReader["timeline"]>>>();
+const descriptions = new SharedReads<LockContender>();
 
 /**
- * Reads who is in the given queues of `key`. Rejects if that takes more than `timeoutMs`, and leaves out the
- * details that take more than `DETAILS_WAIT_MS`. `holder` is the oldest, unless an unread entry may be older.
+ * Reads who is in the given queues of `key`. Rejects if that takes more than `timeoutMs`. `holder` is the
+ * oldest, unless an unread entry may be older.
  *
- * Invariant: the reads do not grow with the queue, and a client has one survey of a lock at a time.
+ * Invariant: the reads grow neither with the queue nor with the history, and a client has one survey of a
+ * lock at a time.
  */
 export function surveyQueues(client: ContenderReader, key: string, queues: string[], timeoutMs: number) {
   return surveys.join(client, queues.toSorted().join("\n"), () => survey(client, key, queues, timeoutMs));
 }
 
 async function survey(client: ContenderReader, key: string, queues: string[], timeoutMs: number) {
-  const endMs = performance.now() + DETAILS_WAIT_MS;
   const range = async (path: string, after: string, end: string) => {
     // List recursively, so that the server does not count children.
     const options = { after, limit: SURVEY_NODES, keysOnly: true, recursive: true, timeoutMs };
-    const { nodes, more, revision } = await client.list(path, options);
+    const { nodes, more } = await client.list(path, options);
     const entries = nodes.flatMap(({ entry }) => (entry && entry.path < end ? entry : []));
-    return { entries, revision, isCut: more && entries.length === nodes.length };
+    return { entries, isCut: more && entries.length === nodes.length };
   };
   const fronts = queues.map((queue) => range(queue, queueStart(queue), etcdStart(queue)));
   const [etcd, ...native] = await Promise.all([range(key, etcdStart(key), etcdEnd(key)), ...fronts]);
@@ -64,27 +56,29 @@ async function survey(client: ContenderReader, key: string, queues: string[], ti
   const contenders = contendersOf(key, [...ofEtcd, ...native.flatMap(({ entries }) => entries)]);
   // The names of etcd clients' entries are not in queue order.
   const hidesEtcd = etcd.isCut && ofEtcd.length > 0;
-  const first = hidesEtcd ? undefined : contenders.find(({ state }) => state === "holds");
-  const holder = first && (await detailsOf(client, first, etcd.revision, endMs));
+  const holder = hidesEtcd ? undefined : contenders.find(({ state }) => state === "holds");
   return { contenders, holder, isPartial: hidesEtcd || native.some(({ isCut }) => isCut) };
 }
 
-/** Describes a holder with the details that the user may see, and that arrive in time. */
-async function detailsOf(client: ContenderReader, holder: Contender, revision: number, endMs: number) {
-  const timeoutMs = endMs - performance.now();
-  // The details need at least as long as the queue has taken.
-  if (timeoutMs < DETAILS_WAIT_MS / 2) return described(holder);
-  const bound = boundReader(client, timeLeft({ timeoutMs }));
-  const list = (path: string, options: QueueRead) =>
-    bound.list(path, { ...options, limit: Math.min(options.limit ?? SURVEY_NODES, SURVEY_NODES) });
-  const leaseStatus = (id: number) =>
-    bound.leaseStatus(id).catch((error: unknown) => {
-      if (error instanceof PermissionDenied) deniedClients.add(client);
-      throw error;
+/**
+ * Describes a holder with its process, if the user may see it. Its times stay unknown, because they take the
+ * node's timeline and a search of the history. Rejects if the one read takes more than `timeoutMs`.
+ */
+export function describeHolder(
+  client: ContenderReader,
+  holder: Contender,
+  timeoutMs: number,
+): Promise<LockContender> {
+  return descriptions.join(client, holder.entry.path, async () => {
+    const hasNoProcess = holder.kind === "etcd" || holder.entry.lease === 0;
+    if (hasNoProcess || deniedClients.has(client)) return described(holder);
+    const status = await client.leaseStatus(holder.entry.lease, { timeoutMs }).catch((error: unknown) => {
+      if (!(error instanceof PermissionDenied)) throw error;
+      deniedClients.add(client);
+      return undefined;
     });
-  const reader = { ...bound, list, leaseStatus, timeline: () => timelines.join(client, "", bound.timeline) };
-  const owners = withOwners(deniedClients.has(client) ? undefined : reader, [holder]);
-  const reads = [owners, withTimes(reader, [holder], revision, readSince(revision))];
-  const inTime = reads.map((read) => within<Contender[]>(read, "", {}, timeoutMs).catch(() => []));
-  return described(Object.assign({}, holder, ...(await Promise.all(inTime)).flat()));
+    const remainingMs = await detachedRemainingMs(holder.entry, async () => status);
+    const detached = remainingMs === undefined ? {} : { detached: { remainingMs } };
+    return described({ ...holder, ...detached, client: status?.client });
+  });
 }

@@ -130,7 +130,7 @@ export async function enterQueue(
   try {
     const timeoutMs = blocking ? Number.POSITIVE_INFINITY : client.requestTimeoutMs;
     const timeoutError = (): QuorateError => {
-      const message = `${key}: not queued within ${duration(timeoutMs)}`;
+      const message = `${lock ?? key}: not queued within ${duration(timeoutMs)}`;
       return client.lastError(message) ?? new DeadlineExceeded(message);
     };
     return await untilDeadline(entered, timeoutMs, timeoutError, signal);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
+import { eventually, sleep } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
 import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
@@ -54,29 +54,78 @@ it("a timeout says that no node responded, and then reads nothing", async () => 
   const node = await startNode();
   const client = await open(node);
   node.onOperation = ({ operation }) => ({ kind: operation.case === "txn" ? "ignore" : "serve" });
-  await expect(client.lock("/l", { timeoutMs: 1_500 })).rejects.toMatchObject({
+  await expect(client.lock("/l", { timeoutMs: 1_000 })).rejects.toMatchObject({
     code: "DEADLINE_EXCEEDED",
-    message: "/l: not acquired within 1.5 s: no node responded",
+    message: "/l: not acquired within 1 s: no node responded",
     wait: { reason: "no-response", key: "/l" },
   });
   node.onOperation = () => ({ kind: "serve" });
   node.breakSessions();
 });
 
+/** Makes a node ignore one kind of operation. */
+function ignore(node: FakeNode, ignored: string): void {
+  node.onOperation = ({ operation }) => ({ kind: operation.case === ignored ? "ignore" : "serve" });
+}
+
+/** Covers the steps of the test's clock, in milliseconds. */
+const STEPS_MS = 65;
+
+/** Resolves with a call's error, or with "late" if it has not rejected within `ms`. */
+const errorWithin = (ms: number, call: Promise<unknown>) =>
+  Promise.race([call.catch((error) => error), sleep(ms + STEPS_MS).then(() => "late")]);
+
+it("a short timeout of an unconfirmed request is unknown at once, without a read", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  node.onOperation = () => ({ kind: "ignore" });
+  expect(await errorWithin(100, client.lock("/l", { timeoutMs: 100 }))).toMatchObject({
+    wait: { reason: "unknown" },
+  });
+  expect(node.operations.map(({ operation }) => operation.case)).not.toContain("list");
+  node.onOperation = () => ({ kind: "serve" });
+  node.breakSessions();
+});
+
 it.each([
-  ["unknown", "serve"],
-  ["no-response", "ignore"],
+  ["lock", ["/l"], 100, 50],
+  ["lock", ["/l"], 2_000, 200],
+  ["lock", ["/l"], 12_000, 1_000],
+  ["writeLock", ["/l"], 100, 50],
+  ["semaphore", ["/l", 1], 100, 50],
+  ["campaign", ["/l", "ann"], 100, 50],
+  ["lockAll", [["/l"]], 100, 50],
 ])(
-  "a timeout that is shorter than a round trip is %s if the node chooses to %s reads",
-  async (reason, kind) => {
+  "%s %j with a timeout of %i ms waits %i ms for its explanation",
+  async (call, given, timeoutMs, moreMs) => {
     const node = await startNode();
-    const client = await open(node);
-    node.onOperation = ({ operation }) => ({ kind: operation.case === "txn" ? "ignore" : kind });
-    await expect(client.lock("/l", { timeoutMs: 100 })).rejects.toMatchObject({ wait: { reason } });
-    node.onOperation = () => ({ kind: "serve" });
-    node.breakSessions();
+    const client = await open(node, { requestTimeoutMs: 600_000 });
+    await client[call](...given);
+    ignore(node, "list");
+    const beganMs = performance.now();
+    expect(await errorWithin(timeoutMs + moreMs, client[call](...given, { timeoutMs }))).toMatchObject({
+      message: expect.stringMatching(/^\/l: not acquired/),
+      wait: { reason: "unknown", key: "/l" },
+    });
+    expect(performance.now() - beganMs).toBeGreaterThanOrEqual(timeoutMs + moreMs);
   },
 );
+
+it("calls that share an explanation each keep their own limit and signal, and what they have learned", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  const { token } = await client.lock("/l");
+  ignore(node, "leaseStatus");
+  const abort = new AbortController();
+  setTimeout(() => abort.abort(), 5_100);
+  const errors = await Promise.all([
+    errorWithin(5_100, client.lock("/l", { timeoutMs: 5_000, signal: abort.signal })),
+    errorWithin(5_500, client.lock("/l", { timeoutMs: 5_000 })),
+    sleep(5_000).then(() => errorWithin(150, client.lock("/l", { timeoutMs: 100 }))),
+  ]);
+  const wait = { reason: "busy", holder: { token, client: undefined } };
+  for (const error of errors) expect(error).toMatchObject({ code: "DEADLINE_EXCEEDED", wait });
+});
 
 it("a timeout does not say busy if the cluster has stopped responding during the wait", async () => {
   const node = await startNode();

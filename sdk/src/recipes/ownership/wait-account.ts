@@ -3,18 +3,25 @@ import { duration } from "../../errors/duration.js";
 import type { LockContender, LockWait } from "../../errors/lock-wait.js";
 import type { QuorateError } from "../../errors/quorate-error.js";
 import { waitTimeout } from "../../errors/wait-timeout.js";
+import { abortWith } from "../../process/abort-listeners.js";
+import { unlessAborted } from "../../process/timeout.js";
 import { ownsAny } from "./owned-keys.js";
 import type { QueueClient } from "./queue-client.js";
-import { DETAILS_WAIT_MS, surveyQueues } from "./queue-survey.js";
+import { describeHolder, surveyQueues } from "./queue-survey.js";
+import { described } from "./who.js";
 
-/** The longest that a timeout waits for its explanation, in milliseconds, however distant the cluster is. */
-const EXPLANATION_WAIT_MAX_MS = 1_000;
+/** The share of a timeout by which its explanation may delay the error. */
+const EXPLANATION_SHARE = 0.1;
+/** What the explanation of any timeout may take, in milliseconds: enough for its reads within a region. */
+const EXPLANATION_MS_MIN = 50;
+/** What no explanation may exceed, in milliseconds, however distant the cluster is. */
+const EXPLANATION_MS_MAX = 1_000;
 
-/** How long a cluster must not have responded for that to count as silence, in milliseconds. */
-const SILENCE_MS = EXPLANATION_WAIT_MAX_MS;
-
-/** The token of the call's entry, and how long the cluster took to confirm the entry. */
-type Queued = { readonly token: number; readonly roundTripMs: number };
+/**
+ * How long a request must be unconfirmed for that to count as silence, in milliseconds. It is just under a
+ * second, so that the result of that common timeout does not depend on the precision of timers.
+ */
+const SILENCE_MS = 900;
 
 /**
  * Notes how far an acquisition has come, in order to explain its timeout.
@@ -25,59 +32,64 @@ export class WaitAccount {
   #key = "";
   #queues: string[] = [];
   #sentAtMs = 0;
-  #queued: Queued | undefined;
+  /** The token of the call's entry, once the cluster has confirmed it. */
+  #token: number | undefined;
 
   /** Notes a request for `key`, which waits for `queues`. Returns the listener for its queue entry. */
   request(key: string, queues: string[]): (entry: { readonly token: number }) => void {
     this.#sentAtMs = performance.now();
-    [this.#key, this.#queues, this.#queued] = [key, queues, undefined];
+    [this.#key, this.#queues, this.#token] = [key, queues, undefined];
     return ({ token }) => {
-      this.#queued = { token, roundTripMs: performance.now() - this.#sentAtMs };
+      this.#token = token;
     };
   }
 
-  /** Builds the error for the timeout. `message` says what was not acquired. Never rejects. */
-  async explain(client: QueueClient, message: string): Promise<QuorateError> {
+  /**
+   * Builds the error for a timeout of `timeoutMs`, from what it learns within a share of that time and before
+   * `signal` is aborted. `message` says what was not acquired. Never rejects.
+   */
+  async explain(
+    client: QueueClient,
+    message: string,
+    timeoutMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<QuorateError> {
     const failure = client.lastError(message);
-    const [wait, why] = await this.#find(client, failure !== undefined);
+    const stop = new AbortController();
+    const forget = signal && abortWith(stop, [signal]);
+    const limitMs = Math.min(Math.max(EXPLANATION_SHARE * timeoutMs, EXPLANATION_MS_MIN), EXPLANATION_MS_MAX);
+    // Not a Deadline, which would extend itself in a busy process.
+    const timer = setTimeout(() => stop.abort(), limitMs);
+    const [wait, why] = await this.#find(client, failure !== undefined, stop.signal);
+    clearTimeout(timer);
+    forget?.();
     const which = wait.reason !== "busy" || message.startsWith(`${wait.key}:`) ? "" : `${wait.key} is `;
     return Object.assign(failure ?? waitTimeout(`${message}: ${which}${why}`), { wait });
   }
 
-  /** Whether the cluster responds, although it has not confirmed the request. */
-  async #responds(client: QueueClient): Promise<boolean> {
-    if (performance.now() - this.#sentAtMs >= SILENCE_MS) return false;
-    return surveyQueues(client.reader, this.#key, this.#queues, SILENCE_MS).then(Boolean, () => false);
-  }
-
-  async #find(client: QueueClient, hasFailed: boolean): Promise<[LockWait, string]> {
-    const [key, queued] = [this.#key, this.#queued];
-    if (hasFailed || (queued === undefined && !(await this.#responds(client))))
-      return [{ reason: "no-response", key }, "no node responded"];
-    if (queued === undefined) return [{ reason: "unknown", key }, "the request was still on its way"];
+  async #find(client: QueueClient, hasFailed: boolean, stop: AbortSignal): Promise<[LockWait, string]> {
+    const [key, ownToken] = [this.#key, this.#token];
+    const isSilent = ownToken === undefined && performance.now() - this.#sentAtMs >= SILENCE_MS;
+    if (hasFailed || isSilent) return [{ reason: "no-response", key }, "no node responded"];
+    if (ownToken === undefined) return [{ reason: "unknown", key }, "no node had confirmed the request yet"];
     const own = ownsAny(client, this.#queues) ? "another call of this client" : undefined;
-    const waitMs = Math.min(DETAILS_WAIT_MS + 2 * queued.roundTripMs, EXPLANATION_WAIT_MAX_MS);
-    const survey = await surveyQueues(client.reader, key, this.#queues, waitMs).catch(() => undefined);
-    const others = survey?.contenders.filter(({ token }) => token !== queued.token) ?? [];
-    if (
-      survey === undefined ||
-      !others.some(({ state, token }) => state === "holds" || token < queued.token)
-    ) {
-      const why = survey ? "its turn came too late" : "no node said who holds the lock";
+    // The reads are shared with calls that may have more time, so this call only stops waiting for them.
+    const inTime = <T>(read: Promise<T>) => unlessAborted(read, stop).catch(() => undefined);
+    const survey = await inTime(surveyQueues(client.reader, key, this.#queues, EXPLANATION_MS_MAX));
+    const others = survey?.contenders.filter(({ token }) => token !== ownToken) ?? [];
+    if (survey === undefined || !others.some(({ state, token }) => state === "holds" || token < ownToken)) {
+      const why = survey ? "its turn came too late" : "no node said in time who holds the lock";
       return [{ reason: "unknown", key }, own ? `held by ${own}` : `it was queued, but ${why}`];
     }
     const holding = others.filter(({ state }) => state === "holds").length;
     const [waiting, { isPartial }] = [others.length - holding, survey];
-    const holder =
-      survey.holder && survey.holder.token !== queued.token ? withoutName(survey.holder) : undefined;
+    const oldest = survey.holder?.token === ownToken ? undefined : survey.holder;
+    const details = oldest && (await inTime(describeHolder(client.reader, oldest, EXPLANATION_MS_MAX)));
+    const holder = oldest && withoutName(details ?? described(oldest));
     const atLeast = isPartial ? "at least " : "";
-    const age = holder?.acquiredAt
-      ? ` for ${duration(Math.max(0, Date.now() - Date.parse(holder.acquiredAt)))}`
-      : "";
     const more = holding > 1 ? ` and by ${atLeast}${holding - 1} more` : "";
     const behind = waiting > 0 ? `, ${atLeast}${waiting} waiting` : "";
-    // With several holders, the age may be that of another one than this client's.
-    const why = `held by ${own ?? holderText(holder)}${own && more ? "" : age}${more}${behind}`;
+    const why = `held by ${own ?? holderText(holder)}${more}${behind}`;
     return [{ reason: "busy", key, holder, holding, waiting, isPartial }, why];
   }
 }

@@ -53,7 +53,9 @@ export async function whileWaiting<T>(
     return await work(stop);
   } catch (error) {
     // The contender has left the queue by now, so the explanation delays nobody else.
-    if (late !== undefined && account !== undefined) throw withCallers(await account.explain(client, late));
+    if (late !== undefined && account !== undefined) {
+      throw withCallers(await account.explain(client, late, timeoutMs, signal));
+    }
     // After an abort, throw the abort reason instead of the error that the abort caused.
     return client.fail(withCallers(stop.signal.aborted ? stop.signal.reason : error));
   } finally {

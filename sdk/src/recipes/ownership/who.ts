@@ -1,5 +1,6 @@
 import { withOwners, withTimes } from "#common/recipes/contender-details";
-import { type Contender, type QueueRead, readContenders } from "#common/recipes/lock-contenders";
+import type { Contender, QueueRead } from "#common/recipes/lock-contenders";
+import { readNamedLock } from "#common/recipes/named-lock";
 import type { LockContender } from "../../errors/lock-wait.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { timeLeft } from "../../process/time-left.js";
@@ -22,7 +23,7 @@ export async function who(
 ): Promise<LockContenders> {
   const [{ signal }, left] = [options, timeLeft(options)];
   const reader = boundReader(client, () => ({ ...left(), signal }));
-  const { contenders, revision } = await readContenders(reader, key, {});
+  const { contenders, revision } = await readNamedLock(reader, key, {});
   const all = (await withTimes(reader, await withOwners(reader, contenders), revision, {})).map(described);
   // An aborted read of the times only leaves them out.
   throwIfAborted(`who ${key}`, signal);
@@ -39,7 +40,7 @@ export function described(contender: Contender & Partial<LockContender>): LockCo
 }
 
 /** Gives each read of a reader the options that `left` returns at that time. */
-export function boundReader(client: ContenderReader, left: () => CallOptions) {
+function boundReader(client: ContenderReader, left: () => CallOptions) {
   return {
     list: (path: string, options: QueueRead) => client.list(path, { ...options, ...left() }),
     leaseStatus: (id: number) => client.leaseStatus(id, left()),
