@@ -18,6 +18,12 @@ class Handled extends Handle {
 const held = new Handled();
 
 describe("argument validation", () => {
+  it("accepts built-in and frozen functions, whose prototype is read-only like that of a class", () => {
+    function frozen() {}
+    for (const condition of [Boolean, Object.freeze(frozen)])
+      expect(() => until("/a", condition)).not.toThrow();
+  });
+
   it.each([
     [
       "a number as a value",

@@ -1,7 +1,7 @@
 import { types } from "node:util";
 import { bounds } from "../bounds.js";
 import { BadArgument, badArgumentOf, unexpected } from "./bad-argument.js";
-import { shown } from "./shown.js";
+import { isClass, shown } from "./shown.js";
 
 /**
  * Validates an argument and returns its value, copied if the caller could modify it. Throws a BadArgument.
@@ -199,7 +199,8 @@ export function syncCallable<Given extends (...given: never[]) => unknown>(value
 function isCallable<Given>(value: unknown): value is Given {
   if (typeof value !== "function") return false;
   const prototype = Object.getOwnPropertyDescriptor(value, "prototype");
-  return prototype === undefined || prototype.writable === true;
+  // Every class has a read-only prototype, but so do frozen functions and built-in ones such as Boolean.
+  return prototype?.writable !== false || !isClass(value);
 }
 
 /**

@@ -20,10 +20,15 @@ export function shown(value: unknown, { fields = false } = {}): string {
     case "symbol":
       return "a symbol";
     case "function":
-      return /^class\b/.test(Function.prototype.toString.call(value)) ? "a class" : "a function";
+      return isClass(value) ? "a class" : "a function";
     case "object":
       return value === null ? "null" : shownObject(value, fields);
   }
+}
+
+/** Whether a function was declared as a class. */
+export function isClass(value: object): boolean {
+  return /^class\b/.test(Function.prototype.toString.call(value));
 }
 
 function shownObject(value: object, fields: boolean): string {
