@@ -136,6 +136,17 @@ describe("a cluster in the process of a test", () => {
     await eventually(() => lock.signal.aborted, "the owner to be told");
   });
 
+  it("advancing the clock makes a delayed message due, also for a receiver that already waits", async () => {
+    const [cluster, quorate] = await start();
+    const mail = quorate.queue("/mail");
+    await mail.send("soon", { delayMs: 25_000 });
+    await mail.send("later", { delayMs: 3_600_000 });
+    const received = mail.receive({ timeoutMs: 24_000 });
+    await cluster.advance(25_000);
+    expect((await received).text()).toBe("soon");
+    expect(await mail.count()).toMatchObject({ delayed: 1 });
+  });
+
   it("the test cluster simulates a full store regardless of its contents, and recovers immediately", async () => {
     const [cluster, quorate] = await start();
     for (let round = 1; round <= 2; round += 1) {

@@ -1,10 +1,13 @@
 import { bounds } from "../bounds.js";
+import { processWide } from "../process/process-wide.js";
 
 /** One instant on a node's clock, the local wall clock and the local monotonic clock. */
 interface Measurement {
   readonly clusterMs: number;
   readonly wallMs: number;
   readonly runningMs: number;
+  /** Aborted once a test cluster's clock has jumped. */
+  readonly jumped: AbortSignal;
 }
 
 /**
@@ -12,6 +15,16 @@ interface Measurement {
  * changed.
  */
 const DRIFT_MAX_MS = 1_000;
+
+/** `advance` of a test cluster calls `announce`, since no client could notice that jump by itself. */
+const jumps = processWide("clock-jumps", {
+  next: new AbortController(),
+  announce(): void {
+    const jump = this.next;
+    this.next = new AbortController();
+    jump.abort();
+  },
+});
 
 /**
  * The servers' time, in Unix milliseconds.
@@ -27,6 +40,11 @@ export class ClusterClock {
   /** `fetchTime` requests a node's time; 0 if the server is too old to report it. */
   constructor(fetchTime: () => Promise<number>) {
     this.#fetchTime = fetchTime;
+  }
+
+  /** Aborted when a test cluster in this process next advances its clock. */
+  get nextJump(): AbortSignal {
+    return jumps.next.signal;
   }
 
   /** The current estimate of the time, without a request. */
@@ -50,17 +68,24 @@ export class ClusterClock {
   }
 
   #isFresh(): boolean {
-    if (this.#last === undefined) return false;
+    if (this.#last === undefined || this.#last.jumped.aborted) return false;
     const ranMs = performance.now() - this.#last.runningMs;
     const driftMs = Date.now() - this.#last.wallMs - ranMs;
     return ranMs < bounds.clockRefreshMs && Math.abs(driftMs) < DRIFT_MAX_MS;
   }
 
   async #measure(): Promise<void> {
+    const jumped = this.nextJump;
     // If the request fails, the next call retries it.
     const reportedMs = await this.#fetchTime().catch(() => undefined);
     if (reportedMs === undefined) return;
+    if (jumped.aborted) return this.#measure();
     const wallMs = Date.now();
-    this.#last = { clusterMs: reportedMs === 0 ? wallMs : reportedMs, wallMs, runningMs: performance.now() };
+    this.#last = {
+      clusterMs: reportedMs === 0 ? wallMs : reportedMs,
+      wallMs,
+      runningMs: performance.now(),
+      jumped,
+    };
   }
 }

@@ -10,7 +10,7 @@ import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { SessionExpired } from "../../errors/quorate-error.js";
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
-import { onAbort, onceAborted } from "../../process/abort-listeners.js";
+import { abortWith, onceAborted } from "../../process/abort-listeners.js";
 import { retryTemporary } from "../../process/retry.js";
 import { untilDeadline } from "../../process/timeout.js";
 import type { WatchEvent } from "../../watch/watch-event.js";
@@ -124,6 +124,7 @@ export class Claimant {
 
   async #round(signal: AbortSignal): Promise<void> {
     const [client, paths, clock] = [this.#client, this.#paths, this.#clock];
+    const jumped = clock.nextJump;
     const reach = (receivers: number): number => receivers * (1 + 2 * this.#misses);
     const { free, revision, dueMs } = await retryTemporary(
       () => findUnclaimed({ client, paths, clock, signal }, reach(this.#waiting.size)),
@@ -132,7 +133,7 @@ export class Claimant {
     signal.throwIfAborted();
     if (free.length === 0) {
       this.#misses = 0;
-      await waitForMessage({ client, paths, clock, signal }, revision + 1, dueMs);
+      await waitForMessage({ client, paths, clock, signal }, revision + 1, dueMs, jumped);
       return;
     }
     const receivers = [...this.#waiting].slice(0, free.length);
@@ -261,9 +262,10 @@ async function waitForMessage(
   { client, paths, clock, signal }: ScanContext,
   fromRevision: number,
   dueMs: number,
+  jumped: AbortSignal,
 ): Promise<void> {
   const wake = new AbortController();
-  const forget = onAbort(signal, () => wake.abort());
+  const forget = abortWith(wake, [signal, jumped]);
   // Rounded up, since a timer that fires too early costs another scan.
   const leftMs = Math.min(bounds.clockRefreshMs, Math.max(0, Math.ceil(dueMs - clock.nowMs)));
   const timer = dueMs === Number.POSITIVE_INFINITY ? undefined : setTimeout(() => wake.abort(), leftMs);

@@ -15,6 +15,7 @@ import {
   TimelineResponseSchema,
 } from "@quorate/proto";
 import type { PhysicalBackups } from "../../../backup/physical-backups.js";
+import { clockAheadMs } from "../../../operations/advanced-time.js";
 import type { Callers } from "../../../operations/auth/callers.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
 import type { Operations } from "../../../operations/operations.js";
@@ -182,7 +183,7 @@ export function statusOf(
     historyId: view.historyId,
     diskLow: node.disk.isLow,
     memoryLow: node.memory.isLow,
-    timeMs: BigInt(Date.now()),
+    timeMs: BigInt(Date.now() + Math.ceil(clockAheadMs())),
   });
 }
 
