@@ -44,7 +44,7 @@ const programs = postgresPrograms();
 if (programs === undefined) console.warn("PostgreSQL is not installed: the gate is not tested on it");
 
 const manual = readFileSync(join(root, "docs/recipes/locks.md"), "utf8");
-const [recipe = "", create = "", prune = ""] = codeBlocks(
+const [recipe = "", inDrizzle = "", create = "", prune = ""] = codeBlocks(
   manual.slice(manual.indexOf("## Fencing writes to a database")),
 ).map(({ code }) => code.trim());
 const fenced = { code: "FENCED" };
@@ -186,6 +186,7 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     });
     await expect(failed).rejects.toThrow(RangeError);
     expect(await balance()).toBe(7);
+    expect(process.emitWarning.mock.calls[0][0]).toContain("other requests' writes can be lost");
   });
 
   it("does not depend on the application's type parsers", async () => {
@@ -359,6 +360,28 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
       expect(await balance()).toBe(100);
       await fenceGate.transaction(pool, old, (db) => run(start, { ...scope, db }));
       expect(await balance()).toBe(70);
+    });
+
+    it("Drizzle's own transaction rejects a stale owner, and survives the idle limit", async () => {
+      const { sql } = load("drizzle-orm");
+      const { drizzle } = load("drizzle-orm/node-postgres");
+      const error = vi.fn();
+      const write = (lock: Ownership, updateAccount = (tx) => tx.execute(spend)) => {
+        const scope = { pool, sql, drizzle, fenceGate, lock, updateAccount, console: { error } };
+        return new Function(...Object.keys(scope), `return (async () => {${inDrizzle}})()`)(
+          ...Object.values(scope),
+        );
+      };
+      await write(next);
+      await expect(write(old)).rejects.toMatchObject(fenced);
+      const idle = write(next, async (tx) => {
+        await tx.execute(spend);
+        await tx.execute("SET LOCAL idle_in_transaction_session_timeout = 1");
+        await eventually(() => error.mock.calls.length > 0);
+      });
+      await expect(idle).rejects.toThrow();
+      expect(error.mock.calls[0][0]).toMatchObject({ code: "25P03" });
+      expect(await balance()).toBe(90);
     });
 
     it("Knex's own transaction rejects a stale owner", async () => {

@@ -114,7 +114,7 @@ async function rejectHiddenPool(database: SqlClient): Promise<void> {
   unknownDatabase.isReported = true;
   warn(
     "QUORATE_GATE_CONNECTION_UNKNOWN",
-    `fenceGate.transaction: database is neither a Pool nor a Client of pg. If other callers share its connection, the gate rolls back their statements; ${advice}`,
+    `fenceGate.transaction: database is neither a Pool nor a Client of pg. If it wraps a pool or a shared connection, other requests' writes can be lost, even confirmed ones, when the gate rolls back; ${advice}`,
   );
 }
 
