@@ -1,0 +1,87 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { connect, type Quorate } from "@quorate/sdk";
+import { startCluster, type TestCluster } from "@quorate/testing";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
+import { root } from "../cli/cli-run.js";
+import { eventually } from "../eventually.js";
+import { codeBlocks } from "../readme/code-block.js";
+
+const blocks = codeBlocks(readFileSync(join(root, "docs/frameworks.md"), "utf8"));
+const printed = blocks.find(({ code }) => code.startsWith("// service.mjs"))?.code ?? "";
+/** The service with times that suit a busy machine, for the tests in which no call should time out. */
+const patient = printed
+  .replace("connectTimeoutMs:", "requestTimeoutMs: 60_000, sessionTtlMs: 600_000, $&")
+  .replace("timeoutMs: 5_000", "timeoutMs: 60_000")
+  .replace("drainMs: 2_000", "drainMs: 10");
+
+let cluster: TestCluster;
+let observer: Quorate;
+beforeEach(async () => {
+  cluster = await startCluster();
+  observer = await connect(cluster.endpoints, { requestTimeoutMs: 60_000, sessionTtlMs: 600_000 });
+});
+afterEach(async () => {
+  cluster.reachable = true;
+  await observer.close();
+  await cluster.close();
+});
+
+/** Starts the service. `ended` resolves with its exit code and its error output. */
+function start(source: string) {
+  const env = { ...process.env, QUORATE_ENDPOINTS: cluster.endpoints.join(), HOST: "127.0.0.1", PORT: "0" };
+  const child = spawn(process.execPath, ["--input-type=module", "--eval", source], { cwd: root, env });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const ended = Promise.all([once(child, "close"), child.stderr.toArray()]).then(([[code], chunks]) => ({
+    code,
+    stderr: chunks.join(""),
+  }));
+  return { child, ended };
+}
+
+/** Waits until the service leads, and returns its registered instance. */
+async function leadingInstance() {
+  await eventually(() => observer.get("/schedule"));
+  await using shop = await observer.discover("/services/shop");
+  return await eventually(() => shop.pick());
+}
+
+it("on SIGTERM, the manual's service resigns, deregisters, and finishes its request", async () => {
+  const { child, ended } = start(patient);
+  const { address, id } = await leadingInstance();
+  const lock = await observer.lock("/locks/orders");
+  const response = fetch(`http://${address}/7`);
+  await eventually(async () => (await observer.who(lock.key)).waiters.length === 1);
+  child.kill("SIGTERM");
+  await eventually(async () => (await observer.leader("/elections/shop")) === undefined);
+  await eventually(async () => (await observer.get(`/services/shop/${id}`)) === undefined);
+  await lock.release();
+  expect((await response).status).toBe(200);
+  expect(await ended).toEqual({ code: 0, stderr: "" });
+});
+
+it("the manual's service shuts down during an outage", async () => {
+  const { child, ended } = start(printed);
+  await leadingInstance();
+  cluster.reachable = false;
+  child.kill("SIGTERM");
+  expect(await ended).toMatchObject({ code: 0 });
+});
+
+it("the manual's service shuts down while it waits for its first connection", async () => {
+  cluster.reachable = false;
+  const { child, ended } = start(printed);
+  await once(child.stdout, "data");
+  child.kill("SIGTERM");
+  expect(await ended).toEqual({ code: 0, stderr: "" });
+});
+
+it("the manual's service resigns and exits with 1 when its registration has ended", async () => {
+  const { ended } = start(patient);
+  const { id } = await leadingInstance();
+  await observer.register("/services/shop", "127.0.0.1:1", { id });
+  expect(await ended).toEqual({ code: 1, stderr: expect.stringContaining("FENCED") });
+  expect(await observer.leader("/elections/shop")).toBeUndefined();
+});
