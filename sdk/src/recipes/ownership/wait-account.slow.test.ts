@@ -115,7 +115,7 @@ it("calls that share an explanation each keep their own limit and signal, and wh
   const node = await startNode();
   const client = await open(node);
   const { token } = await client.lock("/l");
-  ignore(node, "leaseStatus");
+  ignore(node, "timeToLive");
   const abort = new AbortController();
   setTimeout(() => abort.abort(), 5_100);
   const errors = await Promise.all([
