@@ -173,6 +173,8 @@ const pureFolders = ["server/src/raft/", "server/src/state-machine/"];
  */
 const insiders = [
   ...["test/simulator/", "test/docs/", "test/deploy/", "test/promises/", "test/bench/turns/fill/"],
+  // It runs a node in its own process, to see which objects are collected.
+  "test/cluster/replaced-state.ci.test.ts",
   "test/cli/cli-run.ts",
   "test/cluster/database.test-support.ts",
   // Turns off a timer of the server.

@@ -50,22 +50,12 @@ export interface ArchiveCount {
  * @throws Error if the revision is compacted before the backup completes.
  */
 export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): AsyncGenerator<string> {
-  const { node, revision, created, beforePiece, withUsers } = source;
+  const { node, revision, beforePiece, withUsers } = source;
   const checksum = new BackupChecksum();
   await beforePiece();
-  const { machine } = node;
-  const quotas = machine
-    .quotas()
-    .map(({ key, keysMax, bytesMax }) => ({ path: directoryPathOf(key), keysMax, bytesMax }));
+  const header = headerOf(source);
   // Read nothing at revision 0: the store was empty, and a read would interpret 0 as the current revision.
   const ranges = revision === 0 ? [] : withUsers ? [authRange, ofClients] : [ofClients];
-  const enabled =
-    revision > 0 && read(machine, { key: authOnKey, end: undefined }, revision).entries.length > 0;
-  const hasRecords = revision > 0 && read(machine, authRange, revision).entries.length > 0;
-  const header = backupHeader(
-    { created, revision, history: machine.historyId, quotas },
-    { enabled, isSaved: withUsers, hasRecords },
-  );
   // The leases go in the last field of the header, which older versions ignore.
   yield checksum.add(`${JSON.stringify(header).slice(0, -1)},"leases":[`);
   for await (const text of leasesOf(source)) yield checksum.add(text);
@@ -74,7 +64,7 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
     for (let from: Key | undefined = key; from !== undefined; ) {
       await beforePiece();
       const beganMs = performance.now();
-      const piece = pieceOf(node.machine, revision, { key: from, end });
+      const piece = pieceOf(node, revision, { key: from, end });
       from = piece.next;
       count.keys += piece.keys;
       const text = checksum.add(piece.text);
@@ -86,15 +76,31 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
   yield checksum.trailerLine(count.keys);
 }
 
+/** Separate from the generator, whose variables would hold the state machine while a client is slow. */
+function headerOf({ node, revision, created, withUsers }: ArchiveSource): ReturnType<typeof backupHeader> {
+  const { machine } = node;
+  const quotas = machine
+    .quotas()
+    .map(({ key, keysMax, bytesMax }) => ({ path: directoryPathOf(key), keysMax, bytesMax }));
+  const enabled =
+    revision > 0 && read(machine, { key: authOnKey, end: undefined }, revision).entries.length > 0;
+  const hasRecords = revision > 0 && read(machine, authRange, revision).entries.length > 0;
+  return backupHeader(
+    { created, revision, history: machine.historyId, quotas },
+    { enabled, isSaved: withUsers, hasRecords },
+  );
+}
+
 /**
  * Generates all leases except sessions as JSON array elements. Leases are not versioned, so these are the
  * current ones, and a restore omits the keys of any lease that ended after the backup's revision.
  */
 async function* leasesOf({ node, beforePiece }: ArchiveSource): AsyncGenerator<string> {
+  const pageAfter = (id: LeaseId) => node.machine.leasesAfter(id, bounds.backupPageLeases);
   let separator = "";
   for (let after: LeaseId | undefined = 0; after !== undefined; ) {
     await beforePiece();
-    const page = node.machine.leasesAfter(after, bounds.backupPageLeases);
+    const page = pageAfter(after);
     after = page[bounds.backupPageLeases - 1]?.id;
     const leases = page.filter(({ isSession }) => !isSession);
     const times = await remainingTimes(node, leases);
@@ -125,7 +131,7 @@ interface Piece {
 }
 
 /** Reads the next piece of a backup: about a millisecond of work, or one large value. */
-function pieceOf(machine: StateMachine, revision: number, { key, end }: KeyRange): Piece {
+function pieceOf({ machine }: ArchiveSource["node"], revision: number, { key, end }: KeyRange): Piece {
   let text = "";
   let keys = 0;
   for (let next = key; ; ) {

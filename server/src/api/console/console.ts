@@ -109,13 +109,13 @@ export class Console {
     deletion: (given, { reader }) => deletionBelow(given, reader, this.#settings.operations),
     rights: async ({ path }, { caller }) => {
       const { state } = this.#settings.operations;
-      const { auth } = state;
       if (this.#isReadOnly) return { write: false, delete: false, quota: false };
       const [configuration = ""] = await configurationsOf(
         path === "/" ? [] : [textIn(path)],
         caller.user,
         state,
       );
+      const { auth } = state;
       if (!auth.isOn) return { write: true, delete: true, quota: true, configuration };
       return { ...rightsAt(auth.person(caller.user), textIn(path)), configuration };
     },
@@ -256,9 +256,9 @@ export class Console {
    */
   async #me(visitor: ConsoleCaller): Promise<JsonObject> {
     const { node, operations } = this.#settings;
-    const { auth } = operations.state;
     try {
       const { user, roles, administrator } = await this.#who(visitor);
+      const { auth } = operations.state;
       const seen = auth.isOn ? placesOf(auth.person(user)) : { places: ["/"] };
       const me = {
         secured: auth.isOn,

@@ -55,6 +55,9 @@ export interface StateKeeperParts {
  * The state machine and its copy on disk. The copy is updated lazily, in batches, each with its applied
  * index; the log reaches back to that index, so entries that are not in the copy yet are applied again after
  * a restart.
+ *
+ * Invariant: nothing else holds the state machine or one of its parts across turns, in a field, a closure or
+ * a suspended function. A node may have no memory for a snapshot unless the old state can be collected.
  */
 export class StateKeeper implements HistoryReader {
   /** How long each write of the copy on disk took. */

@@ -1,7 +1,6 @@
 import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import { hashOf } from "../../node/tokens/new-token.js";
-import type { Auth } from "../../state-machine/index.js";
 import { type Problem, problemOf, RequestError } from "../errors.js";
 import { type LimiterBounds, Limiters } from "../limits/limiters.js";
 import type { Credentials } from "./credentials.js";
@@ -102,7 +101,7 @@ export class Callers {
   /** The streams that wait for their recheck, in order. */
   readonly #due = new Set<() => void>();
   #rechecks: NodeJS.Timeout | undefined;
-  #seen: { readonly auth: Auth; readonly version: number } | undefined;
+  #seenStamp: symbol | undefined;
   #isRechecking = false;
 
   constructor(node: IdentifyingNode, limits: LimiterBounds = unlimited, issuer?: Issuer) {
@@ -263,8 +262,8 @@ export class Callers {
   /** Rechecks the open streams if credentials or permissions have changed since the last call. */
   stateChanged(): void {
     const { auth } = this.#node.machine;
-    if (auth === this.#seen?.auth && auth.version === this.#seen.version) return;
-    this.#seen = { auth, version: auth.version };
+    if (auth.stamp === this.#seenStamp) return;
+    this.#seenStamp = auth.stamp;
     this.#recheckAll();
   }
 

@@ -16,6 +16,8 @@ export function deferringValues(
 ): DeferValue {
   return (entry, revision) => {
     const range = keyRange(entry.key);
+    // `value` must not refer to `entry`, which holds the change log of the state that it was read from.
+    const { modRevision } = entry;
     const value = (): Entry["value"] => {
       hold(revision);
       // A compaction keeps the version that is still current.
@@ -23,7 +25,7 @@ export function deferringValues(
       const found = machine().read({ ...range, revision: isCompacted ? 0 : revision });
       if (found.kind === "error") throw errorOf(found);
       const version = found.entries[0]?.entry;
-      if (version?.modRevision === entry.modRevision) return version.value;
+      if (version?.modRevision === modRevision) return version.value;
       const message = `revision ${revision} was compacted while its values were being sent`;
       throw errorOf({ kind: "error", code: "COMPACTED", message, revision: machine().compactedRevision });
     };

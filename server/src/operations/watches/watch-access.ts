@@ -1,5 +1,5 @@
 import type { WatchSpec } from "../../node/watches/watch.js";
-import { type Auth, type Scope, scopeOf, subtreeEnd, subtreeStart } from "../../state-machine/index.js";
+import { type Scope, scopeOf, subtreeEnd, subtreeStart } from "../../state-machine/index.js";
 import type { Caller } from "../auth/callers.js";
 import type { Guard } from "../auth/guard.js";
 import { isRootHidden } from "../auth/hidden-roots.js";
@@ -24,7 +24,7 @@ export class WatchAccess {
   readonly #client: WatchingClient;
   readonly #limiter: Limiter;
   /** The permissions that the stream's watches were last checked against. */
-  #seen: { readonly auth: Auth; readonly version: number } | undefined;
+  #seenStamp: symbol | undefined;
 
   constructor(state: Pick<StateReader, "auth">, guard: Guard, client: WatchingClient) {
     this.#state = state;
@@ -47,8 +47,7 @@ export class WatchAccess {
 
   /** Whether permissions may have changed since `renew` was called. */
   get isOutdated(): boolean {
-    const { auth } = this.#state;
-    return this.#seen?.auth !== auth || this.#seen.version !== auth.version;
+    return this.#seenStamp !== this.#state.auth.stamp;
   }
 
   /**
@@ -56,8 +55,7 @@ export class WatchAccess {
    * caller itself would now be rejected.
    */
   renew(): Problem | undefined {
-    const { auth } = this.#state;
-    this.#seen = { auth, version: auth.version };
+    this.#seenStamp = this.#state.auth.stamp;
     return this.#guard.callers.problemOf(this.#client.caller);
   }
 

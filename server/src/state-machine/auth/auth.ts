@@ -36,6 +36,7 @@ export class Auth {
   #on: boolean | undefined;
   #hasUsers: boolean | undefined;
   #version = 0;
+  #stamp = Symbol();
 
   constructor(mvcc: Mvcc, leases: LeaseTable) {
     this.#mvcc = mvcc;
@@ -45,6 +46,14 @@ export class Auth {
   /** Incremented whenever this object sees a change to a user, role or token. */
   get version(): number {
     return this.#version;
+  }
+
+  /**
+   * Changes with `version`, and also differs between states. Keep this to detect a change: keeping the `Auth`
+   * would hold the whole state in memory after a snapshot has replaced it.
+   */
+  get stamp(): symbol {
+    return this.#stamp;
   }
 
   /** Whether authentication is on. */
@@ -63,6 +72,7 @@ export class Auth {
   /** Clears the caches. Called when an auth record is written or deleted. */
   changed(): void {
     this.#version += 1;
+    this.#stamp = Symbol();
     this.#on = undefined;
     this.#hasUsers = undefined;
     this.#permissionsByUser.clear();
