@@ -713,6 +713,8 @@ const values = {
 
   /** Maximum number of bytes buffered while log output cannot be written. */
   logWaitingBytesMax: 1_048_576,
+  /** Milliseconds that an exiting process waits for the reader of its log: half of Docker's grace period. */
+  logExitWaitMs: 5_000,
   /**
    * Maximum number of slow requests and internal errors logged per second. Each log write blocks the event
    * loop.

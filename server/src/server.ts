@@ -18,6 +18,7 @@ import { NodeStartup } from "./node/node-startup.js";
 import type { ReadinessState } from "./node/readiness.js";
 import type { Tracer } from "./node/traces/tracer.js";
 import { createHttpServer } from "./observability/http.js";
+import type { LogOutput } from "./observability/log-output.js";
 import type { MemberNames } from "./observability/member-names.js";
 import type { Measured } from "./observability/metrics.js";
 import { applyClaim } from "./operations/auth/administrator-claim.js";
@@ -70,6 +71,8 @@ export interface ServerExtras {
   readonly tracer?: Tracer | undefined;
   /** The log level. Without this, it cannot be changed at runtime. */
   readonly logLevels?: LogLevelSetting | undefined;
+  /** The destination of the log, which counts the lines that it drops. */
+  readonly logOutput?: LogOutput;
   /** Measures the turns of the process's event loop. */
   readonly turns?: Measured["turns"];
   /** Starts the scheduled backups of a node. */
@@ -284,6 +287,7 @@ class Server implements RunningServer {
       sessions: () => sessions.count,
       certificateExpiries: () => ports.expiries(),
       auditSink,
+      logOutput: this.#parts.logOutput,
       isConsoleExposed: () => exposesKeys(options, operations.state.auth.isOn),
       filesOf: (port: string) => ports.filesOf(port),
       streamWatches,

@@ -1,7 +1,6 @@
-import { closeSync, openSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { LogFormat } from "../options/server-options.js";
-import { createLogger, logStream } from "./logger.js";
+import { createLogger } from "./logger.js";
 import { MemberNames } from "./member-names.js";
 
 /** The output of a logger after `say` has used it. */
@@ -52,21 +51,6 @@ describe("the log", () => {
     );
     const terms = lines.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line).term]));
     expect(terms).toEqual([7, 6]);
-  });
-
-  it("logging to an unwritable destination does not throw", () => {
-    // A read-only descriptor fails writes, like a full disk.
-    const fd = openSync(new URL(import.meta.url), "r");
-    try {
-      const logger = createLogger(
-        { level: "info", format: "json", node: "n1" },
-        new MemberNames(),
-        logStream(fd),
-      );
-      for (let i = 0; i < 3; i += 1) expect(() => logger.info("still there")).not.toThrow();
-    } finally {
-      closeSync(fd);
-    }
   });
 
   it("the text log format writes one readable line per message", () => {

@@ -1,6 +1,5 @@
-import { type DestinationStream, destination, type Logger, pino } from "pino";
+import { type DestinationStream, type Logger, pino } from "pino";
 import { prettyFactory } from "pino-pretty";
-import { bounds } from "../bounds.js";
 import type { LogFormat, LogLevel } from "../options/server-options.js";
 import { idText } from "../raft/index.js";
 import { LogLevels } from "./log-levels.js";
@@ -15,25 +14,13 @@ export interface LoggerOptions {
 }
 
 /**
- * Writes synchronously, to stderr by default, so that the last lines before a crash are not lost. Output that
- * cannot be written (on a full disk, for example) is buffered up to a limit and retried with the next line.
- * Logging failures never stop the node.
- */
-export function logStream(fd = 2): DestinationStream {
-  const stream = destination({ dest: fd, sync: true, maxLength: bounds.logWaitingBytesMax });
-  // Without a listener, an error here would end the process.
-  stream.on("error", () => undefined);
-  return stream;
-}
-
-/**
- * Creates a logger that writes JSON lines or human-readable text to stderr. Both formats use ISO 8601 times
+ * Creates a logger that writes JSON lines or human-readable text to `sink`. Both formats use ISO 8601 times
  * and level names, and identify members by name and ID.
  */
 export function createLogger(
   { level, format, node }: LoggerOptions,
   names: MemberNames,
-  sink: DestinationStream = logStream(),
+  sink: DestinationStream,
   levels: LogLevels = new LogLevels(level),
 ): Logger {
   const member = (id: unknown): unknown => (typeof id === "number" ? names.label(id) : id);

@@ -41,6 +41,8 @@ export interface Measured {
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
   /** Whether the console serves keys to other machines without authentication. */
   readonly isConsoleExposed?: () => boolean;
+  /** Undefined if the node writes no log. */
+  readonly logOutput?: { readonly dropped: number } | undefined;
   /** Undefined if there is no tracing. */
   readonly tracer?: Pick<Tracer, "dropped"> | undefined;
   /** Undefined if event-loop iterations are not measured. */
@@ -250,6 +252,11 @@ export const metricDefinitions = {
     type: "counter",
     help: "Requests rejected by a per-user limit, by limit: rate, in flight or answers (unread responses)",
     read: ({ limitRejections }) => [...limitRejections].map(([bound, count]) => [{ bound }, count]),
+  },
+  log_lines_dropped_total: {
+    type: "counter",
+    help: "Log lines dropped because stderr was not read, or could not be written",
+    read: ({ logOutput }) => logOutput?.dropped ?? 0,
   },
   requests_queued: {
     type: "gauge",

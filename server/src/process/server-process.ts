@@ -7,6 +7,7 @@ import { MemberRemoved } from "../node/members/member-removed.js";
 import { AuditLog } from "../observability/audit-log.js";
 import { LiveHeap } from "../observability/live-heap.js";
 import { LogLevels } from "../observability/log-levels.js";
+import { stderrOutput } from "../observability/log-output.js";
 import { createLogger } from "../observability/logger.js";
 import { MemberNames } from "../observability/member-names.js";
 import { tracesWanted } from "../observability/traces-wanted.js";
@@ -29,6 +30,8 @@ const EXIT_FATAL = 1;
 const EXIT_UNUSABLE = 2;
 const EXIT_UNAVAILABLE = 3;
 
+const logOutput = stderrOutput();
+
 /** Returns the command-line arguments, without the leading `server` of `quorate server`. */
 function ownArguments(): string[] {
   const args = process.argv.slice(2);
@@ -45,9 +48,11 @@ async function main(storage: NodeStorage): Promise<void> {
   const logger = createLogger(
     { level: options.logLevel, format: options.logFormat, node: options.name },
     names,
-    undefined,
+    logOutput,
     logLevels,
   );
+  logOutput.onResumed = (lines) =>
+    logger.warn({ lines }, "log lines were dropped because stderr was not read, or could not be written");
   for (const warning of warnings) logger.warn(warning);
   const warning = runtimeWarning(process.versions.node);
   if (warning !== undefined) logger.warn(warning);
@@ -123,6 +128,7 @@ async function serve(
     tracer,
     backUp,
     logLevels,
+    logOutput,
     turns,
     renderMetrics: async (measured) => {
       // Loaded only when metrics are requested.
@@ -196,7 +202,7 @@ function describe(error: unknown): string {
 }
 
 function end(error: unknown): never {
-  process.stderr.write(`quorate server: ${describe(error)}\n`);
+  logOutput.write(`quorate server: ${describe(error)}\n`);
   process.exit(exitCodeOf(error));
 }
 
