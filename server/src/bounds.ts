@@ -198,7 +198,20 @@ const values = {
    * its copies and garbage are gone. A few dozen hung clients would otherwise block a small node's reads.
    */
   unreadSettledMs: 1_000,
-  unreadSettledWeight: 1 / 3,
+  unreadSettledWeight: 1 / 4,
+  /**
+   * Responses of up to this many bytes, such as documents, have a spare budget of this share of the one above.
+   * Clients that hang on larger responses therefore cannot block them.
+   */
+  unreadMediumBytes: 262_144,
+  unreadSpareShare: 1 / 4,
+  /**
+   * Milliseconds after which a read that waits for other connections' memory is rejected, if none of them has
+   * made room meanwhile. It is below the default timeout of the SDK and etcdctl, so they report the cause.
+   */
+  unreadStuckMs: 3_000,
+  /** Milliseconds for which a node's report includes such rejections after the last one. */
+  unreadReportedMs: 300_000,
   /** Maximum number of concurrent gRPC health watches. Each has a timer that polls for changes. */
   healthWatchesMax: 1_024,
   healthIntervalMs: 500,

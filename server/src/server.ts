@@ -284,6 +284,7 @@ class Server implements RunningServer {
       rejectedConnections: ports.rejectedConnections,
       rejectedCalls: guard.rejected,
       limitRejections: guard.callers.limiters.rejected,
+      unread: guard.callers.limiters.unread,
       sessions: () => sessions.count,
       certificateExpiries: () => ports.expiries(),
       auditSink,

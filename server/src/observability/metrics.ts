@@ -33,6 +33,10 @@ export interface Measured {
   readonly rejectedConnections: ReadonlyMap<string, number>;
   /** Number of requests rejected by per-user limits, by limit. */
   readonly limitRejections: ReadonlyMap<string, number>;
+  /** The budgets for unread responses, and the number of reads that they rejected. */
+  readonly unread: Readonly<Record<"paged" | "spare" | "large", { readonly usedShare: number }>> & {
+    readonly rejected: number;
+  };
   /** Calls that were not admitted, by the code of their error. */
   readonly rejectedCalls: ReadonlyMap<string, number>;
   /** Returns the number of open session streams. */
@@ -252,6 +256,17 @@ export const metricDefinitions = {
     type: "counter",
     help: "Requests rejected by a per-user limit, by limit: rate, in flight or answers (unread responses)",
     read: ({ limitRejections }) => [...limitRejections].map(([bound, count]) => [{ bound }, count]),
+  },
+  response_memory_used_ratio: {
+    type: "gauge",
+    help: "Part of each budget that unread responses take: paged, spare or large. Reads can wait from 0.5",
+    read: ({ unread }) =>
+      (["paged", "spare", "large"] as const).map((budget) => [{ budget }, unread[budget].usedShare]),
+  },
+  response_memory_rejections_total: {
+    type: "counter",
+    help: "Reads rejected because the unread responses of other connections fill their budget",
+    read: ({ unread }) => unread.rejected,
   },
   log_lines_dropped_total: {
     type: "counter",

@@ -1,5 +1,5 @@
 import type { TraceParent } from "../node/traces/tracer.js";
-import { CallMemory } from "./limits/call-memory.js";
+import { CallMemory, type PipelinePlace } from "./limits/call-memory.js";
 import type { Limiter } from "./limits/limiters.js";
 import type { MutationLimits } from "./limits/mutation-limits.js";
 import type { Reservation } from "./limits/response-memory.js";
@@ -65,11 +65,6 @@ export class RequestClient implements Client {
   readonly address: string;
   readonly limiter: Limiter;
   readonly memory: CallMemory | undefined;
-  /**
-   * Whether the response queues behind another on an HTTP/1 connection. It is then not counted as unread,
-   * because it would hold memory that the one ahead may wait for.
-   */
-  isPipelined = false;
   readonly #isGone: () => boolean;
 
   /** For unary calls, `onEnd` registers a callback that runs when the call ends. */
@@ -79,8 +74,9 @@ export class RequestClient implements Client {
     limiter: Limiter,
     isGone: () => boolean = () => false,
     onEnd?: (ended: () => void) => void,
+    pipeline?: PipelinePlace,
   ) {
-    this.memory = onEnd && new CallMemory(limiter, (ended) => (isGone() ? ended() : onEnd(ended)));
+    this.memory = onEnd && new CallMemory(limiter, (ended) => (isGone() ? ended() : onEnd(ended)), pipeline);
     this.user = user;
     this.address = address;
     this.limiter = limiter;
@@ -92,6 +88,6 @@ export class RequestClient implements Client {
   }
 
   get keepUntilSent(): Client["keepUntilSent"] {
-    return this.isPipelined ? undefined : this.memory?.keep.bind(this.memory);
+    return this.memory?.keep.bind(this.memory);
   }
 }

@@ -131,7 +131,7 @@ it("passes the client address to login, which counts failed attempts by address"
   expect(addresses).toEqual(["10.0.0.1:5000"]);
 });
 
-const RESPONSE_BYTES = 100_000;
+const RESPONSE_BYTES = 300_000;
 
 /** A node that returns large responses, and accepts any claimed user name. */
 async function answeringNode() {

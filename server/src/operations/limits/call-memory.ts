@@ -1,8 +1,19 @@
 import type { Limiter } from "./limiters.js";
 import type { Reservation } from "./response-memory.js";
 
+/**
+ * The place of a response in an HTTP/1 pipeline. It takes no memory while it is queued, because the responses
+ * ahead of it may be waiting for that memory.
+ */
+export interface PipelinePlace {
+  readonly isQueued: boolean;
+  /** Calls `proceed` once the queued response is the next to be sent, or its connection has closed. */
+  whenFirst(proceed: () => void): void;
+}
+
 /** The memory reserved for the response to one call. It is freed when the call ends. */
 export class CallMemory {
+  readonly pipeline: PipelinePlace | undefined;
   readonly #limiter: Limiter;
   readonly #onEnd: (ended: () => void) => void;
   /** From the budget for large responses. Paged results have a separate budget. */
@@ -14,7 +25,8 @@ export class CallMemory {
    * `onEnd` registers a callback for when the response is sent or the client disconnects. It runs immediately
    * if the call has already ended.
    */
-  constructor(limiter: Limiter, onEnd: (ended: () => void) => void) {
+  constructor(limiter: Limiter, onEnd: (ended: () => void) => void, pipeline?: PipelinePlace) {
+    this.pipeline = pipeline;
     this.#limiter = limiter;
     this.#onEnd = onEnd;
   }
@@ -53,6 +65,10 @@ export class CallMemory {
    * waiting, because two calls waiting for each other's memory would deadlock.
    */
   reserve(bytes: number, ready: () => void): void {
+    if (this.pipeline?.isQueued === true) {
+      this.pipeline.whenFirst(() => this.reserve(bytes, ready));
+      return;
+    }
     if (this.#reservation !== undefined) {
       this.#reservation.resize(bytes);
       ready();

@@ -31,11 +31,11 @@ function taken(limiter: Limiter, count: number): number {
 }
 
 describe("the limiter of a user", () => {
-  it("has memory for a large read beside a hundred hung readers on a node of 512 MiB", () => {
+  it("has memory for a large read beside 150 hung readers on a node of 512 MiB", () => {
     const heapShare = (48 * 2 ** 20) / getHeapStatistics().heap_size_limit;
     vi.spyOn(bounds, "unreadHeapShare", "get").mockReturnValue(heapShare);
     const anna = limiters().of("anna", "");
-    const hang = () => Array.from({ length: 100 }, (_, at) => anna.takeMemory(`hung:${at}`, 1e6));
+    const hang = () => Array.from({ length: 150 }, (_, at) => anna.takeMemory(`hung:${at}`, 1e6));
     for (const memory of hang()) memory.release();
     hang();
     expect(anna.hasMemory("healthy:1", 1e6)).toBe(false);

@@ -1,10 +1,10 @@
-import { getHeapStatistics } from "node:v8";
 import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { networkOf } from "../../options/addresses.js";
-import { type Lane, type Reservation, ResponseMemory } from "./response-memory.js";
-import { UnsentBytes } from "./unsent-bytes.js";
+import type { Lane, Reservation, ResponseMemory } from "./response-memory.js";
+import { UnreadResponses } from "./unread-responses.js";
+import type { UnsentBytes } from "./unsent-bytes.js";
 
 /** The limits of each user at a node; 0 for none. Callers without a user are limited by address. */
 export interface LimiterBounds {
@@ -15,28 +15,6 @@ export interface LimiterBounds {
 }
 
 export type LimitedBy = "rate" | "in flight" | "answers";
-
-/** Bytes of responses that clients have yet to read. */
-interface UnreadResponses {
-  /** Responses of at most a page or a value, on sessions and unary calls. */
-  readonly paged: ResponseMemory;
-  /** Separate accounting for large responses. */
-  readonly large: ResponseMemory;
-  /** Memory for building small responses. It is never held while a client reads. */
-  readonly small: ResponseMemory;
-  /** Separate accounting for the replies of streams. */
-  readonly streams: UnsentBytes;
-}
-
-function noResponses(): UnreadResponses {
-  const heapShareBytes = Math.floor(bounds.unreadHeapShare * getHeapStatistics().heap_size_limit);
-  return {
-    paged: new ResponseMemory(Math.min(bounds.unreadBytesMax, heapShareBytes)),
-    large: new ResponseMemory(),
-    small: new ResponseMemory(bounds.smallResponsesBytesMax),
-    streams: new UnsentBytes(),
-  };
-}
 
 /** A connection's small responses have their own lane, so that they wait only for each other. */
 function laneOf(address: string, bytes: number): Lane {
@@ -62,10 +40,10 @@ export class Limiters {
     ["in flight", 0],
     ["answers", 0],
   ]);
+  readonly unread = new UnreadResponses();
   readonly #limits: LimiterBounds;
   readonly #node: Pick<Node, "machine">;
   readonly #limiters = new Map<string, Limiter>();
-  readonly #unread: UnreadResponses = noResponses();
 
   constructor(limits: LimiterBounds, node: Pick<Node, "machine">) {
     this.#limits = limits;
@@ -86,7 +64,7 @@ export class Limiters {
       () => this.#rateOf(user),
       this.#limits.userRequestsInFlightMax,
       this.rejected,
-      this.#unread,
+      this.unread,
     );
     this.#limiters.set(name, limiter);
     return limiter;
@@ -179,13 +157,13 @@ export class Limiter {
 
   /** Whether a response fits now. `address` (host:port) identifies its connection. */
   hasMemory(address: string, bytes: number): boolean {
-    return this.#unread.paged.fits(this, bytes, laneOf(address, bytes));
+    return this.#budgetFor(address, bytes).fits(this, bytes, laneOf(address, bytes));
   }
 
   /** Counts a response that is about to be sent. */
   takeMemory(address: string, bytes: number): Reservation {
     const { paged } = this.#unread;
-    const { resize, release } = paged.take(this, bytes, laneOf(address, bytes));
+    const { resize, release } = this.#budgetFor(address, bytes).take(this, bytes, laneOf(address, bytes));
     const weight = Math.max(bounds.unreadSettledWeight, paged.bytesMax / bounds.unreadBytesMax);
     if (bytes <= bounds.streamUnsentBytesMin || weight >= 1) return { resize, release };
     const settling = setTimeout(() => resize(Math.ceil(weight * bytes)), bounds.unreadSettledMs).unref();
@@ -198,14 +176,26 @@ export class Limiter {
     };
   }
 
-  /** Reserves memory for a response that does not fit now. */
-  awaitMemory(address: string, bytes: number, granted: () => void, isGone: () => boolean): Reservation {
-    return this.#unread.paged.reserve(this, bytes, granted, laneOf(address, bytes), isGone);
+  /** Reserves memory for a response that does not fit now. `done` gets a failure if none becomes free. */
+  awaitMemory(
+    address: string,
+    bytes: number,
+    done: (failure?: Failure) => void,
+    isGone: () => boolean,
+  ): Reservation {
+    const waiter = { isGone, rejected: () => done(this.#unread.reject()) };
+    return this.#budgetFor(address, bytes).reserve(this, bytes, done, laneOf(address, bytes), waiter);
+  }
+
+  #budgetFor(address: string, bytes: number): ResponseMemory {
+    const { paged, spare } = this.#unread;
+    const isMedium = bytes > bounds.streamUnsentBytesMin && bytes <= bounds.unreadMediumBytes;
+    return isMedium && !paged.fits(this, bytes, laneOf(address, bytes)) ? spare : paged;
   }
 
   /** Whether a large read of this connection waits for memory. */
   isAwaitingMemory(address: string): boolean {
-    return this.#unread.paged.isBlocked(address);
+    return this.#unread.paged.isBlocked(address) || this.#unread.spare.isBlocked(address);
   }
 
   /** Reserves memory for a large response: see {@link ResponseMemory.reserve}. */
@@ -252,4 +242,4 @@ export class Limiter {
 }
 
 /** The limiter for clients that are exempt from limits. */
-export const unlimited = new Limiter("", () => 0, 0, new Map(), noResponses());
+export const unlimited = new Limiter("", () => 0, 0, new Map(), new UnreadResponses());

@@ -15,15 +15,27 @@ export interface Lane {
   readonly assuredBytes: number;
 }
 
+/** A read that waits in a lane. */
+export interface Waiter {
+  /** No memory is kept free for a client that is gone. */
+  isGone(): boolean;
+  /** Called instead of granting the memory, if other lanes hold it and free none. */
+  rejected(): void;
+}
+
 interface Claim {
   readonly owner: object;
   readonly lane: Lane | undefined;
-  readonly isGone?: (() => boolean) | undefined;
+  readonly waiter?: Waiter | undefined;
+  /** For how long it has waited for other lanes, since one of them last made room. */
+  stuckMs: number;
   bytes: number;
 }
 
 /** The part of its owner's memory that counts against an empty lane. One owner gets at most four fifths. */
 const EMPTY_LANE_WEIGHT = 1 / 4;
+/** Milliseconds between checks for stuck reads. A pause of the node counts as only one interval. */
+const CHECK_MS = 250;
 
 /**
  * A node's memory budget for responses. A read that does not fit waits, and holds no data meanwhile.
@@ -31,6 +43,9 @@ const EMPTY_LANE_WEIGHT = 1 / 4;
  * Invariant: a reservation is granted only if its owner's new total does not exceed the memory that was free,
  * so a user who does not read responses cannot starve the others. With lanes, half of the budget is kept for
  * those that hold nothing, so a few slow clients cannot starve any other, whoever owns them.
+ *
+ * A read waits for as long as the queue advances, or its own lane has a response unread. Otherwise it is
+ * rejected after `bounds.unreadStuckMs`.
  */
 export class ResponseMemory {
   readonly bytesMax: number;
@@ -44,10 +59,20 @@ export class ResponseMemory {
   /** The size of the first waiting request of an empty lane. Later requests must leave that much free. */
   #awaitedBytes = 0;
   #isScheduled = false;
+  /** Whether memory was released since the waiting claims were last considered. */
+  #hasReleased = false;
+  /** Whether released memory went to an empty lane since the last check. */
+  #hasAdvanced = false;
+  #nextCheck: NodeJS.Timeout | undefined;
 
   constructor(bytesMax = bounds.largeResponsesBytesMax) {
     this.bytesMax = bytesMax;
     this.#freeBytes = bytesMax;
+  }
+
+  /** The part of the budget that is in use. Assured bytes can take it above 1. */
+  get usedShare(): number {
+    return 1 - this.#freeBytes / this.bytesMax;
   }
 
   /** Whether `bytes` are free for this owner, and no other request is waiting. */
@@ -71,24 +96,16 @@ export class ResponseMemory {
 
   /** Counts `bytes` at once, whether or not they fit. */
   take(owner: object, bytes: number, lane?: Lane): Reservation {
-    const claim = { owner, lane, bytes };
+    const claim = { owner, lane, bytes, stuckMs: 0 };
     this.#add(claim, bytes);
     return this.#reservationOf(claim);
   }
 
-  /**
-   * Reserves `bytes`, capped at the total limit, and then calls `granted` asynchronously. No memory is kept
-   * free for a request whose client `isGone`.
-   */
-  reserve(
-    owner: object,
-    bytes: number,
-    granted: () => void,
-    lane?: Lane,
-    isGone?: () => boolean,
-  ): Reservation {
-    const claim = { owner, lane, isGone, bytes: Math.min(bytes, this.bytesMax) };
+  /** Reserves `bytes`, capped at the total limit, and then calls `granted` asynchronously. */
+  reserve(owner: object, bytes: number, granted: () => void, lane?: Lane, waiter?: Waiter): Reservation {
+    const claim = { owner, lane, waiter, stuckMs: 0, bytes: Math.min(bytes, this.bytesMax) };
     this.#waiting.set(claim, granted);
+    if (waiter !== undefined) this.#scheduleCheck();
     this.#schedule();
     return this.#reservationOf(claim);
   }
@@ -102,6 +119,7 @@ export class ResponseMemory {
     return {
       resize,
       release: () => {
+        if (!this.#waiting.has(claim)) this.#hasReleased = true;
         resize(0);
         this.#waiting.delete(claim);
       },
@@ -118,21 +136,46 @@ export class ResponseMemory {
   }
 
   #grant(): void {
+    const hasReleased = this.#hasReleased;
+    this.#hasReleased = false;
     this.#blocked.clear();
     this.#awaitedBytes = 0;
     for (const [claim, granted] of this.#waiting) {
       const { owner, lane, bytes } = claim;
       const queue = lane?.name ?? owner;
       if (this.#blocked.has(queue) || !this.fits(owner, bytes, lane)) {
-        if (lane !== undefined && this.#heldBy(lane.name) === 0 && !claim.isGone?.())
-          this.#awaitedBytes ||= bytes;
+        if (this.#hasEmptyLane(claim) && !claim.waiter?.isGone()) this.#awaitedBytes ||= bytes;
         this.#blocked.add(queue);
         continue;
       }
+      if (hasReleased && this.#hasEmptyLane(claim)) this.#hasAdvanced = true;
       this.#waiting.delete(claim);
       this.#add(claim, bytes);
       granted();
     }
+  }
+
+  #scheduleCheck(): void {
+    this.#nextCheck ??= setTimeout(() => {
+      this.#nextCheck = undefined;
+      this.#rejectStuck();
+      if (this.#waiting.size > 0) this.#scheduleCheck();
+    }, CHECK_MS).unref();
+  }
+
+  #rejectStuck(): void {
+    for (const claim of this.#waiting.keys()) {
+      const isStuck = !this.#hasAdvanced && this.#hasEmptyLane(claim);
+      claim.stuckMs = isStuck ? claim.stuckMs + CHECK_MS : 0;
+      if (claim.stuckMs < bounds.unreadStuckMs) continue;
+      this.#reservationOf(claim).release();
+      claim.waiter?.rejected();
+    }
+    this.#hasAdvanced = false;
+  }
+
+  #hasEmptyLane({ lane }: Claim): boolean {
+    return lane !== undefined && this.#heldBy(lane.name) === 0;
   }
 
   #heldBy(holder: object | string): number {

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
@@ -9,9 +9,10 @@ import { partialNode } from "../node.test-support.js";
 import { Operations } from "../operations.js";
 import { type Origin, RequestClient } from "../origin.js";
 
-const VALUE_BYTES = 100_000;
+const VALUE_BYTES = 300_000;
 /** The number of values that the node's memory holds. */
 const ROOM = 20;
+const STUCK_MS = bounds.unreadStuckMs;
 
 type Read = (origin: Origin, done: (outcome: unknown) => void) => void;
 
@@ -20,12 +21,14 @@ let operations: Operations;
 let limiters: Limiters;
 
 beforeEach(() => {
+  // Only the tests of rejections, which control the clock, let a read wait long enough.
+  vi.spyOn(bounds, "unreadStuckMs", "get").mockReturnValue(Infinity);
   vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(ROOM * VALUE_BYTES);
   state = new TestMachine();
   state.run({ kind: "grant", ttlMs: 1_000, lease: 7, session: false });
   state.run(put("/d/large", new Uint8Array(VALUE_BYTES)));
   state.run(put("/small", new Uint8Array(30_000)));
-  for (let key = 0; key < 200; key++) state.run(put(`/${"k".repeat(500)}${key}`, "", { lease: 7 }));
+  for (let key = 0; key < 600; key++) state.run(put(`/${"k".repeat(500)}${key}`, "", { lease: 7 }));
   limiters = new Limiters({ userRequestsPerSecondMax: 0, userRequestsInFlightMax: 0 }, state);
   operations = new Operations(
     partialNode({
@@ -148,4 +151,58 @@ it("a waiting read whose client has left keeps no memory from later reads", asyn
   expect(await unread([larger])).toHaveLength(0);
   larger.end();
   expect(await unread([call(get, -2)])).toHaveLength(1);
+});
+
+describe("when unread responses fill the budget", () => {
+  const getDocument: Read = (origin, done) => operations.read(origin, range("/document"), done);
+
+  beforeEach(() => {
+    vi.spyOn(bounds, "unreadStuckMs", "get").mockReturnValue(STUCK_MS);
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    state.run(put("/document", new Uint8Array(100_000)));
+  });
+  afterEach(() => void vi.useRealTimers());
+
+  it("documents are still served, also on a connection that a proxy shares with a hung reader", async () => {
+    await unread(calls(100, (at) => call(get, at)));
+    for (const connection of [-1, 0]) {
+      const [served] = await unread([call(getDocument, connection)]);
+      expect(served?.outcome).toMatchObject({ kind: "range" });
+    }
+  });
+
+  it("unread documents are bounded too", async () => {
+    const served = await unread(calls(200, (at) => call(getDocument, at, `user ${at}`)));
+    expect(served.length * 100_000).toBeLessThanOrEqual((1 + bounds.unreadSpareShare) * ROOM * VALUE_BYTES);
+  });
+
+  it("a read is rejected and reported if nobody makes room, although smaller reads complete", async () => {
+    const fleet = calls(ROOM, (at) => call(get, at));
+    const hung = await unread(fleet);
+    for (let step = 0; step < 3; step++) {
+      expect(fleet.at(-1).outcome).toBeUndefined();
+      (await unread([call(getSmall, -1)]))[0].end();
+      await unread(fleet);
+      vi.advanceTimersByTime(STUCK_MS / 3);
+    }
+    expect(fleet.at(-1).outcome).toMatchObject({ code: "OVERLOADED" });
+    expect(limiters.unread.recentlyRejected).toBe(ROOM - hung.length);
+    for (const each of fleet) each.end();
+    vi.advanceTimersByTime(bounds.unreadReportedMs);
+    const { recentlyRejected, rejected, paged } = limiters.unread;
+    expect([recentlyRejected, rejected, paged.usedShare]).toEqual([0, ROOM - hung.length, 0]);
+  });
+
+  it.each([
+    ["a fleet that reads slowly", (at) => at, STUCK_MS / 2],
+    ["one client on a very slow link", () => 0, 5 * STUCK_MS],
+  ])("no read is rejected for %s", async (_who, connectionOf, msPerResponse) => {
+    const fleet = calls(2 * ROOM, (at) => call(get, connectionOf(at)));
+    for (const _ of fleet) {
+      const [first] = await unread(fleet);
+      vi.advanceTimersByTime(msPerResponse);
+      first.end();
+    }
+    for (const { outcome } of fleet) expect(outcome).toMatchObject({ kind: "range" });
+  });
 });

@@ -1,4 +1,5 @@
 import { bounds } from "../../bounds.js";
+import type { Failure } from "../../node/failure.js";
 import { isProblem, type Problem } from "../errors.js";
 import type { Reservation } from "../limits/response-memory.js";
 import type { Client } from "../origin.js";
@@ -7,7 +8,8 @@ import type { ReadPace } from "./read-pace.js";
 /**
  * Returns the function that ends a read. If the node has no memory for the response, it drops the result, and
  * calls `again` as a paced read once that much is reserved. Reading first lets small responses pass, whose
- * size no request tells. `done` must respond synchronously.
+ * size no request tells. A read in an HTTP/1 pipeline waits in the same way for the responses ahead of it.
+ * `done` must respond synchronously.
  */
 export function endWithinMemory<Found extends { readonly kind: string }>(
   pace: Pick<ReadPace, "run">,
@@ -18,16 +20,23 @@ export function endWithinMemory<Found extends { readonly kind: string }>(
 ): (outcome: Found | Problem) => void {
   let reservation: Reservation | undefined;
   let reservedBytes = 0;
-  const granted = (): void => pace.run(again, end, client);
+  const resume = (failure?: Failure): void => {
+    if (failure === undefined) pace.run(again, end, client);
+    else done(failure);
+  };
   const end = (outcome: Found | Problem): void => {
     const bytes = isProblem(outcome) ? 0 : bytesOf(outcome);
     // The reservation is exchanged for one of the real size. A result may have grown a little meanwhile.
     reservation?.release();
     if (bytes > bounds.unreadSmallBytes && client.keepUntilSent !== undefined) {
-      const { limiter, address } = client;
+      const { limiter, address, memory } = client;
+      if (memory?.pipeline?.isQueued === true) {
+        memory.pipeline.whenFirst(resume);
+        return;
+      }
       if (bytes > 2 * reservedBytes && !limiter.hasMemory(address, bytes)) {
         reservedBytes = bytes;
-        reservation = limiter.awaitMemory(address, bytes, granted, () => client.isGone);
+        reservation = limiter.awaitMemory(address, bytes, resume, () => client.isGone);
         return;
       }
       client.keepUntilSent(limiter.takeMemory(address, bytes));

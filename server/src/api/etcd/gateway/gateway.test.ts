@@ -11,6 +11,7 @@ import type { Call } from "../../../operations/calls.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
 import { Audit, type AuditRecord } from "../../../operations/observers/audit.js";
 import { ReadPace } from "../../../operations/reads/read-pace.js";
+import { endWithinMemory } from "../../../operations/reads/within-memory.js";
 import { etcdError } from "../errors.js";
 import { Headers } from "../header.js";
 import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.js";
@@ -143,7 +144,7 @@ it("a response is sent as bytes, so that a slow client holds only one copy of it
   expect(end).toHaveBeenCalledWith(expect.any(Buffer));
 });
 
-it("pipelined requests run concurrently, and only the first in line counts as unread", async () => {
+it("pipelined requests run concurrently, and are answered in order", async () => {
   const clients = [];
   const to = await gatewayWith(
     unary(KV.method.range, open, async (_request, client) => {
@@ -155,7 +156,36 @@ it("pipelined requests run concurrently, and only the first in line counts as un
   to.write(RANGE.replace("Host", "Connection: close\r\nHost"));
   const statuses = (await to.toArray()).join("").match(/(?<=HTTP\/1.1 )\d+/g);
   expect(statuses.join()).toBe(`${"200,404,".repeat(20)}200`);
-  expect(clients.findLastIndex(({ keepUntilSent }) => keepUntilSent)).toBe(0);
+});
+
+it.each([
+  [
+    "paged",
+    (client, done) => {
+      const read = () => end({ kind: "range" });
+      const end = endWithinMemory(new ReadPace(), client, () => 1_000_000, read, done);
+      read();
+    },
+  ],
+  ["unpaged", (client, done) => client.memory.reserve(2_000_000, done)],
+])("a pipelined %s read holds its result only once it is first in line", async (_kind, read) => {
+  let begun = 0;
+  const served = [];
+  const to = await gatewayWith(
+    unary(KV.method.range, open, async (_request, client) => {
+      const place = begun++;
+      if (place === 0) await eventuallyPasses(() => expect(begun).toBe(4));
+      await new Promise((done) => read(client, done));
+      served.push(place);
+      // The third response never ends, so the fourth is still queued when the connection closes.
+      return place === 2 ? new Promise(() => undefined) : create(KV.method.range.output);
+    }),
+  );
+  to.write(RANGE.repeat(4));
+  await eventuallyPasses(() => expect(served.length).toBeGreaterThan(2));
+  expect(served).toEqual([0, 1, 2]);
+  to.destroy();
+  await eventuallyPasses(() => expect(served).toHaveLength(4));
 });
 
 it("a closed connection with pipelined requests leaves no call behind", async () => {

@@ -17,7 +17,7 @@ import { inJson } from "../responses/long-writing.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
 import { Documents, requestOf, responseJson } from "./json.js";
-import { closeWithConnection } from "./pipelined-responses.js";
+import { closeWithConnection, placeInPipeline } from "./pipelined-responses.js";
 import type { Reports } from "./reports.js";
 import { type Line, outputOf, responseLines } from "./response-lines.js";
 import { Routes } from "./routes.js";
@@ -241,8 +241,8 @@ class GatewayAuthorizer {
       limiter,
       () => outputOf(response).destroyed,
       onEnd,
+      placeInPipeline(response),
     );
-    client.isPipelined = response.socket === null;
     return this.serving.begin(needsLeader(request), () => serve({ caller, client }));
   }
 }
