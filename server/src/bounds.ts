@@ -200,8 +200,8 @@ const values = {
   unreadSettledMs: 1_000,
   unreadSettledWeight: 1 / 4,
   /**
-   * Responses of up to this many bytes, such as documents, have a spare budget of this share of the one above.
-   * Clients that hang on larger responses therefore cannot block them.
+   * Responses of up to this many bytes, such as documents, have a spare budget of this share of the one
+   * above. Clients that hang on larger responses therefore cannot block them.
    */
   unreadMediumBytes: 262_144,
   unreadSpareShare: 1 / 4,
@@ -562,6 +562,8 @@ const values = {
   logSegmentBytes: 16_777_216,
   /** Milliseconds between two checks of the free disk space: one system call each. */
   diskSpaceIntervalMs: 1_000,
+  /** Milliseconds between two checks that the log and the state file exist: a few system calls each. */
+  dataFilesIntervalMs: 1_000,
   /**
    * Interval in milliseconds at which a leader that is low on disk space or memory retries transferring
    * leadership.

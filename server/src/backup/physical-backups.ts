@@ -107,6 +107,8 @@ export class PhysicalBackups {
 
   #checkOnDisk(): void {
     const { node, directory } = this.#parts;
+    if (node.stateCopies.lostFile() !== undefined)
+      throw new RequestError("UNAVAILABLE", `${node.name} has lost its state file: ${INSTEAD}`);
     if (existsSync(join(directory, "state.db"))) return;
     throw new RequestError(
       "INVALID_ARGUMENT",

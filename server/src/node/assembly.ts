@@ -7,6 +7,7 @@ import { disownedError } from "../storage/identity/member-advice.js";
 import type { LogStore } from "../storage/log/log-store.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import { isMarkMistaken } from "./bootstrap/mistaken-mark.js";
+import { DataFiles } from "./durability/data-files.js";
 import { DiskStall } from "./durability/disk-stall.js";
 import { LogQueue } from "./durability/log-queue.js";
 import { StateProgress } from "./durability/state-progress.js";
@@ -152,9 +153,14 @@ export function assemble(setting: NodeInputs): NodeAssembly {
   const raft = new Raft(raftConfigOf(options, memberList.applied), log, state.machine.appliedIndex);
   const disk = new DiskSpace({ directory: directory.path, minBytes: options.diskSpaceMinBytes, logger });
   const memory = new MemorySpace({ heap: options.heap, state, logger });
+  const files = new DataFiles({ stores: storage.isVolatile ? [] : [log, state], raft, logger });
+  // A node without its files has no space for entries. So it hands leadership over, and is not given it back.
   const capacity = {
+    get hasLostFiles() {
+      return files.isLost;
+    },
     get isLow() {
-      return disk.isLow || memory.isLow;
+      return disk.isLow || memory.isLow || files.isLost;
     },
   };
   const tracing = tracer === undefined ? undefined : new TracedEntries(tracer);
@@ -162,9 +168,24 @@ export function assemble(setting: NodeInputs): NodeAssembly {
   const roundTrips = new PeerRoundTrips();
   const watches = new WatchHub(state);
   const outbox = new PeerOutbox({ turns, capacity, watches, heldHistory, roundTrips, tracing });
-  const logQueue = new LogQueue({ log, raft, turns, tracing, send: (messages) => outbox.send(messages) });
+  const logQueue = new LogQueue({
+    log,
+    files,
+    raft,
+    turns,
+    tracing,
+    send: (messages) => outbox.send(messages),
+  });
   const stateProgress = new StateProgress({ raft, state, logger, tickMs, electionTimeoutMs });
-  const diskStall = new DiskStall({ raft, stateProgress, memberList, logger, tickMs, electionTimeoutMs });
+  const diskStall = new DiskStall({
+    raft,
+    files,
+    stateProgress,
+    memberList,
+    logger,
+    tickMs,
+    electionTimeoutMs,
+  });
 
   // Mutations and reads.
   const proposals = new Proposals({
@@ -192,12 +213,13 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     applyBarrier,
     unsafeSkipReadIndex,
   });
-  const proposalRoute = new ProposalRoute({ self, raft, proposals, outbox, tracing });
+  const proposalRoute = new ProposalRoute({ self, raft, files, proposals, outbox, tracing });
 
   // Parts that depend on the state machine.
   const leases = new Lessor({
     self,
     raft,
+    files,
     state,
     memberList,
     requests,
@@ -212,7 +234,7 @@ export function assemble(setting: NodeInputs): NodeAssembly {
   agreement.applied({ index: state.machine.appliedIndex, hash: state.machine.hash });
 
   // Membership and leadership.
-  const leadership = new LeaderTracker({ self, raft, memberList, logger });
+  const leadership = new LeaderTracker({ self, raft, files, memberList, logger });
   const leaderlessWatches = new LeaderlessWatches({
     leadership,
     watches,
@@ -229,6 +251,7 @@ export function assemble(setting: NodeInputs): NodeAssembly {
   const administration = new Administration({
     self,
     raft,
+    files,
     memberList,
     timeoutMs,
     appliedIndex: () => state.machine.appliedIndex,
@@ -298,6 +321,7 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     decommission,
     disk,
     diskStall,
+    files,
     leadership,
     leases,
     maintenance,
@@ -319,6 +343,7 @@ export function assemble(setting: NodeInputs): NodeAssembly {
   const events = orderOf(parts);
   const inbox = new PeerInbox({
     raft,
+    files,
     logQueue,
     proposalRoute,
     leases,

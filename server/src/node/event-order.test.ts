@@ -13,6 +13,7 @@ const names = Object.keys({
   decommission: 0,
   disk: 0,
   diskStall: 0,
+  files: 0,
   leadership: 0,
   leases: 0,
   maintenance: 0,

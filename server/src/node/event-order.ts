@@ -1,3 +1,4 @@
+import type { DataFiles } from "./durability/data-files.js";
 import type { DiskStall } from "./durability/disk-stall.js";
 import type { Lessor } from "./leases/lessor.js";
 import type { DiskSpace } from "./maintenance/disk-space.js";
@@ -33,6 +34,7 @@ export interface Parts {
   readonly decommission: Decommission;
   readonly disk: DiskSpace;
   readonly diskStall: DiskStall;
+  readonly files: DataFiles;
   readonly leadership: LeaderTracker;
   readonly leases: Lessor;
   readonly maintenance: Maintenance;
@@ -66,7 +68,7 @@ type Listeners<Event extends keyof PartEvents> = {
 /** Notifies the parts that handle an event, in the order written here. */
 export function orderOf(parts: Parts): PartEvents {
   const { administration, agreement, autopilot, leaderlessWatches, decommission } = parts;
-  const { disk, leadership, leases, maintenance } = parts;
+  const { disk, files, leadership, leases, maintenance } = parts;
   const { membership, memory, preference, proposals, publisher, readiness, reads, revisionWaits } = parts;
   const { diskStall, lowSpace, lowSpaceHandOver, survey, badLinkWarning, watches, applyBarrier } = parts;
 
@@ -128,6 +130,7 @@ export function orderOf(parts: Parts): PartEvents {
     watches,
     disk,
     memory,
+    files,
     diskStall,
     // Must precede `preference`: a leadership transfer for low space is urgent, while one to a
     // higher-priority node can wait.

@@ -54,6 +54,13 @@ export const stopping: Failure = {
   message: "this node is stopping: use another one",
 };
 
+export const filesLost: Failure = {
+  kind: "failure",
+  code: "UNAVAILABLE",
+  message:
+    "this node has lost files of its data directory, and accepts no writes: run `quorate backup create FILE` before you stop it, and read its log",
+};
+
 export const readCancelled: Failure = {
   kind: "failure",
   code: "CANCELLED",

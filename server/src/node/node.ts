@@ -5,7 +5,7 @@ import type { Command, LeaseId, StateMachine } from "../state-machine/index.js";
 import type { Peers } from "../transport/peers.js";
 import { assemble, type NodeAssembly, type NodeInputs } from "./assembly.js";
 import type { Durations } from "./durations.js";
-import { noQuorum, stopping } from "./failure.js";
+import { filesLost, noQuorum, stopping } from "./failure.js";
 import type { Renewed } from "./leases/forwarded-keep-alives.js";
 import type { DiskSpace } from "./maintenance/disk-space.js";
 import type { HeldHistory } from "./maintenance/held-history.js";
@@ -64,7 +64,7 @@ export class Node {
   /** The history that is kept because somebody is still reading it. */
   readonly heldHistory: Pick<HeldHistory, "hold" | "holdForPaging">;
   /** Copies of the state, for physical backups. */
-  readonly stateCopies: Pick<NodeAssembly["state"], "copyTo" | "checkReserve">;
+  readonly stateCopies: Pick<NodeAssembly["state"], "copyTo" | "lostFile" | "checkReserve">;
   /** How long entries wait to be applied, and to become durable in the state. */
   readonly stateProgress: Pick<NodeAssembly["stateProgress"], "applyPendingMs" | "checkpointPendingMs">;
   /** The free space on the disk of the data directory. */
@@ -504,10 +504,16 @@ export class Node {
     return this.#raft.rollback?.kind === "conflict";
   }
 
+  /** Whether the log or the state file was deleted, moved or replaced while this node was running. */
+  get hasLostFiles(): boolean {
+    return this.#parts.files.isLost;
+  }
+
   /** Whether the node can serve: it knows a leader and has caught up with it. */
   get readiness(): ReadinessState {
     if (this.#turns.isStopped) return { ready: false, reason: "stopping" };
     if (this.#waitReason !== undefined) return { ready: false, reason: this.#waitReason };
+    if (this.hasLostFiles) return { ready: false, reason: filesLost.message };
     if (this.hasConflict) return { ready: false, reason: CONFLICT_REASON };
     const { isStalled, isWriterStalled } = this.#parts.stateProgress;
     if (isWriterStalled) return { ready: false, reason: "a write of this node's state has stalled" };

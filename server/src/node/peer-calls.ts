@@ -6,6 +6,7 @@ import type { SnapshotProgress } from "../transport/snapshot-service.js";
 import type { NodeAssembly } from "./assembly.js";
 import { admissionOf } from "./bootstrap/admission.js";
 import { StartCheck } from "./bootstrap/start-check.js";
+import { filesLost } from "./failure.js";
 import type { AdministeredChange } from "./members/administration.js";
 import { Rejections } from "./members/rejections.js";
 import { RollbackReport } from "./members/rollback-report.js";
@@ -76,6 +77,7 @@ export class PeerCalls implements PeerReceiver {
 
   async receiveSnapshot(from: number, piece: SendSnapshotRequest): Promise<SnapshotProgress> {
     if (this.#parts.turns.isStopped) throw new Error("this node is stopping");
+    if (!this.#parts.files.admitsSnapshot()) throw new Error(filesLost.message);
     return await this.#parts.snapshotInstallation.receive(from, piece);
   }
 

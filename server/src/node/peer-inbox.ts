@@ -1,8 +1,9 @@
 import type { PeerMessage } from "@quorate/proto";
 import type { Logger } from "pino";
-import type { Raft } from "../raft/index.js";
+import type { Message, Raft } from "../raft/index.js";
 import { toRaftMessage } from "../transport/peer-codec.js";
 import type { CommitNotices } from "./commit-notices.js";
+import type { DataFiles } from "./durability/data-files.js";
 import type { LogQueue } from "./durability/log-queue.js";
 import type { Lessor } from "./leases/lessor.js";
 import type { HeldHistory } from "./maintenance/held-history.js";
@@ -17,6 +18,7 @@ import type { TracedEntries } from "./traces/traced-entries.js";
 export interface PeerInboxParts {
   readonly raft: Raft;
   readonly logQueue: Pick<LogQueue, "isFull">;
+  readonly files: Pick<DataFiles, "admitted">;
   readonly proposalRoute: ProposalRoute;
   readonly leases: Lessor;
   readonly agreement: StateAgreement;
@@ -48,9 +50,14 @@ export class PeerInbox {
       if (message.case === "propose" || message.case === "readIndex")
         this.#parts.notices.recordRequest(from, performance.now());
       const raftMessage = toRaftMessage(message);
-      if (raftMessage !== undefined) this.#parts.raft.step(from, raftMessage);
-      else this.#receiveOther(from, message);
+      if (raftMessage === undefined) this.#receiveOther(from, message);
+      else this.#receiveOfRaft(from, raftMessage);
     }
+  }
+
+  #receiveOfRaft(from: number, message: Message): void {
+    const admitted = this.#parts.files.admitted(message);
+    if (admitted !== undefined) this.#parts.raft.step(from, admitted);
   }
 
   /** Handles the non-Raft data piggybacked on heartbeats and heartbeat responses. */

@@ -187,6 +187,11 @@ export const metricDefinitions = {
     help: "1 while free disk space is below --disk-space-min-bytes",
     read: ({ node }) => flag(node.disk.isLow),
   },
+  data_files_lost: {
+    type: "gauge",
+    help: "1 while the node's log or state file is missing from its data directory",
+    read: ({ node }) => flag(node.hasLostFiles),
+  },
   memory_low: {
     type: "gauge",
     help: "1 while memory use exceeds 80% of the Node.js heap limit or of the container's memory limit",

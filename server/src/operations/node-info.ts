@@ -24,5 +24,6 @@ export type NodeInfo = Pick<
   | "onStop"
   | "readiness"
   | "hasConflict"
+  | "hasLostFiles"
   | "status"
 > & { readonly watches: Pick<Node["watches"], "count"> };

@@ -12,6 +12,12 @@ export interface StateStorage extends HistoryReader {
   /** The size that a copy would have, if that is known. */
   readonly copyBytes?: number;
 
+  /**
+   * Returns the path of the state's file if it was deleted, moved or replaced since it was opened.
+   * @throws Error if the file system cannot tell.
+   */
+  lostFile?(): string | undefined;
+
   /** The state's metadata; undefined if nothing was written yet. */
   meta(): StateMeta | undefined;
 

@@ -22,7 +22,7 @@ export function checkFreeSpace(directory: string, what: string, bytes: number, r
 
 /**
  * Returns the free bytes on a directory's disk, or undefined if the query fails. A real disk failure is
- * reported by the next write.
+ * reported by the next write, and a deleted directory by `DataFiles`.
  */
 export function freeBytesOf(directory: string): number | undefined {
   try {

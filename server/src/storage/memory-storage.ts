@@ -7,6 +7,7 @@ import { MemoryState } from "./state/memory-state.js";
  * and the state is in memory.
  */
 export const memoryStorage: NodeStorage = {
+  isVolatile: true,
   openLog: ({ logFolder }) => new LogStore(logFolder, { blocks: true }),
   openState: () => new MemoryState(),
 };

@@ -7,6 +7,9 @@ export interface NodeStorage {
   /** Throws if this storage cannot work on this machine. A server calls it before it creates any file. */
   requireSupport?(): void;
 
+  /** Set if the data is not meant to outlive the process, so that losing its files loses nothing. */
+  readonly isVolatile?: boolean;
+
   /**
    * Opens the log of a data directory, which this process then owns until the log is closed.
    * @throws UnusableDataDirectory if another process is using it; CorruptData if the log is corrupt.

@@ -11,6 +11,7 @@ function stalled(self: number, count = 3) {
   const transfer = vi.spyOn(raft, "transferLeadership");
   const progress = { isWriterStalled: false, applyPendingMs: 0 };
   const stall = new DiskStall({
+    files: { isLost: false },
     stateProgress: progress,
     raft,
     memberList: { priorityOf: (id) => id },

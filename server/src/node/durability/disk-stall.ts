@@ -31,6 +31,8 @@ export interface DiskStallParts {
   >;
   readonly memberList: Pick<MemberList, "priorityOf">;
   readonly stateProgress: Pick<StateProgress, "isWriterStalled" | "applyPendingMs">;
+  /** A follower that has lost its files applies no entries either. */
+  readonly files: { readonly isLost: boolean };
   readonly logger: Logger;
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
@@ -61,12 +63,14 @@ export class DiskStall implements Part {
   }
 
   tick(_nowMs: number, ticks = 1): void {
-    const { raft, stateProgress, tickMs, electionTimeoutMs } = this.#parts;
+    const { raft, stateProgress, files, tickMs, electionTimeoutMs } = this.#parts;
     this.#clockMs += ticks * tickMs;
     const lagMs = this.#measure();
     const { isWriterStalled } = stateProgress;
     raft.reportDisk(
-      isWriterStalled || lagMs >= FOLLOWER_LAG_TIMEOUTS * electionTimeoutMs ? "stalled" : "working",
+      files.isLost || isWriterStalled || lagMs >= FOLLOWER_LAG_TIMEOUTS * electionTimeoutMs
+        ? "stalled"
+        : "working",
     );
     if (!isWriterStalled) this.#tried.clear();
     if (!raft.isLeader) return;

@@ -24,6 +24,7 @@ function manual() {
   const sent: Outgoing[] = [];
   const raft = { persisted: vi.fn(), cut: vi.fn() };
   const queue = new LogQueue({
+    files: { explains: () => false },
     log: {
       commit: ({ hardState, entries, cut }, done) => {
         written.push({ hardState, entries: [...entries], cut });

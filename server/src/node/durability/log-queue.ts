@@ -5,12 +5,14 @@ import { Durations } from "../durations.js";
 import type { TracedEntries } from "../traces/traced-entries.js";
 import { during } from "../turn-shares.js";
 import type { Turns } from "../turns.js";
+import type { DataFiles } from "./data-files.js";
 
 /** The dependencies of `LogQueue`. */
 export interface LogQueueParts {
   readonly log: Pick<LogStore, "commit">;
   readonly raft: Pick<Raft, "persisted" | "cut">;
   readonly turns: Pick<Turns, "guardAndSchedule">;
+  readonly files: Pick<DataFiles, "explains">;
   readonly send: (messages: readonly Outgoing[]) => void;
   /** Undefined when tracing is off. */
   readonly tracing?: Pick<TracedEntries, "writing"> | undefined;
@@ -136,6 +138,8 @@ export class LogQueue {
     const beganMs = performance.now();
     const done = (error: unknown): void =>
       turns.guardAndSchedule(() => {
+        // The group stays pending, as on a stalled disk. An exit could destroy the only copy of the data.
+        if (error !== null && this.#parts.files.explains(error)) return;
         if (error !== null) throw error;
         const nowMs = performance.now();
         const tookMs = nowMs - beganMs;

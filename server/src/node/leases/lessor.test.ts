@@ -28,6 +28,7 @@ function leading(
 ): { keeper: Lessor; proposed: Proposed[] } {
   const proposed: Proposed[] = [];
   const keeper = new Lessor({
+    files: { isLost: false },
     self: 1,
     raft: { leader: 1, term: 1, isCaughtUpLeader: true, isConfirmedBy: (_from, term) => term === 1 },
     state: t,

@@ -25,6 +25,8 @@ export interface LessorParts {
   readonly self: number;
   readonly raft: Pick<Raft, "leader" | "term" | "isCaughtUpLeader" | "isConfirmedBy">;
   readonly state: Pick<StateKeeper, "machine">;
+  /** Whether this node has lost its log or its state file. */
+  readonly files: { readonly isLost: boolean };
   readonly memberList: Pick<MemberList, "understands">;
   readonly requests: Pick<Requests, "read" | "proposeOfLeases">;
   readonly revocations: Pick<PendingRevocations, "scan" | "has">;
@@ -264,6 +266,8 @@ export class Lessor implements Part {
     const clock = this.#clock;
     const { self, raft, state, memberList, requests, logger, timeoutMs } = this.#parts;
     this.#renewals.expire(nowMs, timeoutMs);
+    // Every expiry would be rejected, and then found and logged again.
+    if (this.#parts.files.isLost) return;
     const { term } = clock;
     const checkpoints = memberList.understands(CHECKPOINT_FORMAT);
     const { expired, unrenewed } = during("leases", () => clock.tick(nowMs, checkpoints, timeoutMs));

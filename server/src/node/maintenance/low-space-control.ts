@@ -9,7 +9,7 @@ export interface LowSpaceParts {
   readonly self: number;
   readonly raft: Pick<Raft, "configuration" | "isSilent">;
   readonly memberList: Pick<MemberList, "formatOf">;
-  readonly capacity: { readonly isLow: boolean };
+  readonly capacity: { readonly isLow: boolean; readonly hasLostFiles?: boolean };
   readonly logger: Logger;
 }
 
@@ -57,6 +57,8 @@ export class LowSpaceControl implements Part {
    * on the leader.
    */
   stopsGrowth(already: boolean): boolean {
+    // This leader can replicate no limit, and a warning about space would mislead.
+    if (this.#parts.capacity.hasLostFiles) return already;
     const stops = this.#judge() ?? already;
     if (stops !== this.#stopped) {
       const { logger } = this.#parts;

@@ -88,6 +88,7 @@ function asked(change: AdministeredChange, world: Partial<World> = {}) {
     },
   } as unknown as PeerLink;
   const administration = new Administration({
+    files: { isLost: false },
     self,
     raft: raft as unknown as Raft,
     memberList,

@@ -3,7 +3,7 @@ import type { Member, Raft } from "../../raft/index.js";
 import { type AdministeredChange, forwardChange, isNotUnderstood } from "../../transport/administration.js";
 import { isRemoval } from "../../transport/handshake.js";
 import type { PeerLink } from "../../transport/peer-link.js";
-import { changeRejected, type Failure, noQuorum, stopping } from "../failure.js";
+import { changeRejected, type Failure, filesLost, noQuorum, stopping } from "../failure.js";
 import type { Part } from "../part.js";
 import type { ReadCallback } from "../requests/reads.js";
 import { type Decided, fromWire, namedBy, toWire } from "./administration-codec.js";
@@ -23,6 +23,8 @@ export interface AdministrationParts {
   readonly self: number;
   readonly raft: Raft;
   readonly memberList: MemberList;
+  /** Whether this node has lost its log or its state file. */
+  readonly files: { readonly isLost: boolean };
   readonly appliedIndex: () => number;
   /** Calls `done` once this node has applied every write that any node acknowledged before the call. */
   readonly read: (done: ReadCallback) => void;
@@ -146,6 +148,7 @@ export class Administration implements Part {
 
   #decideAsLeader(change: AdministeredChange): Decided | Missing | Failure {
     const { raft, self, memberList, schedule } = this.#parts;
+    if (this.#parts.files.isLost && change.case !== "transfer") return changeRejected(filesLost.message);
     const tooOld = raft.isLeader ? versionProblem(raft, memberList, change) : undefined;
     if (tooOld !== undefined) return tooOld;
     const decision = decide(raft, self, change, (id) => memberList.priorityOf(id));

@@ -29,7 +29,13 @@ function refusing(reason: Reason) {
       if (message.case === "propose") receiver?.proposed(self, message.value);
       else if (message.case === "proposeRejected") receiver?.rejected(message);
     };
-    const route: ProposalRoute = new ProposalRoute({ self, raft, proposals, outbox: { queue } });
+    const route: ProposalRoute = new ProposalRoute({
+      files: { isLost: false },
+      self,
+      raft,
+      proposals,
+      outbox: { queue },
+    });
     const put = (): void => {
       proposals.collect(sessionless({ kind: "revoke", lease: 1 }), (outcome) => outcomes.push(outcome));
       route.propose(0);
@@ -61,7 +67,13 @@ describe("a write during a leadership transfer", () => {
     const raft = { leader: 1, isLed: true, isTransferring: true, propose: () => expect.fail() };
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1_000 });
     const outbox = { queue: (to: number) => sent.push(to) };
-    const route = new ProposalRoute({ self: 1, raft: raft as unknown as Raft, proposals, outbox });
+    const route = new ProposalRoute({
+      files: { isLost: false },
+      self: 1,
+      raft: raft as unknown as Raft,
+      proposals,
+      outbox,
+    });
     route.propose(0);
     proposals.collect(sessionless({ kind: "revoke", lease: 1 }), (outcome) => outcomes.push(outcome));
     return { sent, outcomes, raft, route };

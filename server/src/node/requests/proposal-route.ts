@@ -1,7 +1,7 @@
 import type { PeerMessage, Propose } from "@quorate/proto";
 import { decodeBatch } from "../../codec/command-codec.js";
 import type { Proposal, Raft } from "../../raft/index.js";
-import { type Failure, handingOver, leaderOverloaded, noQuorum } from "../failure.js";
+import { type Failure, filesLost, handingOver, leaderOverloaded, noQuorum } from "../failure.js";
 import type { PeerOutbox } from "../peer-outbox.js";
 import { type TracedEntries, tracesOf } from "../traces/traced-entries.js";
 import { HeldProposals } from "./held-proposals.js";
@@ -21,6 +21,8 @@ export interface ProposalRouteParts {
   readonly self: number;
   readonly raft: Raft;
   readonly proposals: Proposals;
+  /** Whether this node has lost its log or its state file. */
+  readonly files: { readonly isLost: boolean };
   readonly outbox: Pick<PeerOutbox, "queue">;
   /** Undefined when tracing is off. */
   readonly tracing?: TracedEntries | undefined;
@@ -50,7 +52,9 @@ export class ProposalRoute {
     const batches = proposals.takeBatches(nowMs);
     // Treat a leader that does not receive this node's messages as absent.
     const leader = raft.isLed ? raft.leader : 0;
-    if (leader === this.#parts.self) {
+    if (this.#parts.files.isLost) {
+      for (const { id } of batches) proposals.fail(id, filesLost);
+    } else if (leader === this.#parts.self) {
       for (const { id, bytes, ofLeases, traces } of batches) {
         const proposal = raft.propose(bytes, ofLeases);
         if (!proposal.accepted) proposals.fail(id, failureOf(proposal.reason));
@@ -99,7 +103,9 @@ export class ProposalRoute {
 
   #proposeFor(from: number, { batches, traces }: Pick<Propose, "batches" | "traces">): void {
     for (const [at, bytes] of batches.entries()) {
-      const proposal = this.#parts.raft.propose(bytes);
+      const proposal: Proposal = this.#parts.files.isLost
+        ? { accepted: false, reason: "notLeader" }
+        : this.#parts.raft.propose(bytes);
       if (proposal.accepted) {
         if (traces !== undefined && at === 0) this.#parts.tracing?.appendedFor(proposal.index, traces);
         continue;

@@ -114,6 +114,11 @@ export class StateKeeper implements HistoryReader {
     return this.#flusher;
   }
 
+  /** See {@link StateStorage.lostFile}. */
+  lostFile(): string | undefined {
+    return this.#store.lostFile?.();
+  }
+
   get inlineValueBytesMax(): number | undefined {
     return this.#store.inlineValueBytesMax;
   }

@@ -185,6 +185,14 @@ export class LogStore implements LogStorage {
     if (change.cut !== undefined) this.#drop();
   }
 
+  /**
+   * Returns the path of a segment that the next start would need, and would not find.
+   * @throws Error if the file system cannot tell.
+   */
+  lostFile(): string | undefined {
+    return this.#writer.lostFile();
+  }
+
   /** Total data size of all entries in the log, in bytes. */
   get bytes(): number {
     return this.#image.entries.dataBytes;

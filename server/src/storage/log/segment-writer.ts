@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { HardState, LogEntry, LogPosition } from "../../raft/index.js";
 import { syncDirectory } from "../durable-file.js";
+import { FilePresence } from "../file-presence.js";
 import { type DiskWork, runBlocking } from "./disk-work.js";
 import { GroupWriter } from "./group.js";
 import { SALT_BYTES, SECTOR_BYTES } from "./group-header.js";
@@ -53,6 +54,7 @@ export class SegmentWriter {
   readonly #salt: string;
   #sequence: number;
   #file: SegmentFile;
+  #presence: FilePresence;
   /** The size of the current segment, and the offset of its next group. */
   #bytes: number;
   #offset: number;
@@ -81,6 +83,7 @@ export class SegmentWriter {
     this.#salt = end.salt;
     this.#sequence = end.sequence;
     this.#file = end.file;
+    this.#presence = new FilePresence(folder.file(end.file.number));
     this.#bytes = end.bytes;
     this.#offset = end.offset;
     this.#first = end.first;
@@ -168,8 +171,10 @@ export class SegmentWriter {
     const number = this.#file.number + 1;
     const nextBytes = yield* this.#supply.taking(number, CHECKPOINT_BYTES + extent + END_BYTES);
     yield* this.#puttingSmall({ kind: "end", nextBytes });
+    const next = new SegmentFile(this.#folder, number, "r+");
     this.#file.close();
-    this.#file = new SegmentFile(this.#folder, number, "r+");
+    this.#file = next;
+    this.#presence = new FilePresence(this.#folder.file(number));
     this.#bytes = nextBytes;
     this.#offset = 0;
     yield* this.#beginning(checkpoint, isReset);
@@ -203,6 +208,17 @@ export class SegmentWriter {
   get needed(): number {
     const { start, entries } = this.image;
     return entries.last > start.index ? entries.segment(start.index + 1) : this.#file.number;
+  }
+
+  /** See `LogStore.lostFile`. */
+  lostFile(): string | undefined {
+    const newest = this.#presence.lostFile();
+    if (newest !== undefined || this.needed === this.#file.number) return newest;
+    const present = new Set(this.#folder.numbers);
+    for (let number = this.needed; number < this.#file.number; number += 1) {
+      if (!present.has(number)) return this.#folder.file(number);
+    }
+    return undefined;
   }
 
   /** Removes the segments that are not needed. */

@@ -3,6 +3,7 @@ import type { StateDelta, StateMeta } from "../../state-machine/state-image.js";
 import type { StateStorage } from "../../state-machine/state-storage.js";
 import type { Steps } from "../../state-machine/steps.js";
 import { replaceDatabase } from "../database-files.js";
+import { FilePresence } from "../file-presence.js";
 import { checkFreeSpace } from "../free-space.js";
 import { partsOf } from "./delta-parts.js";
 import { StateReader } from "./state-reader.js";
@@ -16,6 +17,7 @@ import type { DeltaPart } from "./state-writer.js";
  * each copy has a thread of its own. In SQLite's WAL mode, none of them waits for another.
  */
 export class ThreadedState extends StateReader implements StateStorage {
+  readonly #presence = new FilePresence(this.file);
   readonly #writer = new StateThread(this.file);
   readonly #copiers = new Set<StateThread>();
 
@@ -61,11 +63,17 @@ export class ThreadedState extends StateReader implements StateStorage {
     return this.#writer.call("verify", undefined);
   }
 
+  lostFile(): string | undefined {
+    return this.#presence.lostFile();
+  }
+
   get copyBytes(): number {
     return this.reading(() => sizeOf(this.db).usedBytes);
   }
 
   async backup(file: string, reserveBytes = 0): Promise<StateMeta | undefined> {
+    // The copier opens the file by its path, and would report another file as corruption.
+    if (this.lostFile() !== undefined) throw new Error(`${this.file} was deleted, moved or replaced`);
     checkFreeSpace(dirname(file), "a copy of the state", this.copyBytes, reserveBytes);
     const copier = new StateThread(this.file);
     this.#copiers.add(copier);

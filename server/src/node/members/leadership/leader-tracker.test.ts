@@ -9,6 +9,7 @@ it("logs the start and end of a follower's disk stall, and neither as a change o
   const { raft } = network.node(2);
   const lines: string[] = [];
   const tracker = new LeaderTracker({
+    files: { isLost: false },
     self: 2,
     raft,
     memberList: { nameOf: (id) => `n${id}`, clientEndpointOf: () => "", clientEndpoints: () => [] },

@@ -1,5 +1,6 @@
 import type { Logger } from "pino";
 import type { ElectionCause, Raft } from "../../../raft/index.js";
+import { filesLost } from "../../failure.js";
 import type { Part } from "../../part.js";
 import type { MemberList } from "../member-list.js";
 
@@ -9,6 +10,8 @@ export interface LeaderTrackerParts {
   readonly self: number;
   readonly raft: Raft;
   readonly memberList: Pick<MemberList, "nameOf" | "clientEndpointOf" | "clientEndpoints">;
+  /** Whether this node has lost its log or its state file. */
+  readonly files: { readonly isLost: boolean };
   readonly logger: Logger;
 }
 
@@ -128,7 +131,8 @@ export class LeaderTracker implements Part {
     const facts = { term, leader: name, self: leader === this.#parts.self };
     // Check the disk first: a node that cannot sync a new term does not respond, so it also loses contact
     // with the leader.
-    if (isDiskStalled) this.#parts.logger.warn(facts, DISK_STALLED);
+    if (isDiskStalled)
+      this.#parts.logger.warn(facts, this.#parts.files.isLost ? filesLost.message : DISK_STALLED);
     else if (isContactLost) this.#parts.logger.warn(facts, "this node's messages do not reach the leader");
     else if (isStalled) this.#parts.logger.warn(facts, "the leader's log entries do not reach this node");
     else if (isNewLeadership) this.#parts.logger.info({ ...facts, reason }, "leadership changed");

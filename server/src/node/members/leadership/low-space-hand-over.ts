@@ -10,7 +10,7 @@ export interface LowSpaceHandOverParts {
   readonly raft: Pick<Raft, "configuration" | "isCaughtUpLeader" | "followers" | "transferLeadership">;
   readonly memberList: Pick<MemberList, "priorityOf">;
   /** This node's disk and memory. */
-  readonly capacity: { readonly isLow: boolean };
+  readonly capacity: { readonly isLow: boolean; readonly hasLostFiles?: boolean };
   /** Whether a follower has reported enough free space. */
   readonly hasSpace: (id: number) => boolean;
   readonly logger: Logger;
@@ -41,7 +41,9 @@ export class LowSpaceHandOver implements Part {
     this.#nextMs = nowMs + bounds.diskSpaceHandOverMs;
     logger.warn(
       { peer: successor },
-      "low on disk space or memory: handing leadership over to a node that has enough",
+      capacity.hasLostFiles
+        ? "files of the data directory are lost: handing leadership over"
+        : "low on disk space or memory: handing leadership over to a node that has enough",
     );
   }
 }

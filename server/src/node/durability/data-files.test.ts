@@ -1,0 +1,105 @@
+import { cpSync, mkdtempSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { LogStore } from "../../storage/log/log-store.js";
+import { DataFiles } from "./data-files.js";
+
+let root: string;
+let folder: string;
+let log: LogStore;
+let files: DataFiles;
+let nowMs = 0;
+
+const entry = (index: number, kind = "commands") => ({ index, term: 1, kind, data: new Uint8Array(5_000) });
+
+beforeEach(async () => {
+  root = mkdtempSync(join(tmpdir(), "quorate-files-"));
+  folder = join(root, "log");
+  log = new LogStore(folder, { segmentBytes: 16_384 });
+  for (let index = 1; index <= 7; index++) log.write(undefined, [entry(index)]);
+  await log.idle;
+  const logger = { error: vi.fn(), info: vi.fn() };
+  files = new DataFiles({ stores: [log], raft: { status: () => ({ lastIndex: 7 }) }, logger });
+});
+
+afterEach(async () => {
+  log.close();
+  await log.idle;
+  rmSync(root, { recursive: true });
+});
+
+function isLostAfter(checks: number): boolean {
+  for (let check = 0; check < checks; check++) {
+    nowMs += bounds.dataFilesIntervalMs;
+    files.tick(nowMs);
+  }
+  return files.isLost;
+}
+
+const moveAway = () => renameSync(folder, join(root, "moved"));
+const moveBack = () => renameSync(join(root, "moved"), folder);
+
+it.each([
+  ["was deleted", () => rmSync(folder, { recursive: true })],
+  ["lacks an older segment", () => rmSync(join(folder, readdirSync(folder).sort()[0]))],
+  [
+    "was replaced with a copy",
+    () => {
+      moveAway();
+      cpSync(join(root, "moved"), folder, { recursive: true });
+    },
+  ],
+])("notices a log that %s", (_what, lose) => {
+  expect(isLostAfter(2)).toBe(false);
+  lose();
+  expect(isLostAfter(2)).toBe(true);
+});
+
+it("compaction and a snapshot lose no file", () => {
+  log.cutTo(6);
+  expect(isLostAfter(2)).toBe(false);
+  log.reset({ index: 100, term: 1 });
+  expect(isLostAfter(2)).toBe(false);
+});
+
+it("a file that is missing for one check is not lost, and one that returns is no longer lost", () => {
+  for (const checks of [1, 1, 2]) {
+    moveAway();
+    expect(isLostAfter(checks)).toBe(checks === 2);
+    moveBack();
+    expect(isLostAfter(1)).toBe(false);
+  }
+});
+
+it("another error of the file system is not a loss", () => {
+  moveAway();
+  symlinkSync(folder, folder);
+  expect(() => log.lostFile()).toThrow("ELOOP");
+  expect(isLostAfter(5)).toBe(false);
+});
+
+it("a failed write is fatal only while the files exist", () => {
+  const error = new Error("the write failed");
+  expect(files.explains(error)).toBe(false);
+  moveAway();
+  expect([files.explains(error), files.isLost]).toEqual([true, true]);
+  moveBack();
+  expect(() => isLostAfter(1)).toThrow(error);
+});
+
+const append = (commitIndex: number, ...entries) => ({ kind: "appendEntries", commitIndex, entries });
+
+it.each([
+  ["commit without it", () => files.admitted(append(8, entry(8)))],
+  ["send it a snapshot", () => files.admitsSnapshot()],
+])("a node without files takes only empty entries, and nothing once the others %s", (_what, receive) => {
+  moveAway();
+  isLostAfter(2);
+  expect(files.admitted(append(7, entry(8)))).toBeUndefined();
+  expect(files.admitted(append(7, entry(8, "noop"), entry(9))).entries).toHaveLength(1);
+  expect(files.admitted({ kind: "heartbeat" })).toBeDefined();
+  expect(receive()).toBeFalsy();
+  expect(files.admitted({ kind: "heartbeat" })).toBeUndefined();
+});
