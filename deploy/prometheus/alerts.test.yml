@@ -161,6 +161,48 @@ tests:
               summary: The log of n3 has waited 2m 0s for its disk
               description: "The node is running, but acknowledges no writes: `quorate runbook slow-disk`"
 
+  - name: a node that has lost files of its data directory
+    interval: 1m
+    input_series:
+      - { series: 'quorate_data_files_lost{job="q", instance="n3"}', values: 0 0 1 1 }
+    alert_rule_test:
+      - { alertname: QuorateDataFilesLost, eval_time: 1m }
+      - alertname: QuorateDataFilesLost
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { job: q, instance: n3, severity: critical }
+            exp_annotations:
+              summary: n3 has lost files of its data directory
+              description: "It acknowledges no writes. Take a backup before you stop it: `quorate runbook damaged-data-directory`"
+
+  - name: a node that rejects large reads
+    interval: 1m
+    input_series:
+      - { series: 'quorate_response_memory_rejections_total{job="q", instance="n3"}', values: 0 0 1 1 }
+    alert_rule_test:
+      - { alertname: QuorateUnreadResponses, eval_time: 1m }
+      - alertname: QuorateUnreadResponses
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { job: q, instance: n3, severity: warning }
+            exp_annotations:
+              summary: n3 rejects large reads
+              description: "Unread responses fill its memory for them. Look for hung or very slow clients that read large values."
+
+  - name: a node that drops log lines
+    interval: 1m
+    input_series:
+      - { series: 'quorate_log_lines_dropped_total{job="q", instance="n3"}', values: 0 0 1 1 }
+    alert_rule_test:
+      - { alertname: QuorateLogLinesDropped, eval_time: 1m }
+      - alertname: QuorateLogLinesDropped
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { job: q, instance: n3, severity: warning }
+            exp_annotations:
+              summary: n3 drops log lines
+              description: "Check the container runtime, journal or disk that receives its stderr."
+
   - name: a state that is not written
     interval: 1m
     input_series:

@@ -97,6 +97,24 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full"
           description: "The node gives up leadership. Free space on the disk of its data directory: `quorate runbook full-disk`"
+      - alert: QuorateDataFilesLost
+        expr: quorate_data_files_lost == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has lost files of its data directory"
+          description: "It acknowledges no writes. Take a backup before you stop it: `quorate runbook damaged-data-directory`"
+      - alert: QuorateUnreadResponses
+        expr: increase(quorate_response_memory_rejections_total[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} rejects large reads"
+          description: "Unread responses fill its memory for them. Look for hung or very slow clients that read large values."
+      - alert: QuorateLogLinesDropped
+        expr: increase(quorate_log_lines_dropped_total[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines"
+          description: "Check the container runtime, journal or disk that receives its stderr."
       - alert: QuorateBackupFails
         expr: sum by (job, namespace) (increase(quorate_backup_failures_total[15m])) > 3
         labels: { severity: warning }

@@ -72,7 +72,8 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
   const isLed = leadership.state === "led";
   const [waiting, joined] = [reachable.filter(isWaiting), reachable.filter((node) => !isWaiting(node))];
   const conflicting = joined.filter(({ status }) => status?.conflicting === true);
-  const others = joined.filter((node) => !conflicting.includes(node));
+  // A node without its files has a finding of its own, and does not count as working.
+  const others = joined.filter((node) => !conflicting.includes(node) && node.status?.filesLost !== true);
   const cutOff = isLed ? others.filter(({ status }) => status?.leaderId === undefined) : [];
   const connected = others.filter(
     (node) => !cutOff.includes(node) && node.status?.unheard !== true && node.status?.stalled !== true,

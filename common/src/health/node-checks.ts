@@ -49,17 +49,29 @@ export const exposedConsole: NodeFinding = {
   advice: "Start the node with --console off or --http-tls-ca, or run `quorate auth enable`.",
 };
 
+/** The finding for a node whose log or state file has disappeared while it runs. */
+export const lostFiles: NodeFinding = {
+  severity: "wrong",
+  check: "disk",
+  problem: "files of its data directory were deleted, moved or replaced, so it acknowledges no writes",
+  advice:
+    "Run `quorate backup create FILE` before you stop it, since it may have the only copy. Then see `quorate runbook damaged-data-directory`.",
+};
+
 /** Checks each node. */
 export function nodeFindings({ nodes }: ClusterSurvey): Finding[] {
   const found = nodes.flatMap((node) => {
     const { report, status } = node;
     if (status === undefined) return [];
     const problems = diskAndMemory(report, status);
+    if (status.filesLost === true) problems.push(lostFiles);
     if (report !== undefined)
       problems.push(
         ...certificates(report),
         ...tlsFiles(report, nodes),
         ...auditLog(report),
+        ...droppedLogLines(report.logLinesDropped),
+        ...rejectedReads(report.readsWithoutMemory),
         ...(report.consoleExposed === true ? [exposedConsole] : []),
         ...slowDisk(report),
         ...stalledState(report),
@@ -130,6 +142,24 @@ function auditLog({ auditRecordsLost: lost }: ReportInfo): NodeFinding[] {
   const advice =
     "Search the node's log for `audit records are lost` to find the cause. The node resumes writing once the cause is fixed.";
   return [{ severity: "wrong", check: "disk", problem, advice }];
+}
+
+/** Reports the lines that a node could not log, if any. */
+export function droppedLogLines(lines = 0): NodeFinding[] {
+  if (lines === 0) return [];
+  const problem = `it has dropped ${count(lines, "log line")}, because its stderr was not read or not writable`;
+  const advice =
+    "Check the container runtime, journal or disk that receives its log. The node keeps serving.";
+  return [{ severity: "risky", check: "log output", problem, advice }];
+}
+
+/** Reports the reads that a node rejected for lack of response memory, if any. */
+export function rejectedReads(reads = 0): NodeFinding[] {
+  if (reads === 0) return [];
+  const problem = `it has rejected ${count(reads, "large read")}, because unread responses filled its memory for them`;
+  const advice =
+    "Look for hung or very slow clients that read large values; the node resets hung ones after a minute. A higher heap limit (--max-old-space-size), up to 2 GiB, makes more room.";
+  return [{ severity: "wrong", check: "responses", problem, advice }];
 }
 
 function certificates({ certificates: shown, time }: ReportInfo): NodeFinding[] {

@@ -28,6 +28,7 @@ export interface StatusInfo {
   readonly stalled?: boolean;
   readonly unreadyReason?: string | undefined;
   readonly conflicting?: boolean;
+  readonly filesLost?: boolean;
   readonly diskLow: boolean;
   readonly memoryLow: boolean;
 }
@@ -45,6 +46,8 @@ export interface ReportInfo {
   readonly clientWatches: number;
   readonly clientWatchesMax: number;
   readonly auditRecordsLost?: number | undefined;
+  readonly readsWithoutMemory?: number | undefined;
+  readonly logLinesDropped?: number | undefined;
   readonly consoleExposed?: boolean | undefined;
   readonly certificates: readonly {
     readonly port: string;

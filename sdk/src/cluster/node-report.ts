@@ -75,6 +75,10 @@ export interface NodeReport {
   readonly retainedResultBytesMax?: number;
   /** The number of audit records lost since the node last wrote one successfully; absent if none. */
   readonly auditRecordsLost?: number;
+  /** Reads rejected because unread responses filled their memory; absent after five minutes without one. */
+  readonly readsWithoutMemory?: number;
+  /** The number of log lines dropped since the node's log output last caught up; absent if none. */
+  readonly logLinesDropped?: number;
   /** True if its console serves keys to other machines without authentication; otherwise absent. */
   readonly consoleExposed?: boolean;
   /** Its certificates, by port: client, peer or http. */
@@ -161,6 +165,10 @@ export function nodeReport(response: ReportResponse): NodeReport {
     ...(response.auditRecordsLost === undefined
       ? {}
       : { auditRecordsLost: Number(response.auditRecordsLost) }),
+    ...(response.readsWithoutMemory !== undefined && {
+      readsWithoutMemory: Number(response.readsWithoutMemory),
+    }),
+    ...(response.logLinesDropped !== undefined && { logLinesDropped: Number(response.logLinesDropped) }),
     certificates: response.certificates.map(
       ({ port, expiresMs, foreignRevocationLists, revoked, filesProblem }) => ({
         port,

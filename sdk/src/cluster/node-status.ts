@@ -58,6 +58,8 @@ export interface NodeStatus {
    * run on older copies of their data.
    */
   readonly conflicting?: boolean;
+  /** True if its log or state file was deleted, moved or replaced, so that it acknowledges no writes. */
+  readonly filesLost?: boolean;
   /** The disk of its data directory is almost full. Free some space, or puts will soon be rejected. */
   readonly diskLow: boolean;
   /** The process is close to its memory limit. As with a full disk, puts will soon be rejected. */
@@ -102,6 +104,7 @@ export function nodeStatus(response: StatusResponse): NodeStatus {
     unheard: response.unheard,
     stalled: response.stalled,
     ...(response.unreadyReason === "" ? {} : { unreadyReason: response.unreadyReason }),
+    ...(response.filesLost === true ? { filesLost: true } : {}),
     ...(response.conflicting ? { conflicting: true } : {}),
     diskLow: response.diskLow,
     memoryLow: response.memoryLow,

@@ -42,6 +42,8 @@ it.each<[string, Report]>([
   ["risky space n1", { spaceBytes: "900", spaceBytesMax: "1000" }],
   ["risky disk n1", { diskFreeBytes: "1610612736", diskMinBytes: "1073741824" }],
   ["wrong disk n1", { auditRecordsLost: "3" }],
+  ["wrong responses n1", { readsWithoutMemory: "3" }],
+  ["risky log output n1", { logLinesDropped: "3" }],
   ["risky memory n1", { heapShare: 720 }],
   ["risky watches n1", { clientWatches: "90", clientWatchesMax: "100" }],
   [

@@ -4,7 +4,14 @@ import { isIP } from "node:net";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { certificateExpiry } from "@quorate/common/health/certificate-checks";
 import type { Finding, Severity } from "@quorate/common/health/finding";
-import { blockedEventLoop, diskAndMemory, exposedConsole } from "@quorate/common/health/node-checks";
+import {
+  blockedEventLoop,
+  diskAndMemory,
+  droppedLogLines,
+  exposedConsole,
+  lostFiles,
+  rejectedReads,
+} from "@quorate/common/health/node-checks";
 import type { TlsOptions } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -64,6 +71,14 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
   const [diskLow, memoryLow] = [metric("quorate_disk_low") === 1, metric("quorate_memory_low") === 1];
   const problems = diskAndMemory(undefined, { diskLow, memoryLow });
   if (metric("quorate_console_exposed") === 1) problems.push(exposedConsole);
+  if (metric("quorate_data_files_lost") === 1) problems.push(lostFiles);
+  // Only notes, because a counter does not tell whether the condition has passed. Older nodes have neither.
+  const sinceStart = [
+    ...rejectedReads(metric("quorate_response_memory_rejections_total") || 0),
+    ...droppedLogLines(metric("quorate_log_lines_dropped_total") || 0),
+  ];
+  for (const each of sinceStart)
+    problems.push({ ...each, severity: "note", problem: `since its start, ${each.problem}` });
   for (const [, port = "", left] of metrics.text.matchAll(
     /^quorate_certificate_expiry_seconds\{port="(\w+)"\} (.*)$/gm,
   )) {

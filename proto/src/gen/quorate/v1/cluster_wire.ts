@@ -209,6 +209,9 @@ export function readStatusRequest(r: WireReader, end: number): StatusRequest {
 
 export function writeStatusResponse(w: WireWriter, m: Written<StatusResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.filesLost !== undefined) {
+    w.bool(m.filesLost, 208);
+  }
   if (m.conflicting !== false) {
     w.bool(m.conflicting, 200);
   }
@@ -391,6 +394,9 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
         break;
       case 200:
         m.conflicting = r.bool();
+        break;
+      case 208:
+        m.filesLost = r.bool();
         break;
       default:
         r.leave();
@@ -932,6 +938,12 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 
 export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.logLinesDropped !== undefined) {
+    w.int64(m.logLinesDropped, 272);
+  }
+  if (m.readsWithoutMemory !== undefined) {
+    w.int64(m.readsWithoutMemory, 264);
+  }
   if (m.retainedResultBytesMax !== undefined) {
     w.int64(m.retainedResultBytesMax, 256);
   }
@@ -1173,6 +1185,12 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
         break;
       case 256:
         m.retainedResultBytesMax = r.int64();
+        break;
+      case 264:
+        m.readsWithoutMemory = r.int64();
+        break;
+      case 272:
+        m.logLinesDropped = r.int64();
         break;
       default:
         r.leave();

@@ -170,6 +170,7 @@ export function statusOf(
     stalled: raft.stalled,
     unreadyReason: readiness.ready ? "" : readiness.reason,
     conflicting: node.hasConflict,
+    ...(node.hasLostFiles ? { filesLost: true } : {}),
     revision: BigInt(view.revision),
     compactedRevision: BigInt(view.compactedRevision),
     appliedIndex: BigInt(view.appliedIndex),

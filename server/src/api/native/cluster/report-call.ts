@@ -34,6 +34,9 @@ export interface Reported {
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
   /** Undefined if there is no audit log. */
   readonly auditSink?: { readonly lost?: number } | undefined;
+  /** Undefined if the node writes no log. */
+  readonly logOutput?: { readonly droppedInOutage: number } | undefined;
+  readonly unread: { readonly recentlyRejected: number };
   /** Whether the console serves keys to other machines without authentication. */
   readonly isConsoleExposed: () => boolean;
   /** Returns the status of a port's TLS files. */
@@ -72,6 +75,7 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
     bounds.reportedSubtreesMax,
   );
   const { heapShare } = memory;
+  const { unread, logOutput } = reported;
   return {
     timeMs: BigInt(Date.now()),
     uptimeMs: uint(process.uptime() * 1_000),
@@ -97,6 +101,8 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
       ...reported.filesOf(port),
     })),
     ...(reported.auditSink?.lost ? { auditRecordsLost: uint(reported.auditSink.lost) } : {}),
+    ...(logOutput?.droppedInOutage ? { logLinesDropped: uint(logOutput.droppedInOutage) } : {}),
+    ...(unread.recentlyRejected > 0 ? { readsWithoutMemory: uint(unread.recentlyRejected) } : {}),
     ...(reported.isConsoleExposed() ? { consoleExposed: true } : {}),
     ...(backups === undefined ? {} : { backups: backupsReport(backups.report) }),
     operations: [...operations.counts].map(([name, count]) => {
