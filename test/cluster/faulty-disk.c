@@ -66,6 +66,10 @@ ssize_t pwrite64(int descriptor, const void *bytes, size_t length, off64_t at) {
   return -1;
 }
 
+// Some builds of libuv, such as conda-forge's, call these instead.
+ssize_t pread(int descriptor, void *bytes, size_t length, off_t at) { return pread64(descriptor, bytes, length, at); }
+ssize_t pwrite(int descriptor, const void *bytes, size_t length, off_t at) { return pwrite64(descriptor, bytes, length, at); }
+
 // Renames and removals count as durable at once, which is the worst case for data that is not synced.
 int unlink(const char *path) {
   char synced[PATH_BYTES];
