@@ -3,6 +3,7 @@ import { connect, type Quorate } from "@quorate/sdk";
 import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { eventually, eventuallyPasses } from "../eventually.js";
+import { collectWarnings } from "../warnings.js";
 
 const patient = { requestTimeoutMs: 60_000, sessionTtlMs: 120_000 };
 const billing = { application: "billing", host: hostname(), pid: process.pid };
@@ -80,21 +81,18 @@ it("every kind of wait explains its timeout", async () => {
   );
 });
 
-it("who shows the whole lock for the key of a permit or write lock, but not for a mutex of such a name", async () => {
-  const counts = async (key: string) => {
-    const { holders, waiters } = await other.who(key);
-    return [holders.length, waiters.length];
-  };
-  const [permit] = await Promise.all([1, 2, 3].map(() => holder.semaphore("/pool", 3)));
-  expect(await counts(permit.key)).toEqual([3, 0]);
-  const [reader] = await Promise.all([holder.readLock("/book"), holder.readLock("/book")]);
-  await new Promise((onWait) => holder.writeLock("/book", { onWait }).catch(() => undefined));
-  for (const key of [reader.key, "/book/write"]) expect(await counts(key)).toEqual([2, 1]);
-  for (const key of ["/jobs/read", "/tasks/write", "/game/turn"]) {
-    await holder.lock(key);
+it("who shows a mutex that is named like an inner queue, and warns once that it may be one", async () => {
+  const { codes, messages } = collectWarnings();
+  await holder.writeLock("/book/read");
+  await other.who("/book/read");
+  expect(codes()).toEqual([]);
+  for (const key of ["/jobs/held", "/jobs/read", "/jobs/write", "/jobs/turn"]) {
+    const { token } = await holder.lock(key);
     await new Promise((onWait) => holder.lock(key, { onWait }).catch(() => undefined));
-    expect(await counts(key)).toEqual([1, 1]);
+    expect(await other.who(key)).toMatchObject({ holders: [{ token }], waiters: [{ state: "waits" }] });
   }
+  expect(codes()).toEqual(["QUORATE_AMBIGUOUS_LOCK_KEY"]);
+  expect(messages()[0]).toContain("the semaphore /jobs,");
 });
 
 it("an etcd client that holds the lock is found behind a long queue", async () => {

@@ -89,7 +89,7 @@ export async function withTimes<Each extends Contender>(
 }
 
 /** A rejection handler that rethrows every error except those with this code. */
-export function unless(code: string): (error: unknown) => undefined {
+function unless(code: string): (error: unknown) => undefined {
   return (error) => {
     if (error instanceof Error && "code" in error && error.code === code) return undefined;
     throw error;

@@ -1,7 +1,7 @@
 // Who holds and who waits for a lock, for the SDK's `who`, its timeouts and the command line.
 
 import type { QueuedEntry, QueueKind } from "./lock-queues.js";
-import { holdersAmong, innerQueues, isInQueue, queuePositionOf } from "./lock-queues.js";
+import { holdersAmong, innerQueues, isInQueue, queueAt, queuePositionOf } from "./lock-queues.js";
 
 /** Keys in each page of a queue. */
 const PAGE_NODES = 1_000;
@@ -103,6 +103,17 @@ export async function readContenders<Entry extends ContenderEntry>(
   await read(key);
   await Promise.all(innerQueues.map((queue) => read(`${key}/${queue}`)));
   return { contenders: contendersOf(key, entries), revision };
+}
+
+/**
+ * A warning if the contenders of `key` may be those of an inner queue. The entries of a mutex named
+ * `/jobs/read` look exactly like those of the readers of `/jobs`, so only the caller knows which they are.
+ */
+export function innerQueueWarning(key: string, contenders: readonly Contender[]): string | undefined {
+  const outer = queueAt(key);
+  if (outer.kind === "exclusive" || !contenders.some(({ kind }) => kind === "exclusive")) return undefined;
+  const kind = outer.kind === "read" || outer.kind === "write" ? "read-write lock" : "semaphore";
+  return `${key} is treated as a mutex or election; if it belongs to the ${kind} ${outer.key}, specify that key to get the right holders`;
 }
 
 /** A serializable read may be served by another node that has not reached this revision yet. */

@@ -1,4 +1,4 @@
-import { type Contender, readContenders } from "@quorate/common/recipes/lock-contenders";
+import { type Contender, innerQueueWarning, readContenders } from "@quorate/common/recipes/lock-contenders";
 import { detachedRemainingMs, holderRelease, revokeIfEmpty } from "@quorate/common/recipes/lock-holders";
 import type { Quorate } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
@@ -41,6 +41,8 @@ export const unlock = defineCommand({
     const key = await lockKeyOf(argv.key, context);
     const changed = await withClient(context, { session: "brief" }, async (client) => {
       const { contenders } = await readContenders(client, key, {});
+      const warning = innerQueueWarning(key, contenders);
+      if (warning !== undefined) context.terminal.error(`quorate: warning: ${warning}`);
       const holders = chosen(key, contenders, token, argv.request);
       const succeeded = await Promise.all(holders.map((holder) => release(client, key, holder, note)));
       return holders.filter((_, at) => succeeded[at]);

@@ -1,7 +1,7 @@
 import { formatClient } from "@quorate/common/client-info";
 import { detachedText, span } from "@quorate/common/format";
 import { type ContenderTimes, withOwners, withTimes } from "@quorate/common/recipes/contender-details";
-import { readNamedLock } from "@quorate/common/recipes/named-lock";
+import { innerQueueWarning, readContenders } from "@quorate/common/recipes/lock-contenders";
 import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withoutSlash } from "../../arguments/option.js";
 import { isSelected } from "../../arguments/prefix.js";
@@ -41,7 +41,9 @@ export const who = defineCommand({
     const key = argv.recursive ? withoutSlash(given) : await lockKeyOf(given, context, consistency);
     const isMany = argv.recursive || key === "/";
     const { contenders, cells, total } = await withClient(context, { session: "none" }, async (client) => {
-      const read = await (isMany ? contendersBelow : readNamedLock)(client, key, { consistency });
+      const read = await (isMany ? contendersBelow : readContenders)(client, key, { consistency });
+      const warning = isMany ? undefined : innerQueueWarning(key, read.contenders);
+      if (warning !== undefined) context.terminal.error(`quorate: warning: ${warning}`);
       const queued = read.contenders.filter((each) => isSelected(context.prefix, each.key));
       // Looking up a lease or a session needs a quorum.
       const found = await withOwners(consistency === "serializable" ? undefined : client, queued);

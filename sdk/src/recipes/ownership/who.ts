@@ -1,10 +1,15 @@
 import { withOwners, withTimes } from "#common/recipes/contender-details";
-import type { Contender, QueueRead } from "#common/recipes/lock-contenders";
-import { readNamedLock } from "#common/recipes/named-lock";
+import {
+  type Contender,
+  innerQueueWarning,
+  type QueueRead,
+  readContenders,
+} from "#common/recipes/lock-contenders";
 import type { LockContender } from "../../errors/lock-wait.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { timeLeft } from "../../process/time-left.js";
 import { throwIfAborted } from "../../process/timeout.js";
+import { warn } from "../../process/warning.js";
 import type { ContenderReader } from "./queue-client.js";
 
 /** The holders and waiters of a lock, semaphore or election. */
@@ -15,6 +20,9 @@ export interface LockContenders {
   readonly waiters: readonly LockContender[];
 }
 
+/** The clients that have warned of an inner queue. A program may poll `who`, so each warns once. */
+const warnedClients = new WeakSet<ContenderReader>();
+
 /** Reads the holders and waiters of `key`; see `Quorate.who`. */
 export async function who(
   client: ContenderReader,
@@ -23,7 +31,12 @@ export async function who(
 ): Promise<LockContenders> {
   const [{ signal }, left] = [options, timeLeft(options)];
   const reader = boundReader(client, () => ({ ...left(), signal }));
-  const { contenders, revision } = await readNamedLock(reader, key, {});
+  const { contenders, revision } = await readContenders(reader, key, {});
+  const warning = innerQueueWarning(key, contenders);
+  if (warning !== undefined && !warnedClients.has(client)) {
+    warnedClients.add(client);
+    warn("QUORATE_AMBIGUOUS_LOCK_KEY", `who: ${warning}`);
+  }
   const all = (await withTimes(reader, await withOwners(reader, contenders), revision, {})).map(described);
   // An aborted read of the times only leaves them out.
   throwIfAborted(`who ${key}`, signal);
