@@ -37,7 +37,6 @@ async function lead(client) {
 
 it.each([
   ["its entry is deleted", "FENCED", ({ client, lock }) => client.delete(lock.path)],
-  ["its client is closed", "CLOSED", ({ client }) => client.close()],
   ["no node responds", "SESSION_EXPIRED", ({ node }) => node.stop()],
 ])("a request rejects without waiting for its callback or its release when %s", async (_, code, lose) => {
   const node = await startNode();
@@ -60,6 +59,18 @@ it("a callback that outlasts its lock causes a warning, unless it only waits for
   await sleep(7_000);
   expect(codes()).toEqual(["QUORATE_WEB_LOCK_LOST"]);
   expect(messages()[0]).toMatch(/^\/l\/a: the lock was lost 6 s ago/);
+});
+
+it("after close(), a request waits for its callback, and warns if that keeps running", async () => {
+  const { messages } = collectWarnings();
+  const client = await open(await startNode());
+  const { lock, finish, ended } = await lead(client);
+  await client.close();
+  expect(lock.signal.aborted).toBe(true);
+  expect(await Promise.race([ended, sleep(7_000)])).toBeUndefined();
+  expect(messages()).toEqual([expect.stringContaining("when you close the client")]);
+  finish();
+  expect(await ended).toMatchObject({ code: "CLOSED", outcome: "unknown" });
 });
 
 it("a callback that releases its lock early has not lost it", async () => {

@@ -80,6 +80,7 @@ export class LockManager {
    * Waits without a time limit for the exclusive lock of this name, runs `callback`, releases the lock, and
    * settles like the callback. If the lock is or may have been lost, it aborts `lock.signal` and rejects at
    * once with that signal's reason. The callback may still be running then: stop its work, or exit.
+   * After the client's `close()`, it rejects only once the callback has settled.
    * Rejects with TypeError for an invalid argument, and with NotSupportedError for a name that begins with
    * "-" or does not fit in a path.
    */

@@ -16,7 +16,8 @@ const LOST_CALLBACK_GRACE_MS = 6_000;
  * Runs the callback of a Web Lock, and releases the lock.
  *
  * Invariant: a loss rejects at once, without waiting for the callback or for the release. Standard code leads
- * in a callback that never settles, and learns of a loss only from this rejection.
+ * in a callback that never settles, and learns of a loss only from this rejection. The exception is the
+ * program's own `close()`, after which a rejection would crash a clean shutdown or cut its work short.
  */
 export function runCallback(lock: Held, callback: () => unknown): Promise<unknown> {
   const contender = Held.contenderOf(lock);
@@ -30,17 +31,19 @@ export function runCallback(lock: Held, callback: () => unknown): Promise<unknow
       isRunning = false;
     }
   };
+  const isClosed = (): boolean => contender.loss?.code === "CLOSED";
   const warnIfRunning = (): void => {
     if (!isRunning) return;
+    const when = isClosed() ? "when you close the client" : "when request rejects";
     warn(
       "QUORATE_WEB_LOCK_LOST",
-      `${queueAt(lock.key).key}: the lock was lost ${duration(LOST_CALLBACK_GRACE_MS)} ago, but its callback has not settled, and another client may hold the lock; when request rejects, stop the callback's work or exit`,
+      `${queueAt(lock.key).key}: the lock was lost ${duration(LOST_CALLBACK_GRACE_MS)} ago, but its callback has not settled, and another client may hold the lock; ${when}, stop the callback's work or exit`,
     );
   };
   return new Promise((resolve, reject) => {
     onAbort(lock.signal, () => {
       if (contender.isReleased) return;
-      reject(withUnknownOutcome(contender.loss));
+      if (!isClosed()) reject(withUnknownOutcome(contender.loss));
       setTimeout(warnIfRunning, LOST_CALLBACK_GRACE_MS).unref();
     });
     runOnce(lock, run, {}).then(resolve, reject);
