@@ -4,7 +4,8 @@ import { checkTogether } from "./options/server-options.js";
 import { type RunningServer, startServer } from "./server.js";
 import { memoryStorage } from "./storage/memory-storage.js";
 
-export { advanceClock } from "./operations/advanced-time.js";
+export { advanceReportedTime } from "./operations/advanced-time.js";
+export { advanceClock } from "./process/virtual-clock.js";
 
 /**
  * Starts an in-process server for testing programs that use Quorate. It installs no signal handlers, prints

@@ -136,13 +136,15 @@ describe("a cluster in the process of a test", () => {
     await eventually(() => lock.signal.aborted, "the owner to be told");
   });
 
-  it("advancing the clock makes a delayed message due, also for a receiver that already waits", async () => {
+  it("only advanceMessages makes a delayed message due, also for a receiver that already waits", async () => {
     const [cluster, quorate] = await start();
     const mail = quorate.queue("/mail");
     await mail.send("soon", { delayMs: 25_000 });
     await mail.send("later", { delayMs: 3_600_000 });
-    const received = mail.receive({ timeoutMs: 24_000 });
     await cluster.advance(25_000);
+    const received = mail.receive({ timeoutMs: 15_000 });
+    expect(await mail.count()).toMatchObject({ delayed: 2 });
+    cluster.advanceMessages(1_800_000);
     expect((await received).text()).toBe("soon");
     expect(await mail.count()).toMatchObject({ delayed: 1 });
   });

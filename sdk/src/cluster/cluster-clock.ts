@@ -16,7 +16,7 @@ interface Measurement {
  */
 const DRIFT_MAX_MS = 1_000;
 
-/** `advance` of a test cluster calls `announce`, since no client could notice that jump by itself. */
+/** `advanceMessages` of a test cluster calls `announce`, since no client could notice that jump. */
 const jumps = processWide("clock-jumps", {
   next: new AbortController(),
   announce(): void {

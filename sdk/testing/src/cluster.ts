@@ -132,10 +132,9 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Advances the servers' clock by `ms`, at a rate of at most 20,000 ms per second. Leases with a
+   * Advances the servers' lease clock by `ms`, at a rate of at most 20,000 ms per second. Leases with a
    * shorter TTL expire. This includes the sessions of running clients, which renew by the real clock, so give
-   * clients that must survive a longer `sessionTtlMs`. Delayed and retried messages become due, at once for
-   * clients in this process. All clusters in a process share one clock.
+   * clients that must survive a longer `sessionTtlMs`. All clusters in a process share one clock.
    */
   async advance(ms: number): Promise<void> {
     checkMs("cluster.advance", ms);
@@ -143,10 +142,19 @@ export class TestCluster implements AsyncDisposable {
       this.#bundle.advanceClock(Math.min(left, CLOCK_STEP_MS));
       await sleep(HEARTBEAT_MS);
     }
-    // Clients keep an estimate of the servers' time; see `cluster-clock.ts` in the SDK.
-    Reflect.get(globalThis, Symbol.for("quorate.clock-jumps"))?.announce();
     // Lease expiry goes through the log, and this linearizable read waits until it is applied.
     await this.#operator.get(readyPath);
+  }
+
+  /**
+   * Advances the clock of delayed and retried messages by `ms`, at once for the clients in this process.
+   * Leases and sessions are not affected. All clusters in a process share this clock.
+   */
+  advanceMessages(ms: number): void {
+    checkMs("cluster.advanceMessages", ms);
+    this.#bundle.advanceReportedTime(ms);
+    // Clients keep an estimate of the servers' time; see `cluster-clock.ts` in the SDK.
+    Reflect.get(globalThis, Symbol.for("quorate.clock-jumps"))?.announce();
   }
 
   /**

@@ -12,6 +12,7 @@ export interface ServerBundle {
     onFatal: (error: unknown) => void,
   ): Promise<InProcessServer>;
   advanceClock(ms: number): void;
+  advanceReportedTime(ms: number): void;
 }
 
 /** Loads the server, which `scripts/bundle.mjs` has put beside the compiled files. */

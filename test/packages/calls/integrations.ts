@@ -66,6 +66,10 @@ export async function testCluster({ sdk, load }: Context): Promise<void> {
   const { id } = await quorate.grantLease(2_000);
   await cluster.advance(3_000);
   await eventually(async () => (await quorate.leaseStatus(id)) === undefined, "the lease to expire");
+  const mail = quorate.queue("/mail");
+  await mail.send("", { delayMs: 3_600_000 });
+  cluster.advanceMessages(7_200_000);
+  equal((await mail.count()).ready, 1);
   ok(await cluster.loseAnswers(() => quorate.put("/a", "")));
 
   await cluster.fillSpace();
