@@ -23,7 +23,9 @@ const installed = Object.entries(lock.packages)
   .map(([path, { name = path.split("node_modules/").at(-1), version }]) => `${name}@${version}`);
 const shipped = new Set([...installed, ...notices.flatMap((file) => packagesIn(readFileSync(file, "utf8")))]);
 
-const sbom = JSON.parse(execSync("npm sbom --sbom-format cyclonedx", { cwd: root, maxBuffer: 2 ** 28 }));
+const sbom = JSON.parse(
+  execSync("npm sbom --package-lock-only --sbom-format cyclonedx", { cwd: root, maxBuffer: 2 ** 28 }),
+);
 sbom.components = sbom.components
   .filter((component) => shipped.has(component["bom-ref"]))
   // Scanners skip components that npm has marked as being for development.

@@ -12,7 +12,9 @@ const unusedExtensions = ["FTS3", "FTS4", "FTS5", "RTREE", "GEOPOLY"];
 
 /** Downloads or compiles SQLite if necessary, and returns whether it works with this version of Node.js. */
 export async function ensureSqlite() {
-  if (loads("better-sqlite3") || loads("better-sqlite3-13")) return true;
+  // With an older Node-API, the probe of version 13 would leave a core dump.
+  if (Number(process.versions.napi) >= 10 && loads("better-sqlite3-13")) return true;
+  if (loads("better-sqlite3")) return true;
   const name = `getting SQLite for Node.js ${process.versions.node}`;
   return await step(
     { name, note: "without a prebuilt binary, it compiles for about a minute" },

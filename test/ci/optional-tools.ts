@@ -115,7 +115,9 @@ export const optionalTools: readonly OptionalTool[] = [
     { path: "test/cluster/many-watchers.nightly.test.ts" },
     { path: "test/cluster/disk-faults.ci.test.ts" },
   ),
-  tool("/proc", () => existsSync("/proc/self/fd"), { path: "server/src/storage/background-freeing.ci.test.ts" }),
+  tool("/proc", () => existsSync("/proc/self/fd"), {
+    path: "server/src/storage/background-freeing.ci.test.ts",
+  }),
   tool(
     "/dev/full",
     () => existsSync("/dev/full"),

@@ -59,6 +59,7 @@ export async function withPackageManager(
   manager: string,
   folder: string,
 ): Promise<Runtime> {
-  await run("npm", ["install", "--global", "--prefix", folder, manager]);
+  // Without --force, npm refuses to install a version of itself that needs a newer Node.js than this one.
+  await run("npm", ["install", "--global", "--force", "--prefix", folder, manager]);
   return { version, env: { ...env, PATH: [join(folder, "bin"), env.PATH].join(delimiter) } };
 }

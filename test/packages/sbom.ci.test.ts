@@ -8,7 +8,7 @@ it("the SBOM lists installed and bundled packages, and no build tools", () => {
   );
   const names = sbom.components.map(({ name }) => name);
   expect(names).toEqual(
-    expect.arrayContaining(["better-sqlite3", "@grpc/grpc-js", "jose", "yaml", "preact"]),
+    expect.arrayContaining(["better-sqlite3", "node-addon-api", "@grpc/grpc-js", "jose", "yaml", "preact"]),
   );
   expect(names).not.toContain("vitest");
 });

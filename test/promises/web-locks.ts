@@ -1,5 +1,6 @@
+import { once } from "node:events";
 import { isDeepStrictEqual } from "node:util";
-import { connect, type Ownership, type Quorate } from "@quorate/sdk";
+import { connect, type Ownership, type Quorate, type WebLock } from "@quorate/sdk";
 
 /** The Web Locks in a release's data, and the result of `query` when they were stored. */
 export interface WebLocks {
@@ -8,14 +9,17 @@ export interface WebLocks {
   readonly query: unknown;
 }
 
-/** Acquires Web Locks whose names need escaping, and never releases them. */
+/** Acquires Web Locks whose names need escaping, and holds them until the client is closed. */
 export async function writeWebLocks(client: Quorate): Promise<WebLocks> {
   const directory = "/locks/web";
   const locks = client.lockManager(directory);
   const held: { fence: Ownership }[] = [];
   for (const name of ["a/b%c", "", ".."]) {
     const fence = await new Promise<Ownership>((resolve, reject) => {
-      const hold = ({ key, token }: Ownership): Promise<never> => new Promise(() => resolve({ key, token }));
+      const hold = ({ key, token, signal }: WebLock): Promise<unknown> => {
+        resolve({ key, token });
+        return once(signal, "abort");
+      };
       locks.request(name, hold).catch(reject);
     });
     held.push({ fence });

@@ -1,8 +1,8 @@
-import { isWindows } from "./platform.js";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { constants } from "node:os";
 import { type ExitCode, exitCode, signalExitCode } from "../errors/exit-code.js";
 import { startFailure } from "../errors/start-failure.js";
+import { isWindows } from "./platform.js";
 
 /** The grace period between the termination signal and SIGKILL, in milliseconds. */
 const KILL_GRACE_MS = 5_000;
@@ -31,6 +31,8 @@ export async function runProgram(
   { environment, input }: ProgramInput,
   signal: AbortSignal,
 ): Promise<ExitCode> {
+  // An empty line succeeds in a shell, but Node.js rejects it.
+  if (command === "") return exitCode.ok;
   const shell = typeof command === "string";
   const [program, ...args]: ProgramLine = shell ? [command] : command;
   const child = spawn(program, args, {

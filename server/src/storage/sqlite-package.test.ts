@@ -44,6 +44,6 @@ it("after a skipped install script, the error is one line with the command that 
 it("after an upgrade from Node.js 20, the error advises the version that needs no compiler", () => {
   const load = projectWith({ "better-sqlite3": "NODE_MODULE_VERSION 115" });
   expect(() => loadSqlitePackage(10, load)).toThrow(
-    "`npm install better-sqlite3-13@npm:better-sqlite3@13 --ignore-scripts`",
+    "`npm install better-sqlite3-13@npm:better-sqlite3@13 --ignore-scripts --no-save`",
   );
 });

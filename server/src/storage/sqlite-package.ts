@@ -9,15 +9,25 @@ interface SqlitePackage {
   readonly name: string;
   /** The arguments of `npm install`. */
   readonly installArguments: string;
+  /** What else the user must know to install it. */
+  readonly hint: string;
 }
 
-/** Version 13 contains its binaries, and needs no install script, although npm may assume one. */
+/**
+ * Version 13 contains its binaries, and needs no install script. From a lock file, npm 11 runs node-gyp for
+ * it anyway, so saving it as a required dependency would make `npm ci` fail without make or Python.
+ */
 const VERSION_13: SqlitePackage = {
   name: "better-sqlite3-13",
-  installArguments: "better-sqlite3-13@npm:better-sqlite3@13 --ignore-scripts",
+  installArguments: "better-sqlite3-13@npm:better-sqlite3@13 --ignore-scripts --no-save",
+  hint: "pass --ignore-scripts to `npm ci` too",
 };
 /** The install script of version 12 downloads or compiles a binary for one major version of Node.js. */
-const VERSION_12: SqlitePackage = { name: "better-sqlite3", installArguments: "better-sqlite3@12" };
+const VERSION_12: SqlitePackage = {
+  name: "better-sqlite3",
+  installArguments: "better-sqlite3@12",
+  hint: "it may need a C++ compiler, make and Python 3",
+};
 
 /** Version 13 crashes without this version of Node-API, which came with Node.js 22.14 and 23.6. */
 const NODE_API_MIN = 10;
@@ -50,13 +60,13 @@ export function loadSqlitePackage(
 }
 
 function notInstalled(missing: SqlitePackage): string {
-  const tools = missing === VERSION_12 ? "; it may need a C++ compiler, make and Python 3" : "";
-  return `SQLite for Node.js ${process.version} is not installed, as after \`--omit=optional\` or a failed build. Run \`npm install ${missing.installArguments}\` where Quorate is installed, with --global for a global installation${tools}`;
+  return `SQLite for Node.js ${process.version} is not installed, as after \`--omit=optional\` or a failed build. Run \`npm install ${missing.installArguments}\` where Quorate is installed, with --global for a global installation; ${missing.hint}`;
 }
 
 /** The advice runs a script by name, because `npm rebuild` does nothing where install scripts are blocked. */
 function notLoadable(folder: string, cause: unknown): string {
-  return `SQLite cannot be loaded by Node.js ${process.version}: ${reasonOf(cause)}. Run \`npm run build-release --prefix ${shellWord(folder)}\`, which needs a C++ compiler, make and Python 3`;
+  const path = process.platform === "win32" ? `"${folder}"` : shellWord(folder);
+  return `SQLite cannot be loaded by Node.js ${process.version}: ${reasonOf(cause)}. Run \`npm run build-release --prefix ${path}\`, which needs a C++ compiler, make and Python 3`;
 }
 
 /** Shortens the loader's message, which may list every path that it tried, or advise `npm rebuild`. */

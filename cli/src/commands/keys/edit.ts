@@ -1,4 +1,3 @@
-import { isWindows } from "../../programs/platform.js";
 import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -10,6 +9,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { historyJson } from "../../output/json.js";
+import { isWindows } from "../../programs/platform.js";
 import { publishEdited } from "../config/edited-key.js";
 import { keptLease } from "./kept-lease.js";
 
@@ -113,7 +113,9 @@ async function openEditor(editor: string, file: string): Promise<void> {
   // Leave Ctrl-C to the editor: exiting here would orphan it on the terminal.
   const ignored = (): void => {};
   process.on("SIGINT", ignored);
-  const child = isWindows ? spawn(`${editor} "${file}"`, { shell: true, stdio: "inherit" }) : spawn("sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
+  const child = isWindows
+    ? spawn(`${editor} "${file}"`, { shell: true, stdio: "inherit" })
+    : spawn("sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
   const code = await new Promise<number | null>((resolve, reject) => {
     child.once("error", reject);
     child.once("close", resolve);

@@ -1,9 +1,9 @@
-import { requireProcessGroups } from "../../programs/platform.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
+import { requireProcessGroups } from "../../programs/platform.js";
 import { runProgram } from "../../programs/run-program.js";
 import { untilInterrupted } from "../../signals/interruption.js";
 import { readRequiredCommand } from "./hold-options.js";

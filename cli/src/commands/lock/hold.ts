@@ -1,10 +1,10 @@
-import { requireProcessGroups } from "../../programs/platform.js";
 import type { Ownership, Quorate } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import type { CommandContext } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { type ExitCode, exitCode } from "../../errors/exit-code.js";
 import { valueLine } from "../../output/entry.js";
+import { requireProcessGroups } from "../../programs/platform.js";
 import {
   type Interruption,
   interruptedBefore,

@@ -1,9 +1,9 @@
-import { requireProcessGroups } from "../../programs/platform.js";
 import type { Message } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { requireProcessGroups } from "../../programs/platform.js";
 import { runProgram } from "../../programs/run-program.js";
 import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
 import { readRequiredCommand } from "../lock/hold-options.js";

@@ -43,7 +43,7 @@ export const serviceRegister = defineCommand({
     check: {
       type: "string",
       value: "COMMAND",
-      describe: "Health check, run by sh every 5 s; the instance is not picked while it fails",
+      describe: "Health check, run by the shell every 5 s; the instance is not picked while it fails",
     },
     drain: {
       type: "string",
