@@ -1,5 +1,10 @@
 import { statSync } from "node:fs";
 
+/** Whether an error of the file system says that a path leads nowhere. */
+export function isMissingPath(error: unknown): boolean {
+  return error instanceof Error && "code" in error && (error.code === "ENOENT" || error.code === "ENOTDIR");
+}
+
 /** Remembers which file a path names. Writes to an open file succeed even after it was deleted. */
 export class FilePresence {
   readonly #path: string;
@@ -19,8 +24,7 @@ export class FilePresence {
     try {
       return statSync(this.#path).ino === this.#inode ? undefined : this.#path;
     } catch (error) {
-      const code = error instanceof Error && "code" in error ? error.code : undefined;
-      if (code === "ENOENT" || code === "ENOTDIR") return this.#path;
+      if (isMissingPath(error)) return this.#path;
       throw error;
     }
   }

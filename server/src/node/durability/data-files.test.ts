@@ -57,6 +57,19 @@ it.each([
   expect(isLostAfter(2)).toBe(true);
 });
 
+it.each(["written", "opened"])("a log that was %s and then deleted stays readable", async (how) => {
+  if (how === "opened") {
+    log.close();
+    await log.idle;
+    log = new LogStore(folder, { segmentBytes: 16_384 });
+  }
+  rmSync(folder, { recursive: true });
+  expect(log.entries(1, 7, Infinity)).toHaveLength(7);
+  expect(() => log.write(undefined, [entry(8), entry(9), entry(10), entry(11)])).toThrow("ENOENT");
+  expect(log.entries(1, 7, Infinity)).toHaveLength(7);
+  expect(() => log.write(undefined, [entry(8)])).toThrow("failed earlier");
+});
+
 it("compaction and a snapshot lose no file", () => {
   log.cutTo(6);
   expect(isLostAfter(2)).toBe(false);

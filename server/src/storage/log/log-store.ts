@@ -4,13 +4,13 @@ import { bounds } from "../../bounds.js";
 import type { HardState, LogEntry, LogPosition, LogStorage } from "../../raft/index.js";
 import { syncDirectory } from "../durable-file.js";
 import { CorruptData } from "../errors.js";
+import { isMissingPath } from "../file-presence.js";
 import { type DiskWork, runBlocking, runInBackground } from "./disk-work.js";
 import { isAt } from "./entry-index.js";
 import type { LogImage } from "./log-image.js";
 import { readEntry } from "./log-record.js";
 import { applyMask } from "./mask.js";
 import { SegmentFolder } from "./segment-file.js";
-import { SegmentReader } from "./segment-reader.js";
 import { type LogChange, SegmentWriter } from "./segment-writer.js";
 
 /** How a log is opened. */
@@ -33,12 +33,11 @@ export interface LogStoreOptions {
  *
  * Invariant: only synced data is read, and synced data is either read as it was written or the log is
  * rejected. After a failed write nothing is written or read any more: only the next process to open the log
- * can find out what the disk holds.
+ * can find out what the disk holds. Only a missing path, which puts no data in doubt, leaves it readable.
  */
 export class LogStore implements LogStorage {
   readonly #folder: SegmentFolder;
   readonly #writer: SegmentWriter;
-  readonly #reader: SegmentReader;
   readonly #image: LogImage;
   readonly #onClose: () => void;
   readonly #blocks: boolean;
@@ -58,7 +57,6 @@ export class LogStore implements LogStorage {
     this.#folder = new SegmentFolder(path);
     this.#writer = SegmentWriter.open(this.#folder, segmentBytes);
     this.#image = this.#writer.image;
-    this.#reader = new SegmentReader(this.#folder);
     this.#onClose = onClose;
     this.#blocks = options.blocks === true;
   }
@@ -106,7 +104,7 @@ export class LogStore implements LogStorage {
 
   /** @throws CorruptData if an entry is missing or corrupt. */
   entries(low: number, high: number, bytesMax: number): LogEntry[] {
-    this.#enter();
+    if (!this.#open || !isMissingPath(this.#failure?.cause)) this.#enter();
     const entries: LogEntry[] = [];
     let bytes = 0;
     for (let index = low; index <= high; index += 1) {
@@ -120,7 +118,7 @@ export class LogStore implements LogStorage {
   #read(index: number): LogEntry {
     const { entries } = this.#image;
     const { segment, offset, bytes, mask } = entries.place(index);
-    const stored = this.#reader.read(segment, offset, bytes);
+    const stored = this.#writer.reader.read(segment, offset, bytes);
     applyMask(mask, stored, offset);
     const problem = (what: string): string =>
       `log entry ${index} in ${this.#folder.file(segment)} at offset ${offset} ${what}`;
@@ -182,7 +180,7 @@ export class LogStore implements LogStorage {
 
   *#writing(change: LogChange): DiskWork {
     yield* this.#writer.writing(change);
-    if (change.cut !== undefined) this.#drop();
+    if (change.cut !== undefined) this.#writer.drop();
   }
 
   /**
@@ -224,13 +222,6 @@ export class LogStore implements LogStorage {
   /** Drops every entry: the log starts over after a snapshot at this position. */
   reset({ index, term }: LogPosition): void {
     this.#change(this.#writer.resetting({ index, term }));
-    this.#drop();
-  }
-
-  /** Removes the segments that are no longer needed. */
-  #drop(): void {
-    const { needed } = this.#writer;
-    this.#reader.forget(needed);
     this.#writer.drop();
   }
 
@@ -246,7 +237,6 @@ export class LogStore implements LogStorage {
     } finally {
       this.#open = false;
       this.#writer.close();
-      this.#reader.forget(Number.POSITIVE_INFINITY);
       this.#onClose();
     }
   }

@@ -1,27 +1,37 @@
 import { SegmentFile, type SegmentFolder } from "./segment-file.js";
 
-/** Reads from the segments of a log. Keeps one open at a time, since reads are mostly sequential. */
+/**
+ * Reads from the segments of a log. Keeps all of them open, so that a node whose files were deleted can still
+ * apply its entries and send them to a follower.
+ */
 export class SegmentReader {
   readonly #folder: SegmentFolder;
-  #file: SegmentFile | undefined;
+  readonly #files = new Map<number, SegmentFile>();
 
   constructor(folder: SegmentFolder) {
     this.#folder = folder;
   }
 
-  read(segment: number, offset: number, bytes: number): Buffer {
-    if (this.#file?.number !== segment) {
-      this.#file?.close();
-      this.#file = undefined;
-      this.#file = new SegmentFile(this.#folder, segment, "r");
+  /** Opens a segment, unless it is open already. */
+  open(segment: number): SegmentFile {
+    let file = this.#files.get(segment);
+    if (file === undefined) {
+      file = new SegmentFile(this.#folder, segment, "r");
+      this.#files.set(segment, file);
     }
-    return this.#file.read(offset, bytes);
+    return file;
   }
 
-  /** Closes the open segment if its number is lower than `before`. */
+  read(segment: number, offset: number, bytes: number): Buffer {
+    return this.open(segment).read(offset, bytes);
+  }
+
+  /** Closes the segments whose numbers are lower than `before`. */
   forget(before: number): void {
-    if (this.#file === undefined || this.#file.number >= before) return;
-    this.#file.close();
-    this.#file = undefined;
+    for (const [number, file] of this.#files) {
+      if (number >= before) continue;
+      this.#files.delete(number);
+      file.close();
+    }
   }
 }

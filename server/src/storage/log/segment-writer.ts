@@ -9,6 +9,7 @@ import { LogImage } from "./log-image.js";
 import { type Checkpoint, ENTRY_HEADER_BYTES, type MetaRecord } from "./log-record.js";
 import { type StoredGroup, scanLog } from "./log-scan.js";
 import { SegmentFile, type SegmentFolder } from "./segment-file.js";
+import { SegmentReader } from "./segment-reader.js";
 import { SegmentSupply, unique } from "./segment-supply.js";
 
 /** Space reserved at the end of each segment for the record that points to the next segment. */
@@ -46,6 +47,8 @@ interface End {
  */
 export class SegmentWriter {
   readonly image: LogImage;
+  /** Has every segment open, from its first use until it is dropped. */
+  readonly reader: SegmentReader;
   readonly #folder: SegmentFolder;
   readonly #supply: SegmentSupply;
   readonly #group = new GroupWriter();
@@ -87,6 +90,8 @@ export class SegmentWriter {
     this.#bytes = end.bytes;
     this.#offset = end.offset;
     this.#first = end.first;
+    this.reader = new SegmentReader(folder);
+    for (let number = this.needed; number <= end.file.number; number += 1) this.reader.open(number);
   }
 
   /**
@@ -171,6 +176,7 @@ export class SegmentWriter {
     const number = this.#file.number + 1;
     const nextBytes = yield* this.#supply.taking(number, CHECKPOINT_BYTES + extent + END_BYTES);
     yield* this.#puttingSmall({ kind: "end", nextBytes });
+    this.reader.open(number);
     const next = new SegmentFile(this.#folder, number, "r+");
     this.#file.close();
     this.#file = next;
@@ -223,6 +229,7 @@ export class SegmentWriter {
 
   /** Removes the segments that are not needed. */
   drop(): void {
+    this.reader.forget(this.needed);
     for (const { needed } = this; this.#first < needed; this.#first += 1) this.#folder.remove(this.#first);
   }
 
@@ -234,6 +241,7 @@ export class SegmentWriter {
   close(): void {
     this.#supply.stop();
     this.#file.close();
+    this.reader.forget(Number.POSITIVE_INFINITY);
   }
 }
 
