@@ -26,17 +26,19 @@ function leader(voters: number) {
         active: !down.has(id),
         caughtUp: !down.has(id) && !behind.has(id),
       }));
+  const log = { commitIndex: 9, lastIndex: 10 };
   const raft: LowSpaceParts["raft"] & LowSpaceHandOverParts["raft"] = {
     configuration: { members: ids.map((id) => ({ id, name: `n${id}`, address: "", role: "voter" })) },
     isCaughtUpLeader: true,
     followers,
+    status: () => log,
     isSilent: (id) => down.has(id),
     transferLeadership: (to): ReturnType<Raft["transferLeadership"]> => {
       transfers.push(to);
       return { accepted: true };
     },
   };
-  const capacity = { isLow: false };
+  const capacity = { isLow: false, hasLostFiles: false };
   const memberList = { formatOf: (id: number): number => (old.has(id) ? 4 : 5), priorityOf: () => 50 };
   const logger = pino({ level: "silent" });
   const lowSpace = new LowSpaceControl({ self: LEADER, raft, memberList, capacity, logger });
@@ -51,7 +53,7 @@ function leader(voters: number) {
     capacity.isLow = low.includes(LEADER);
     for (const id of ids) if (id !== LEADER && !down.has(id)) lowSpace.record(id, low.includes(id));
   };
-  return { lowSpace, handOver, tell, down, behind, old, transfers };
+  return { lowSpace, handOver, tell, down, behind, old, transfers, capacity, log };
 }
 
 it.each<[voters: number, low: number[], down: number[], stops: boolean]>([
@@ -83,6 +85,17 @@ it("a new leader keeps the low-space decision until every active voter has repor
   expect(t.lowSpace.stopsGrowth(true)).toBe(false);
   t.lowSpace.leaderChanged();
   expect(t.lowSpace.stopsGrowth(true)).toBe(true);
+});
+
+it("a leader without its files transfers leadership only once all its entries are committed", () => {
+  const t = leader(5);
+  t.capacity.hasLostFiles = true;
+  t.tell([1, 3, 4, 5]);
+  t.handOver.tick(0);
+  expect(t.transfers).toEqual([]);
+  t.log.commitIndex = t.log.lastIndex;
+  t.handOver.tick(1);
+  expect(t.transfers).toEqual([2]);
 });
 
 it("a leader low on space transfers leadership to a voter with space, at a limited rate", () => {

@@ -7,7 +7,10 @@ import { successorOf } from "./successor.js";
 
 /** Dependencies of {@link LowSpaceHandOver}. */
 export interface LowSpaceHandOverParts {
-  readonly raft: Pick<Raft, "configuration" | "isCaughtUpLeader" | "followers" | "transferLeadership">;
+  readonly raft: Pick<
+    Raft,
+    "configuration" | "isCaughtUpLeader" | "followers" | "status" | "transferLeadership"
+  >;
   readonly memberList: Pick<MemberList, "priorityOf">;
   /** This node's disk and memory. */
   readonly capacity: { readonly isLow: boolean; readonly hasLostFiles?: boolean };
@@ -32,6 +35,12 @@ export class LowSpaceHandOver implements Part {
   tick(nowMs: number): void {
     const { raft, memberList, capacity, hasSpace, logger } = this.#parts;
     if (!capacity.isLow || !raft.isCaughtUpLeader || nowMs < this.#nextMs) return;
+    if (capacity.hasLostFiles) {
+      // If a majority has lost its files, it accepts none of the uncommitted entries. A successor that has
+      // them could then never commit its own first entry, and would serve no backup.
+      const { commitIndex, lastIndex } = raft.status();
+      if (commitIndex < lastIndex) return;
+    }
     const successor = successorOf(
       raft,
       (id) => memberList.priorityOf(id),
