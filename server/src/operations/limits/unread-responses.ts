@@ -8,7 +8,7 @@ const noMemory: Failure = {
   kind: "failure",
   code: "OVERLOADED",
   message:
-    "this node's memory for responses is full, because other clients are not reading theirs: retry after a delay, or use another node",
+    "this node's memory for responses is full, because other clients read theirs slowly or not at all: retry after a delay, or use another node",
 };
 
 /** A node's budgets for the responses that clients have yet to read. */

@@ -188,6 +188,25 @@ it.each([
   await eventuallyPasses(() => expect(served).toHaveLength(4));
 });
 
+it("a pipelined write does not overtake a read that waits to be first in line", async () => {
+  const served = [];
+  const to = await gatewayWith(
+    unary(KV.method.txn, open, async ({ success }, client) => {
+      const kind = success[0].request.case;
+      if (kind === "requestRange") await new Promise((done) => client.memory.reserve(2_000_000, done));
+      served.push(kind);
+      return create(KV.method.txn.output);
+    }),
+  );
+  const kinds = ["requestRange", "requestRange", "requestPut", "requestDeleteRange"];
+  const requests = kinds
+    .map((kind) => JSON.stringify({ success: [{ [kind]: {} }] }))
+    .map((body) => `POST /v3/kv/txn HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
+  to.write(requests.join(""));
+  await eventuallyPasses(() => expect(served).toHaveLength(kinds.length));
+  expect(served).toEqual(kinds);
+});
+
 it("a closed connection with pipelined requests leaves no call behind", async () => {
   const clients = [];
   let ended = 0;

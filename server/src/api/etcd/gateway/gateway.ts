@@ -17,7 +17,7 @@ import { inJson } from "../responses/long-writing.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
 import { Documents, requestOf, responseJson } from "./json.js";
-import { closeWithConnection, placeInPipeline } from "./pipelined-responses.js";
+import { closeWithConnection, placeInPipeline, serveQueued } from "./pipelined-responses.js";
 import type { Reports } from "./reports.js";
 import { type Line, outputOf, responseLines } from "./response-lines.js";
 import { Routes } from "./routes.js";
@@ -85,7 +85,9 @@ function serveOne(
           client,
           message,
           async () => {
-            const result = await method.serve(message, client);
+            const place = client.memory?.pipeline;
+            const serve = () => method.serve(message, client);
+            const result = await (place ? serveQueued(request.socket, place, message, serve) : serve());
             if (result instanceof StreamedResponse) {
               response.writeHead(200, { "content-type": "application/json" });
               await authorizer.serving.send(result, inJson, client, outputOf(response));

@@ -1,5 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { isMessage, type Message } from "@bufbuild/protobuf";
+import { LeaseTimeToLiveRequestSchema, RangeRequestSchema, TxnRequestSchema } from "@quorate/proto/etcd";
 import type { PipelinePlace } from "../../../operations/limits/call-memory.js";
 
 /** For each connection, the responses that wait behind an earlier one. */
@@ -31,4 +33,37 @@ export function placeInPipeline(response: ServerResponse): PipelinePlace | undef
     },
     whenFirst: (proceed) => void first.then(() => proceed()),
   };
+}
+
+/** For each connection, a promise that resolves once the reads that were queued so far have their results. */
+const queuedReads = new WeakMap<Socket, Promise<void>>();
+
+/**
+ * Serves a call whose response is queued. A large read runs again when it is first in line, so other calls
+ * wait for the reads ahead of them. Otherwise a read would see a write that was requested after it.
+ */
+export async function serveQueued<Result>(
+  socket: Socket,
+  place: PipelinePlace,
+  request: Message,
+  serve: () => Promise<Result>,
+): Promise<Result> {
+  const reads = queuedReads.get(socket);
+  if (isRead(request)) {
+    const result = serve();
+    queuedReads.set(
+      socket,
+      Promise.allSettled([reads, result]).then(() => undefined),
+    );
+    return await result;
+  }
+  // A later read may have been admitted sooner, and would wait for this call.
+  if (reads !== undefined) await Promise.race([reads, new Promise<void>((first) => place.whenFirst(first))]);
+  return await serve();
+}
+
+function isRead(request: Message | undefined): boolean {
+  if (isMessage(request, TxnRequestSchema))
+    return [...request.success, ...request.failure].every((operation) => isRead(operation.request.value));
+  return isMessage(request, RangeRequestSchema) || isMessage(request, LeaseTimeToLiveRequestSchema);
 }
