@@ -7,11 +7,19 @@ export const PIECE_BYTES_MAX = 262_144;
 export const PIECE_BYTES_MIN = 32_768;
 /** Maximum number of queued pieces written per event-loop iteration: about 10 ms. */
 const TURN_PIECES_MAX = 128;
+/** A write that lasts longer, in milliseconds, has filled the buffers, and advances as its client reads. */
+const SLOW_WRITE_MS = 1_000;
 
 /** The outputs with a write in progress. */
 const outputs = new Set<Output>();
 /** For each output that can take another piece, the function that writes it. */
 const due: (() => void)[] = [];
+let slowPieces = 0;
+
+/** Counts the pieces that slow clients have read. Neither fast nor hung clients raise it. */
+export function slowPiecesSent(): number {
+  return slowPieces;
+}
 
 /** A stream to a client. It may close without completing its writes. */
 export interface Output {
@@ -35,6 +43,7 @@ export function writeInPieces(
 ): void {
   let [index, offset] = [0, 0];
   let isDone = false;
+  const startedMs = performance.now();
   const isOutermost = !outputs.has(output);
   const finish: WriteCallback = (error) => {
     if (isDone) return;
@@ -57,6 +66,7 @@ export function writeInPieces(
     return parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts);
   };
   const sent: WriteCallback = (error) => {
+    if (!error && performance.now() - startedMs > SLOW_WRITE_MS) slowPieces += 1;
     if (error || index === buffers.length) finish(error);
     else schedule(proceed);
   };

@@ -44,8 +44,8 @@ const CHECK_MS = 250;
  * so a user who does not read responses cannot starve the others. With lanes, half of the budget is kept for
  * those that hold nothing, so a few slow clients cannot starve any other, whoever owns them.
  *
- * A read waits for as long as the queue advances, or its own lane has a response unread. Otherwise it is
- * rejected after `bounds.unreadStuckMs`.
+ * A read waits for as long as the queue advances, slow clients keep reading, or its own lane has a response
+ * unread. Otherwise it is rejected after `bounds.unreadStuckMs`.
  */
 export class ResponseMemory {
   readonly bytesMax: number;
@@ -64,10 +64,18 @@ export class ResponseMemory {
   /** Whether released memory went to an empty lane since the last check. */
   #hasAdvanced = false;
   #nextCheck: NodeJS.Timeout | undefined;
+  #slowProgress = (): number => 0;
+  /** The value of `#slowProgress` at the last check. */
+  #checkedProgress = 0;
 
   constructor(bytesMax = bounds.largeResponsesBytesMax) {
     this.bytesMax = bytesMax;
     this.#freeBytes = bytesMax;
+  }
+
+  /** Takes a counter that rises while slow clients read their responses, and so will free memory. */
+  observeSlowClients(progress: () => number): void {
+    this.#slowProgress = progress;
   }
 
   /** The part of the budget that is in use. Assured bytes can take it above 1. */
@@ -164,8 +172,11 @@ export class ResponseMemory {
   }
 
   #rejectStuck(): void {
+    const progress = this.#slowProgress();
+    const isMoving = this.#hasAdvanced || progress > this.#checkedProgress;
+    this.#checkedProgress = progress;
     for (const claim of this.#waiting.keys()) {
-      const isStuck = !this.#hasAdvanced && this.#hasEmptyLane(claim);
+      const isStuck = !isMoving && this.#hasEmptyLane(claim);
       claim.stuckMs = isStuck ? claim.stuckMs + CHECK_MS : 0;
       if (claim.stuckMs < bounds.unreadStuckMs) continue;
       this.#reservationOf(claim).release();

@@ -8,7 +8,7 @@ const noMemory: Failure = {
   kind: "failure",
   code: "OVERLOADED",
   message:
-    "this node's memory for responses is full, because other clients read theirs slowly or not at all: retry after a delay, or use another node",
+    "this node's memory for responses is full, because other clients are not reading theirs: retry after a delay, or use another node",
 };
 
 /** A node's budgets for the responses that clients have yet to read. */
@@ -36,6 +36,11 @@ export class UnreadResponses {
   /** The number of such reads since `bounds.unreadReportedMs` last passed without one. */
   get recentlyRejected(): number {
     return performance.now() < this.#recent.untilMs ? this.#recent.count : 0;
+  }
+
+  /** See {@link ResponseMemory.observeSlowClients}. */
+  observeSlowClients(progress: () => number): void {
+    for (const memory of [this.paged, this.spare]) memory.observeSlowClients(progress);
   }
 
   /** Counts a read that got no memory, and returns its error. */
