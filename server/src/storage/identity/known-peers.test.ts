@@ -55,3 +55,11 @@ it.each([
   writeFileSync(file, text);
   expect(() => new KnownPeers(file)).toThrow(UnusableDataDirectory);
 });
+
+it("without its directory, keeps a restarted member's start in memory, but records no data directory ID", () => {
+  const notes = new KnownPeers(file);
+  rmSync(dir, { recursive: true });
+  notes.recordLineage(7, "3-ab", () => true);
+  expect(notes.lineageOf(7)).toBe("3-ab");
+  expect(() => notes.recordIncarnation(7, "aa")).toThrow("ENOENT");
+});

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { writeDurably } from "../durable-file.js";
 import { UnusableDataDirectory } from "../errors.js";
+import { isMissingPath } from "../file-presence.js";
 import { findOsError } from "../os-error.js";
 import { replaceAdvice } from "./member-advice.js";
 
@@ -72,7 +73,13 @@ export class KnownPeers {
   /** Durably records a member's latest process start, and drops the records that are no longer needed. */
   recordLineage(id: number, lineage: string, isNeeded: (id: number) => boolean): void {
     const lives = new Map([...this.#lives].filter(([other]) => isNeeded(other)).concat([[id, lineage]]));
-    this.#write(this.#incarnations, lives);
+    try {
+      this.#write(this.#incarnations, lives);
+    } catch (error) {
+      // A leader whose directory is gone may need this member in order to hand over. If the directory
+      // returns, it has the earlier start, as if this node had been down meanwhile.
+      if (!isMissingPath(error)) throw error;
+    }
     this.#lives.clear();
     for (const [each, text] of lives) this.#lives.set(each, text);
   }
