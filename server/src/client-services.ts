@@ -36,7 +36,7 @@ import type { ServerOptions } from "./options/server-options.js";
 import type { Ports } from "./ports/ports.js";
 import { listenGrpc, shutdown } from "./ports/serving.js";
 import type { Inspect } from "./transport/inspect-call.js";
-import { slowPiecesSent } from "./transport/piecewise-writes.js";
+import { areSlowClientsReading } from "./transport/piecewise-writes.js";
 
 /** Dependencies of {@link ClientServices}. */
 export interface ClientServicesParts {
@@ -80,7 +80,7 @@ export class ClientServices {
     const requestLog = new RequestLog({ thresholdMs, logger, settling: () => node.settling });
     const operations = new Operations(node, bounds.minRevisionWaitMs, { audit, tracer, requestLog });
     const callers = new Callers(node, options, issuer);
-    callers.limiters.unread.observeSlowClients(slowPiecesSent);
+    callers.limiters.unread.observeSlowClients(areSlowClientsReading);
     node.onStateChange = () => callers.stateChanged();
     const guard = new Guard(callers, node, audit);
     this.#parts = parts;

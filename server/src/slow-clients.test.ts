@@ -2,13 +2,13 @@ import { PassThrough } from "node:stream";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { bounds } from "./bounds.js";
 import { UnreadResponses } from "./operations/limits/unread-responses.js";
-import { PIECE_BYTES_MAX, slowPiecesSent, writeInPieces } from "./transport/piecewise-writes.js";
+import { areSlowClientsReading, PIECE_BYTES_MAX, writeInPieces } from "./transport/piecewise-writes.js";
 
-it("a read waits while a slow client reads, and is rejected once only fast and hung clients remain", async () => {
+it("a read waits while a slow client reads, and is rejected once nearly all clients hang", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const unread = new UnreadResponses();
-  unread.observeSlowClients(slowPiecesSent);
+  unread.observeSlowClients(areSlowClientsReading);
   const rejected = vi.fn();
   unread.paged.take({}, unread.paged.bytesMax, { name: "slow", assuredBytes: 0 });
   unread.paged.reserve(
@@ -20,12 +20,11 @@ it("a read waits while a slow client reads, and is rejected once only fast and h
   );
   const response = [Buffer.alloc(20 * PIECE_BYTES_MAX)];
 
-  let isHung = false;
-  writeInPieces(new PassThrough(), response, (_, sent) => setTimeout(() => isHung || sent(), 1_000), vi.fn());
+  writeInPieces(new PassThrough(), response, (_, sent) => setTimeout(sent, 1_000), vi.fn());
   await vi.advanceTimersByTimeAsync(4 * bounds.unreadStuckMs);
   expect(rejected).not.toHaveBeenCalled();
 
-  isHung = true;
+  for (let hung = 0; hung < 20; hung++) writeInPieces(new PassThrough(), response, vi.fn(), vi.fn());
   setInterval(() => writeInPieces(new PassThrough(), response, (_, sent) => sent(), vi.fn()), 100);
   await vi.advanceTimersByTimeAsync(bounds.unreadStuckMs + 500);
   expect(rejected).toHaveBeenCalledOnce();

@@ -9,16 +9,21 @@ export const PIECE_BYTES_MIN = 32_768;
 const TURN_PIECES_MAX = 128;
 /** A write that lasts longer, in milliseconds, has filled the buffers, and advances as its client reads. */
 const SLOW_WRITE_MS = 1_000;
+/** The share of the writes that must advance. A few slow clients among many hung ones free too little. */
+const READING_SHARE_MIN = 0.1;
 
 /** The outputs with a write in progress. */
 const outputs = new Set<Output>();
 /** For each output that can take another piece, the function that writes it. */
 const due: (() => void)[] = [];
-let slowPieces = 0;
+/** When each output last sent a piece of a slow write. */
+const slowPieceMs = new WeakMap<Output, number>();
 
-/** Counts the pieces that slow clients have read. Neither fast nor hung clients raise it. */
-export function slowPiecesSent(): number {
-  return slowPieces;
+/** Whether the large writes in progress wait for slow clients, rather than for hung ones. */
+export function areSlowClientsReading(): boolean {
+  const sinceMs = performance.now() - SLOW_WRITE_MS;
+  const reading = [...outputs].filter((output) => (slowPieceMs.get(output) ?? sinceMs) > sinceMs);
+  return reading.length > READING_SHARE_MIN * outputs.size;
 }
 
 /** A stream to a client. It may close without completing its writes. */
@@ -66,7 +71,8 @@ export function writeInPieces(
     return parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts);
   };
   const sent: WriteCallback = (error) => {
-    if (!error && performance.now() - startedMs > SLOW_WRITE_MS) slowPieces += 1;
+    const nowMs = performance.now();
+    if (nowMs - startedMs > SLOW_WRITE_MS) slowPieceMs.set(output, nowMs);
     if (error || index === buffers.length) finish(error);
     else schedule(proceed);
   };

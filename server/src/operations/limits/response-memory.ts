@@ -64,18 +64,16 @@ export class ResponseMemory {
   /** Whether released memory went to an empty lane since the last check. */
   #hasAdvanced = false;
   #nextCheck: NodeJS.Timeout | undefined;
-  #slowProgress = (): number => 0;
-  /** The value of `#slowProgress` at the last check. */
-  #checkedProgress = 0;
+  #areSlowClientsReading = (): boolean => false;
 
   constructor(bytesMax = bounds.largeResponsesBytesMax) {
     this.bytesMax = bytesMax;
     this.#freeBytes = bytesMax;
   }
 
-  /** Takes a counter that rises while slow clients read their responses, and so will free memory. */
-  observeSlowClients(progress: () => number): void {
-    this.#slowProgress = progress;
+  /** Takes a function that tells whether slow clients are reading their responses, and so will free memory. */
+  observeSlowClients(areReading: () => boolean): void {
+    this.#areSlowClientsReading = areReading;
   }
 
   /** The part of the budget that is in use. Assured bytes can take it above 1. */
@@ -172,9 +170,7 @@ export class ResponseMemory {
   }
 
   #rejectStuck(): void {
-    const progress = this.#slowProgress();
-    const isMoving = this.#hasAdvanced || progress > this.#checkedProgress;
-    this.#checkedProgress = progress;
+    const isMoving = this.#hasAdvanced || this.#areSlowClientsReading();
     for (const claim of this.#waiting.keys()) {
       const isStuck = !isMoving && this.#hasEmptyLane(claim);
       claim.stuckMs = isStuck ? claim.stuckMs + CHECK_MS : 0;

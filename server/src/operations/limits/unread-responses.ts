@@ -39,8 +39,8 @@ export class UnreadResponses {
   }
 
   /** See {@link ResponseMemory.observeSlowClients}. */
-  observeSlowClients(progress: () => number): void {
-    for (const memory of [this.paged, this.spare]) memory.observeSlowClients(progress);
+  observeSlowClients(areReading: () => boolean): void {
+    for (const memory of [this.paged, this.spare]) memory.observeSlowClients(areReading);
   }
 
   /** Counts a read that got no memory, and returns its error. */
