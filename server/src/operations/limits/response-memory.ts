@@ -71,7 +71,7 @@ export class ResponseMemory {
     this.#freeBytes = bytesMax;
   }
 
-  /** Takes a function that tells whether slow clients are reading their responses, and so will free memory. */
+  /** Takes a function that tells whether slow clients are reading, and so will free memory. */
   observeSlowClients(areReading: () => boolean): void {
     this.#areSlowClientsReading = areReading;
   }
