@@ -11,10 +11,11 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { availableParallelism } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { linkParts } from "./parts.mjs";
-import { ensureSqlite } from "./sqlite.mjs";
+import { buildSqlite, isSqliteReady } from "./sqlite.mjs";
 import { say, step } from "./steps.mjs";
 
 /** The minimum supported Node.js version. Must match "engines" in package.json. */
@@ -29,8 +30,9 @@ const windows = process.platform === "win32";
 checkNode();
 const lock = readFileSync(join(root, "package-lock.json"));
 if (!installed(lock)) await install(lock);
-// SQLite takes longest, and occupies only one core. Windows runs no node that needs it.
-const [hasSqlite, isCompiled] = await Promise.all([windows || ensureSqlite(), compile()]);
+// Windows runs no node that needs SQLite.
+const needsSqlite = !windows && !isSqliteReady();
+const [hasSqlite, isCompiled] = await Promise.all([!needsSqlite || buildSqlite(), compile()]);
 if (!hasSqlite)
   fail(`better-sqlite3 could not be built for Node ${process.versions.node}.${toolchainHint()}`);
 if (!isCompiled) process.exit(1);
@@ -79,12 +81,15 @@ async function install(lock) {
 
 /** Compiles and bundles whatever has changed, and resolves with whether that succeeded. */
 async function compile() {
+  // SQLite takes longest and can use only one core, so TypeScript's compiler, a Go program, leaves it one.
+  const limit = needsSqlite ? { GOMAXPROCS: String(Math.max(1, availableParallelism() - 1)) } : {};
+  const options = { cwd: root, env: { ...limit, ...process.env } };
   const steps = [
     { name: "compiling TypeScript", args: [join(modules, "typescript", "bin", "tsc"), "-b"] },
     { name: "bundling the server and the command line", args: [join(root, "scripts", "bundle.mjs")] },
   ];
   for (const { name, args } of steps) {
-    if (await step({ name }, (run) => run(process.execPath, args, { cwd: root }))) continue;
+    if (await step({ name }, (run) => run(process.execPath, args, options))) continue;
     say(`${name} failed; the errors are above.`);
     return false;
   }

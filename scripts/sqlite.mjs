@@ -10,11 +10,14 @@ const require = createRequire(import.meta.url);
 /** Leaving these out, and optimizing less, saves most of the compilation. */
 const unusedExtensions = ["FTS3", "FTS4", "FTS5", "RTREE", "GEOPOLY"];
 
-/** Downloads or compiles SQLite if necessary, and returns whether it works with this version of Node.js. */
-export async function ensureSqlite() {
+/** Whether a version of SQLite works with this version of Node.js. */
+export function isSqliteReady() {
   // With an older Node-API, the probe of version 13 would leave a core dump.
-  if (Number(process.versions.napi) >= 10 && loads("better-sqlite3-13")) return true;
-  if (loads("better-sqlite3")) return true;
+  return (Number(process.versions.napi) >= 10 && loads("better-sqlite3-13")) || loads("better-sqlite3");
+}
+
+/** Downloads or compiles version 12, and returns whether it works. */
+export async function buildSqlite() {
   const name = `getting SQLite for Node.js ${process.versions.node}`;
   return await step(
     { name, note: "without a prebuilt binary, it compiles for about a minute" },
@@ -56,5 +59,6 @@ function loads(name) {
 /** Vitest's global setup, since vitest may run before `npm start` or `npm test` has ever built SQLite. */
 export async function setup() {
   if (process.platform === "win32") throw new Error("the tests need nodes on disk: on Windows, use WSL");
-  if (!(await ensureSqlite())) throw new Error("better-sqlite3 could not be built: `npm start` says why");
+  if (isSqliteReady() || (await buildSqlite())) return;
+  throw new Error("better-sqlite3 could not be built: `npm start` says why");
 }
