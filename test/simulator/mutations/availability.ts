@@ -1,7 +1,7 @@
 import type { Overrides } from "../run/options.js";
 import type { Edit, Mutation } from "./mutation.js";
 
-const PIPELINE_TESTS = "sdk/src/session/write-pipeline.test.ts";
+const PIPELINE_TESTS = "sdk/src/session/write-pipeline.slow.test.ts";
 const AVAILABILITY_TESTS = "sdk/src/session/availability.slow.test.ts";
 const CONNECTION_TESTS = "sdk/src/connection/connections.slow.test.ts";
 const LEADERSHIP = "server/src/node/members/leadership";
@@ -187,7 +187,7 @@ export const availabilityMutations: readonly Mutation[] = [
   tested(
     "abandoned-lock-is-sent",
     "a lock that timed out in an outage is sent after it",
-    "sdk/src/session/abandoned-work.test.ts",
+    "sdk/src/session/abandoned-work.slow.test.ts",
     {
       file: "sdk/src/session/operation-queue.ts",
       find: "operation.withdrawal = reason;",
@@ -197,7 +197,7 @@ export const availabilityMutations: readonly Mutation[] = [
   tested(
     "backlog-prevents-close",
     "a session with pending writes is left to expire",
-    "sdk/src/session/session.test.ts",
+    "sdk/src/session/session.slow.test.ts",
     {
       file: "sdk/src/session/session-closer.ts",
       find: "&& dropBacklog()",

@@ -24,7 +24,7 @@ export const clientCallMutations: readonly Mutation[] = [
     wrong: "a process that stood still gives up before it has read what was answered meanwhile",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/process/deadline.test.ts", "sdk/src/client/process-pause.test.ts"],
+    tests: ["sdk/src/process/deadline.test.ts", "sdk/src/client/process-pause.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/process/deadline.ts",
@@ -43,7 +43,7 @@ export const clientCallMutations: readonly Mutation[] = [
     wrong: "a session that was made for a connect that had been given up stays until its TTL is over",
     violates: ["LEASE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/session/session.test.ts"],
+    tests: ["sdk/src/session/session.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/session/session-stream.ts",

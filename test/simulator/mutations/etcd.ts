@@ -23,7 +23,7 @@ export const etcdMutations: readonly Mutation[] = [
   responseBug(
     "resumed-leader-leaves-queue",
     "an entry that changes its lease no longer excludes other clients",
-    ["server/src/state-machine/shared-queue.test.ts"],
+    ["server/src/state-machine/shared-queue.slow.test.ts"],
     {
       file: "server/src/state-machine/queue-markers.ts",
       find: 'if (after !== undefined) mvcc.put(after, "", 0);',

@@ -53,7 +53,7 @@ export const idlingMutations: readonly Mutation[] = [
     wrong: "a leader sleeps past the deadline of a lease",
     violates: ["LEASE"],
     caughtBy: "unit tests",
-    tests: ["server/src/node/idle-node.test.ts"],
+    tests: ["server/src/node/idle-node.slow.test.ts"],
     edits: [
       {
         file: "server/src/node/leases/lessor.ts",
@@ -93,7 +93,7 @@ export const idlingMutations: readonly Mutation[] = [
     wrong: "clients learn of a lost quorum later because their heartbeats shared a check",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["server/src/api/native/heartbeats.test.ts"],
+    tests: ["server/src/api/native/heartbeats.slow.test.ts"],
     edits: [
       {
         file: "server/src/api/native/heartbeats.ts",

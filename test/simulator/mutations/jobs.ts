@@ -38,7 +38,7 @@ export const jobMutations: readonly Mutation[] = [
     wrong: "who takes a job over does not look for which time it was done last",
     violates: ["JOB"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/schedule/every-cron.test.ts"],
+    tests: ["sdk/src/recipes/schedule/every-cron.slow.test.ts"],
     edits: [
       {
         file: everyCron,

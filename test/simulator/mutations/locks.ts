@@ -54,7 +54,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "a request with ifAvailable that fails makes a compatible one fail too",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/locks/lock-manager.test.ts"],
+    tests: ["sdk/src/recipes/locks/lock-manager.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/locks/read-write-lock.ts",
@@ -68,7 +68,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "two names of the Web Locks interface share a lock",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/locks/lock-manager.test.ts"],
+    tests: ["sdk/src/recipes/locks/lock-manager.slow.test.ts"],
     edits: [{ file: "sdk/src/recipes/locks/web-lock-names.ts", find: "/[%/", replace: "/[/" }],
   },
   {
@@ -157,7 +157,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "a detached lock ends with the session that acquired it",
     violates: ["MUTEX"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/locks/detached-lock.test.ts"],
+    tests: ["sdk/src/recipes/locks/detached-lock.slow.test.ts"],
     edits: [
       {
         file: detached,
@@ -171,7 +171,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "lockDetached returns a lock whose entry was deleted meanwhile",
     violates: ["MUTEX"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/locks/detached-lock.test.ts"],
+    tests: ["sdk/src/recipes/locks/detached-lock.slow.test.ts"],
     edits: [{ file: detached, find: "{ lease, fence: lock, signal }", replace: "{ lease, signal }" }],
   },
   {
@@ -187,7 +187,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "holdMaxMs rejects the call, but does not abort the work",
     violates: ["MUTEX"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/schedule/every-cron.test.ts"],
+    tests: ["sdk/src/recipes/schedule/every-cron.slow.test.ts"],
     edits: [
       {
         file: contender,
@@ -201,7 +201,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "a library's error after a lost leadership ends runWhileLeading",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/ownership/run-failure.test.ts"],
+    tests: ["sdk/src/recipes/ownership/run-failure.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/ownership/run-failure.ts",

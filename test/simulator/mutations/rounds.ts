@@ -80,7 +80,7 @@ export const roundMutations: readonly Mutation[] = [
     wrong: "a party enters a barrier again while the entry of its failed call is still there",
     violates: ["BARRIER"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/barriers/arrival.test.ts"],
+    tests: ["sdk/src/recipes/barriers/arrival.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/barriers/arrival.ts",

@@ -25,7 +25,7 @@ export const serviceMutations: readonly Mutation[] = [
     wrong: "heartbeats, votes and reads share a connection with large entries",
     violates: ["CALM"],
     caughtBy: "unit tests",
-    tests: ["server/src/transport/peer-link.test.ts"],
+    tests: ["server/src/transport/peer-link.slow.test.ts"],
     edits: [
       {
         file: "server/src/transport/peer-link.ts",
@@ -76,7 +76,7 @@ export const serviceMutations: readonly Mutation[] = [
     wrong: "a connection in frames stays in use although nothing comes back on it",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["server/src/ports/peer-connections.test.ts"],
+    tests: ["server/src/ports/peer-connections.slow.test.ts"],
     edits: [
       { file: "server/src/transport/frames/framed-call.ts", find: "    else this.cancel();\n", replace: "" },
     ],
@@ -194,7 +194,7 @@ export const serviceMutations: readonly Mutation[] = [
     wrong: "entries switch to frames while earlier ones wait on the main stream, so both are sent twice",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["server/src/transport/peer-link.test.ts"],
+    tests: ["server/src/transport/peer-link.slow.test.ts"],
     edits: [
       {
         file: "server/src/transport/peer-link.ts",

@@ -61,7 +61,7 @@ export const sessionMutations: readonly Mutation[] = [
     wrong: "after a standstill, the first call goes to a session that the servers have ended",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/client/process-pause.test.ts"],
+    tests: ["sdk/src/client/process-pause.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/session/session-succession.ts",
@@ -89,7 +89,7 @@ export const sessionMutations: readonly Mutation[] = [
     wrong: "a long-running recipe ends when too many calls wait for the next session",
     violates: ["CODE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/ownership/next-session.test.ts"],
+    tests: ["sdk/src/recipes/ownership/next-session.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/ownership/next-session.ts",

@@ -145,7 +145,7 @@ export const successorMutations: readonly Mutation[] = [
     wrong: "by default, the resolver calls an address that is no longer registered",
     violates: ["DISCOVERY"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/grpc/grpc-resolver.test.ts"],
+    tests: ["sdk/src/grpc/grpc-resolver.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/grpc/grpc-resolver.ts",

@@ -70,7 +70,7 @@ export const watchMutations: readonly Mutation[] = [
     wrong: "a value of any JavaScript type is put",
     violates: ["ASSERT"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/arguments/readers.test.ts"],
+    tests: ["sdk/src/arguments/readers.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/arguments/readers.ts",
