@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { loadSqlitePackage } from "./sqlite-package.js";
 
@@ -46,4 +47,17 @@ it("after an upgrade from Node.js 20, the error advises the version that needs n
   expect(() => loadSqlitePackage(10, load)).toThrow(
     "`npm install better-sqlite3-13@npm:better-sqlite3@13 --ignore-scripts --no-save`",
   );
+});
+
+it("follows a linked package, as pnpm installs it, right after the process has examined a pipe", () => {
+  const store = dirname(
+    projectWith({ "better-sqlite3": "works", bindings: "works" }).resolve("better-sqlite3"),
+  );
+  writeFileSync(join(store, "index.js"), 'module.exports = require("bindings");');
+  const load = projectWith({ other: "works" });
+  const modules = join(load.resolve("other"), "../..");
+  symlinkSync(store, join(modules, "better-sqlite3"));
+  execFileSync("mkfifo", [join(modules, "pipe")]);
+  statSync(join(modules, "pipe"));
+  expect(loadSqlitePackage(9, load).name).toBe("bindings");
 });

@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { shellWord } from "@quorate/common/shell-word";
@@ -41,6 +42,9 @@ export function loadSqlitePackage(
   nodeApi = Number(process.versions.napi),
   load = createRequire(import.meta.url),
 ): typeof Driver {
+  // While the last `stat` was of a pipe or socket, such as stderr, Node.js resolves no symbolic links of
+  // modules. A package that pnpm has linked would not find its dependencies.
+  statSync("/");
   const candidates = nodeApi >= NODE_API_MIN ? [VERSION_13, VERSION_12] : [VERSION_12];
   let failure: SqliteMissing | undefined;
   for (const candidate of candidates) {
