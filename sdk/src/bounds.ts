@@ -46,14 +46,18 @@ const values = {
    * sixth of the TTL, so that the fourth node is still tried in time if three hang.
    */
   keepAliveHedgeDelayMaxMs: 2_000,
-  /** How long an attempt to reach a node may be pending before the node is dialled again beside it. */
+  /** How long a new client waits at an address before it tries whether that also leads to another node. */
   redialMs: 1_000,
-  /**
-   * Each kind of a client's traffic may dial this often at once, which is enough to try seven nodes, and then
-   * once in each interval. Otherwise each call of a busy client would dial while the cluster is down.
-   */
+  /** How long a node may take for a handshake, as in gRPC's backoff protocol. */
+  handshakeTimeoutMs: 20_000,
+  /** Fruitless handshakes after which a client backs off. They are enough to try seven nodes. */
   dialBurst: 8,
+  /** The mean interval between refused dials. Otherwise each call of a busy client would dial. */
   dialIntervalMs: 50,
+  /** A client that has been served for this long without a failure opens a spare connection. */
+  quietMs: 2_000,
+  /** The longest pause between the dials of spares that fail or are lost. */
+  sparePauseMaxMs: 120_000,
   /** Maximum number of host names whose addresses a process caches. */
   knownHostsMax: 1_024,
   /** In a cluster with at most this many sessions, even idle sessions move to the leader. */
@@ -75,7 +79,7 @@ const values = {
    * the distance between the zones of a region, and above the noise of a busy machine.
    */
   nearMs: 10,
-  /** How many sessions of a cluster measure the distance to its nodes in one second. */
+  /** How many sessions of a cluster measure the distance to its nodes, or open a spare, in one second. */
   surveysPerSecond: 20,
   /**
    * Minimum number of responses from a different cluster before a client concludes that its cluster was
@@ -132,7 +136,7 @@ const values = {
   membersRefreshMs: 5_000,
   /** How long a client relies on a reading of the cluster's clock or its own. Either may be adjusted. */
   clockRefreshMs: 30_000,
-  /** Maximum watches per connection, which is the server's limit. Further watches use another connection. */
+  /** Maximum watches per stream, which is the server's limit. Further watches use another stream. */
   connectionWatchesMax: 10_000,
   /**
    * Maximum events that a watch buffers for a slow consumer. Beyond this, the watch is paused at the server

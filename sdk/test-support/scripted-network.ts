@@ -4,12 +4,14 @@ import { type Client, connectivityState, Metadata, status } from "@grpc/grpc-js"
 import { ErrorCode, SessionReplySchema, type SessionRequest } from "@quorate/proto";
 import { vi } from "vitest";
 import * as channels from "../src/endpoints/channel.js";
+import * as names from "../src/endpoints/name-resolver.js";
 import { Unavailable } from "../src/errors/quorate-error.js";
 import { trailer } from "./fake-store.js";
 
 /** `dark` completes no dial, `hung` responds to nothing after the dial, and `partitioned` has no quorum. */
 export const faults = ["down", "dark", "hung", "partitioned", "foreign"] as const;
 export type Health = "healthy" | (typeof faults)[number];
+const CONNECT_TIMEOUT_MS = 2_000;
 export const MEMBERS = ["10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"];
 
 /** A session stream. */
@@ -59,8 +61,8 @@ class ScriptedCall extends EventEmitter {
 }
 
 /**
- * Replaces gRPC's channels, so that a session runs under fake timers. Unary calls get no response, so only
- * the session's stream can renew it.
+ * Replaces gRPC's channels, so that a session runs under fake timers. Of the unary calls, only pings get a
+ * response, so only the session's stream can renew it.
  */
 export class ScriptedNetwork {
   healthOf = (_endpoint: string): Health => "healthy";
@@ -77,16 +79,31 @@ export class ScriptedNetwork {
   readonly streams = new Set<ScriptedCall>();
 
   constructor() {
+    vi.spyOn(names, "resolveEndpoint").mockImplementation((endpoint, listener) => {
+      listener([endpoint]);
+      return () => undefined;
+    });
     const ready = new WeakSet<Client>();
-    vi.spyOn(channels, "openChannel").mockImplementation((endpoint, _security, _use, handshake) => {
+    vi.spyOn(channels, "openChannel").mockImplementation((endpoint, _address, _security, handshake) => {
       const { READY, CONNECTING } = connectivityState;
       const channel = {
-        getChannel: () => ({ getConnectivityState: () => (ready.has(channel) ? READY : CONNECTING) }),
+        getChannel: () => ({
+          getConnectivityState: () => {
+            if (this.healthOf(endpoint) === "down") ready.delete(channel);
+            return ready.has(channel) ? READY : CONNECTING;
+          },
+        }),
         makeBidiStreamRequest: () => new ScriptedCall(this, endpoint),
-        makeUnaryRequest: (...args: ((error: null) => void)[]) =>
-          Object.assign(new EventEmitter(), { cancel: () => args.at(-1)?.(null) }),
+        makeUnaryRequest: (
+          _path: string,
+          _encode: unknown,
+          _decode: unknown,
+          request: object,
+          ...rest: unknown[]
+        ) => this.#unary(endpoint, request, rest.at(-1) as (error: null) => void),
         close: () => this.open.delete(channel),
       } as unknown as Client;
+      handshake.isAnswered = !["dark", "down"].includes(this.healthOf(endpoint));
       handshake.roundTripMs = this.roundTripMs;
       if (this.healthOf(endpoint) === "dark") setTimeout(() => handshake.onDistant?.(), 10);
       this.dials.push(endpoint);
@@ -95,13 +112,25 @@ export class ScriptedNetwork {
     });
     vi.spyOn(channels, "channelReady").mockImplementation(async (channel, endpoint, timeoutMs) => {
       const health = this.healthOf(endpoint);
-      const delayMs = health === "dark" ? timeoutMs : health === "down" ? 1 : this.dialMs;
+      const delayMs = health === "dark" ? CONNECT_TIMEOUT_MS : health === "down" ? 1 : this.dialMs;
       await new Promise((resolve) => setTimeout(resolve, Math.min(delayMs, timeoutMs)));
-      if (health === "down" || delayMs >= timeoutMs || !this.open.has(channel))
+      if (health === "down" || health === "dark" || delayMs >= timeoutMs || !this.open.has(channel))
         return new Unavailable(health);
       ready.add(channel);
       return undefined;
     });
+  }
+
+  #unary(endpoint: string, request: object, done: (error: null) => void): EventEmitter {
+    const health = this.healthOf(endpoint);
+    const isAlive = health === "partitioned" || health === "foreign";
+    const responds = "confirm" in request && (health === "healthy" || (isAlive && !request.confirm));
+    const timer = responds ? setTimeout(done, this.dialMs, null) : undefined;
+    const cancel = (): void => {
+      clearTimeout(timer);
+      done(null);
+    };
+    return Object.assign(new EventEmitter(), { cancel });
   }
 
   /** The oldest open stream. */

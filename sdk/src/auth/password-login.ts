@@ -1,9 +1,9 @@
 import { AuthService, grpcServiceDefinition, type LoginRequest, type LoginResponse } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { type UnaryCall, UnaryRunner } from "../calls/unary-runner.js";
+import type { Connections } from "../connection/connections.js";
+import { traffic } from "../connection/traffic.js";
 import type { TokenSource } from "../endpoints/bearer.js";
-import type { ChannelSecurity } from "../endpoints/channel-security.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { ClientOptions } from "../options/options.js";
 
 /** A token obtained with a password. */
@@ -85,23 +85,16 @@ export function loginCall(
   return { method, request, mutation: false, expensive: true };
 }
 
-/**
- * Exchanges a password for a token at any available node. `security` applies only to this exchange's
- * connections.
- */
+/** Exchanges a password for a token at any available node. `last` is the previous token, or "". */
 export async function fetchToken(
-  pool: EndpointPool,
-  security: ChannelSecurity,
+  connections: Connections,
   options: ClientOptions,
   user: string,
   password: string,
+  last: string,
 ): Promise<GivenToken> {
-  const runner = new UnaryRunner(pool, options, () => undefined, security);
-  try {
-    const call = { ...loginCall(user, password, 0), unbound: true };
-    const { token, ttlMs } = await runner.call(call, { timeoutMs: options.connectTimeoutMs });
-    return { token, ttlMs: Number(ttlMs) };
-  } finally {
-    runner.close();
-  }
+  const runner = new UnaryRunner(connections, options, () => undefined);
+  const call = { ...loginCall(user, password, 0), unbound: true, token: last, traffic: traffic.background };
+  const { token, ttlMs } = await runner.call(call, { timeoutMs: options.connectTimeoutMs });
+  return { token, ttlMs: Number(ttlMs) };
 }

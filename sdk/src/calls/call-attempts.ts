@@ -4,8 +4,9 @@ import { bounds } from "../bounds.js";
 import type { Connection } from "../connection/connection.js";
 import type { Connections } from "../connection/connections.js";
 import { Dialler } from "../connection/dialler.js";
+import { BULK_BYTES, type Traffic, traffic } from "../connection/traffic.js";
 import { EndpointErrors } from "../endpoints/endpoint-errors.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { EndpointOrder } from "../endpoints/endpoint-pool.js";
 import { mayBeForeign, Rejections } from "../endpoints/rejections.js";
 import { callName } from "../errors/call-name.js";
 import { isAmbiguous, isTransient, retryAfterMsOf } from "../errors/classification.js";
@@ -49,8 +50,23 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   readonly isSerializable?: boolean;
   /** Whether the timeout restarts while the response is arriving. */
   readonly isPage?: boolean;
-  /** Overrides how each attempt is sent, for streaming calls. */
+  /** By default, the size of the request decides which connections the call can share. */
+  readonly traffic?: Traffic | undefined;
+  /** The token to present in place of the client's. */
+  readonly token?: string;
+  readonly renewal?: RenewalTraits;
+  /** Overrides how each attempt is sent, for streaming calls and batches. */
   readonly send?: typeof sendUnary<Request, Response>;
+}
+
+/** How a keepalive differs from a read. Each of its attempts runs to the end, since a late response counts. */
+export interface RenewalTraits {
+  /** The longest wait before another node is tried. A short TTL cannot wait for the health check. */
+  readonly hedgeDelayMs: number;
+  /** Whether a rejection by another cluster would end the lease, rather than fail one call. */
+  readonly isLasting: boolean;
+  /** Called with each attempt's error. It aborts the call if that is final. */
+  readonly onError: (error: QuorateError) => void;
 }
 
 /** Options of a call that may require a specific history ID. */
@@ -60,12 +76,9 @@ export interface BoundCallOptions extends CallOptions {
 
 /** What the calls of one client share. */
 export interface AttemptParts {
-  readonly pool: EndpointPool;
   readonly connections: Connections;
   readonly backoff: BackoffOptions;
-  readonly isClosed: () => boolean;
-  /** Returns the endpoint to try first. */
-  readonly preferred: () => string | undefined;
+  readonly order: () => EndpointOrder;
   /** Called with the endpoint that responded. */
   readonly served: (endpoint: string) => void;
 }
@@ -108,24 +121,36 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#call = call;
     this.#options = options;
     this.#bytes = encoded(call);
-    const { pool } = parts;
+    const { connections } = parts;
+    const { pool } = connections;
+    const { renewal } = call;
+    const ownTraffic = call.traffic ?? trafficOf(call, this.#bytes.length);
+    const waitMaxMs = renewal?.hedgeDelayMs ?? Number.POSITIVE_INFINITY;
     this.#rejections = new Rejections(
-      only === undefined ? pool : { endpoints: [only], given: [only], history: pool.history },
+      only === undefined
+        ? pool
+        : { endpoints: [only], given: [only], history: pool.history, connectedAtMs: 0 },
+      () => renewal?.isLasting === true,
     );
     this.#deadline = new Deadline(options.timeoutMs, () => this.#isWanted());
-    this.#dialler = new Dialler(parts.connections, {
+    this.#dialler = new Dialler(connections, {
+      traffic: ownTraffic,
+      isUnrepeatable: call.mutation,
       isWanted: () => this.#isWanted(),
       targets: () => {
-        const all = only ? [only] : pool.candidates(performance.now(), parts.preferred());
+        const all = only ? [only] : connections.candidates(ownTraffic, parts.order());
         this.#untried = new Set(all);
         return this.#rejections.sorted(all);
       },
-      headStartMs: () => pool.pacing.headStartMs(),
-      seeksNearest: () => true,
+      headStartMs: () => Math.min(waitMaxMs, pool.pacing.headStartMs()),
+      seeksNearest: () => connections.isQuiet,
+      hedgeDelayMs: () => renewal?.hedgeDelayMs,
       send: (connection, next) =>
         this.#attempt(connection, next).catch((error: unknown) => this.#fail(error)),
       pauseMs: (round, spentMs) =>
-        this.#pauseMs(Math.max(0, backoffMs(round, parts.backoff, Math.random) - spentMs)),
+        this.#pauseMs(
+          Math.max(0, Math.min(waitMaxMs, backoffMs(round, parts.backoff, Math.random)) - spentMs),
+        ),
       onError: (endpoint, error) => this.#failed(endpoint, error),
     });
   }
@@ -146,11 +171,9 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       forget?.();
       this.#deadline.cancel();
       for (const cancel of this.#running) cancel();
-      this.#dialler.stop();
-      // The dials that lost the race would keep a finished process alive. Those of a failed call may help the
-      // next.
-      if (this.#isServed || this.#call.isBackground)
-        this.#parts.connections.retire(({ isAbandoned }) => isAbandoned);
+      // The dial of a failed call may help the next, whose timeout can be shorter than a round trip.
+      const { isBackground, renewal } = this.#call;
+      this.#dialler.stop(!(this.#isServed || isBackground || renewal?.isLasting));
     }
   }
 
@@ -162,7 +185,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   #isWanted(): boolean {
     if (this.#isOver || this.#isSending) return false;
     const { signal, timeoutMs } = this.#options;
-    if (this.#parts.isClosed()) this.#fail(new Closed("the client is closed"));
+    if (this.#parts.connections.isClosed) this.#fail(new Closed("the client is closed"));
     else if (signal?.aborted) this.#fail(new Cancelled(`${this.#name}: aborted`, { cause: signal.reason }));
     else if (this.#deadline.passed) {
       this.#dialler.reportSlow(0, Math.min(timeoutMs, bounds.redialMs));
@@ -186,19 +209,21 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   /** Sends the call. Rejects if it cannot be retried. `next` starts another attempt beside this one. */
   async #attempt(connection: Connection, next: () => void): Promise<void> {
     const { method, request, mutation, expensive, unbound, sessionSecret, send = sendUnary } = this.#call;
-    const { isSerializable, isBackground } = this.#call;
+    const { isSerializable, isBackground, renewal, token } = this.#call;
     // A node also reports its status and lists the members without a quorum.
     const needsQuorum = mutation || !(isSerializable || unbound || isBackground);
-    const { pool } = this.#parts;
+    const { connections } = this.#parts;
+    const { pool } = connections;
     const { endpoint } = connection;
-    const shared = callHealthOf(connection, pool);
+    const shared = callHealthOf(connection, connections);
     const { health, calls, quorumCalls } = shared;
     const left = Math.max(1, this.#untried.size);
     const remainingMs = this.#deadline.leftMs;
     // A mutation is never timed out early to try another node, since that would make its outcome unknown.
-    const shareMs = mutation || expensive ? remainingMs : Math.max(SHARE_MIN_MS, remainingMs / left);
+    const shareMs =
+      mutation || expensive || renewal ? remainingMs : Math.max(SHARE_MIN_MS, remainingMs / left);
     const timeoutMs = Math.min(remainingMs, shareMs);
-    const history = unbound === true ? "" : this.#parts.pool.history.named(this.#options.history);
+    const history = unbound === true ? "" : pool.history.named(this.#options.history);
     let cancel = (): void => undefined;
     let isBypassed = false;
     const bypass = (failure: QuorateError): void => {
@@ -210,7 +235,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       next();
     };
     const sent = send(connection, {
-      ...{ method, request, timeoutMs, history, sessionSecret },
+      ...{ method, request, timeoutMs, history, sessionSecret, token },
       bytes: this.#bytes,
       isPage: this.#call.isPage,
       signal: this.#options.signal,
@@ -220,7 +245,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
         this.#running.add(cancel);
       },
     });
-    this.#isSending = true;
+    this.#isSending = renewal === undefined;
     calls.set(bypass, this.#bytes.length);
     if (needsQuorum) quorumCalls.add(bypass);
     // A proxy accepts connections for hung nodes too, and the recovery time does not allow two full waits.
@@ -233,9 +258,9 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     if (this.#isOver) return;
     if (attempt.kind === "answered") {
       pool.succeeded(endpoint);
-      if (needsQuorum) health.markServing();
+      if (needsQuorum) health.markServing({ isBackground: renewal?.isLasting });
       else health.responded({ isBackground });
-      this.#responded(endpoint, attempt, history);
+      this.#responded(connection, attempt, history);
       return;
     }
     const { error, fromServer } = attempt.failure;
@@ -244,15 +269,21 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     if (fromServer) pool.succeeded(endpoint);
     else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
     if (fromServer && !isTransient(error)) health.responded({ isBackground });
-    if (pool.needsRedial(endpoint, error)) connection.retire();
+    // A denied call says nothing about the connection.
+    if (error.code !== "PERMISSION_DENIED") connection.rejected(error);
+    if (error.code === "UNAVAILABLE" || error.code === "NO_QUORUM") connections.disturbed();
     // If this attempt had all the remaining time, report its timeout, unless an earlier attempt gave a more
     // informative error.
     this.#rejected(endpoint, attempt, timeoutMs < remainingMs || this.#errors.mostInformative !== undefined);
   }
 
-  #responded(endpoint: string, result: ServedAttempt<Response>, named: string): void {
+  #responded(connection: Connection, result: ServedAttempt<Response>, named: string): void {
+    const { endpoint } = connection;
     const { unbound, mutation } = this.#call;
-    const mismatch = unbound ? undefined : this.#parts.pool.history.mismatch(result.history, named, endpoint);
+    const mismatch = unbound
+      ? undefined
+      : this.#parts.connections.pool.history.mismatch(result.history, named, endpoint);
+    if (mismatch !== undefined) connection.rejected(mismatch);
     if (mismatch === undefined) {
       this.#isOver = true;
       this.#isServed = true;
@@ -278,7 +309,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     // Each check of a wrong password counts towards a lockout.
     if (error.code === "UNAUTHENTICATED" && this.#call.expensive) throw error;
     const slow = error.code === "DEADLINE_EXCEEDED" && passable;
-    if (!isTransient(error) && !slow && !mayBeForeign(error)) throw error;
+    if (!isTransient(error) && !slow && !mayBeForeign(error) && this.#call.renewal === undefined) throw error;
     this.#hasSeenSilence ||= slow;
     this.#failed(endpoint, slow ? new Unavailable(error.message, { cause: error }) : error);
   }
@@ -286,10 +317,16 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   #failed(endpoint: string, error: QuorateError): void {
     this.#errors.add(endpoint, error, this.#deadline.leftMs <= bounds.lastTriesMs);
     this.#untried.delete(endpoint);
+    this.#call.renewal?.onError(error);
     if (!mayBeForeign(error)) return;
     this.#rejections.add(endpoint, error);
     if (this.#rejections.isFinal(error)) this.#fail(error);
   }
+}
+
+function trafficOf({ isBackground }: { readonly isBackground?: boolean }, bytes: number): Traffic {
+  if (isBackground) return traffic.background;
+  return bytes > BULK_BYTES ? traffic.bulkCalls : traffic.smallCalls;
 }
 
 /**

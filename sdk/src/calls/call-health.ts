@@ -1,6 +1,6 @@
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { Connections } from "../connection/connections.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 
 type FailureListener = (failure: QuorateError) => void;
@@ -21,19 +21,20 @@ export interface CallHealth {
 
 const known = new WeakMap<Connection, CallHealth>();
 
-/** Returns the connection's health. A failing connection is retired, and its calls continue. */
-export function callHealthOf(connection: Connection, pool: EndpointPool): CallHealth {
+/** Returns the connection's health. After a verdict, its calls continue, and later ones are judged anew. */
+export function callHealthOf(connection: Connection, connections: Connections): CallHealth {
   const found = known.get(connection);
   if (found !== undefined) return found;
   const calls = new Map<FailureListener, number>();
   const quorumCalls = new Set<FailureListener>();
-  const health = new ConnectionHealth(connection, pool, {
+  const health = new ConnectionHealth(connection, connections, {
     isWaiting: (): boolean => calls.size > 0 || (connection.respondedAtMs ?? 0) < created.gaveUpAtMs,
     needsQuorum: () => quorumCalls.size > 0,
     bytesBeforePing: () => [...calls.values()].reduce((max, bytes) => Math.max(max, bytes), 0),
     onChange: () => {
       const { failure } = health;
-      connection.retire();
+      health.stop();
+      known.delete(connection);
       if (failure !== undefined) for (const notify of [...calls.keys()]) notify(failure);
     },
   });

@@ -1,6 +1,7 @@
 import type { Message } from "@bufbuild/protobuf";
 import type { Client, ClientReadableStream, Metadata, ServiceError } from "@grpc/grpc-js";
 import type { Connection } from "../connection/connection.js";
+import { traffic } from "../connection/traffic.js";
 import { historyIn, metadataFor } from "../endpoints/history-binding.js";
 import { pageProgress } from "../endpoints/transfer-progress.js";
 import { callName } from "../errors/call-name.js";
@@ -35,8 +36,8 @@ export class ResponseStream<Request extends Message, Response extends Message> {
       request,
       metadataFor(history),
     );
-    connection.hold();
-    this.#call.once("status", () => connection.release());
+    connection.hold(traffic.bulkCalls);
+    this.#call.once("status", () => connection.release(traffic.bulkCalls));
     this.#call.on("metadata", (headers: Metadata) => {
       this.#history = historyIn(headers);
     });

@@ -2,6 +2,7 @@ import type { Message } from "@bufbuild/protobuf";
 import type { Metadata, ServiceError } from "@grpc/grpc-js";
 import { type GrpcMethod, metadataNames, type TraceContext } from "@quorate/proto";
 import type { Connection } from "../connection/connection.js";
+import { setOwnToken } from "../endpoints/bearer.js";
 import { historyIn, metadataFor } from "../endpoints/history-binding.js";
 import { pageProgress } from "../endpoints/transfer-progress.js";
 import { callName } from "../errors/call-name.js";
@@ -40,6 +41,8 @@ export interface UnaryRequest<Request extends Message, Response extends Message>
   readonly history: string;
   /** The secret of the session that the request refers to, if any. */
   readonly sessionSecret?: string | undefined;
+  /** The token to present in place of the client's. */
+  readonly token?: string | undefined;
   /** The span that the call belongs to; undefined for none. */
   readonly trace?: TraceContext | undefined;
   /** Receives a function that cancels the attempt. */
@@ -58,6 +61,7 @@ export function sendUnary<Request extends Message, Response extends Message>(
   const { method, request, bytes, timeoutMs, isPage, signal, sessionSecret, trace, onStart } = unary;
   const metadata = metadataFor(unary.history);
   if (sessionSecret !== undefined) metadata.set(metadataNames.sessionSecret, sessionSecret);
+  if (unary.token !== undefined) setOwnToken(metadata, unary.token);
   if (trace !== undefined) metadata.set("traceparent", trace.traceparent);
   if (trace !== undefined && trace.tracestate !== "") metadata.set("tracestate", trace.tracestate);
   return new Promise((resolve) => {

@@ -1,8 +1,9 @@
 import type { Message } from "@bufbuild/protobuf";
 import { type GrpcMethod, grpcServiceDefinition, KVService, LeaseService } from "@quorate/proto";
 import { bounds } from "../bounds.js";
-import { Connections } from "../connection/connections.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { Connections } from "../connection/connections.js";
+import { traffic } from "../connection/traffic.js";
+import type { EndpointOrder } from "../endpoints/endpoint-pool.js";
 import { withCallers } from "../errors/callers.js";
 import { Closed, type QuorateError } from "../errors/quorate-error.js";
 import type { ClientOptions } from "../options/options.js";
@@ -35,23 +36,15 @@ export class UnaryRunner implements OperationRunner {
   readonly #parts: AttemptParts;
   readonly #options: ClientOptions;
   readonly #streams = new Set<{ cancel(error: QuorateError): void }>();
-  #closed = false;
   /** The endpoint that responded last. */
   #preferred: string | undefined;
 
   /** `served` is called with the endpoint that responded. */
-  constructor(
-    pool: EndpointPool,
-    options: ClientOptions,
-    served: (endpoint: string) => void,
-    security = pool.security,
-  ) {
+  constructor(connections: Connections, options: ClientOptions, served: (endpoint: string) => void) {
     this.#parts = {
-      pool,
-      connections: new Connections(pool, "calls", security),
+      connections,
       backoff: options.backoff,
-      isClosed: () => this.#closed,
-      preferred: () => this.#firstChoice(),
+      order: () => this.#order(),
       served: (endpoint) => {
         this.#preferred = endpoint;
         served(endpoint);
@@ -61,15 +54,17 @@ export class UnaryRunner implements OperationRunner {
   }
 
   /** If every node is distant, the leader saves the round trip in which a follower forwards a write. */
-  #firstChoice(): string | undefined {
-    const { leader, proximity } = this.#parts.pool;
+  #order(): EndpointOrder {
+    const { leader, proximity } = this.#parts.connections.pool;
     const isWorthwhile = proximity.isNear(leader) && (proximity.roundTripMs(leader) ?? 0) > bounds.nearMs;
-    return isWorthwhile && this.#options.followLeader ? leader : this.#preferred;
+    return {
+      first: isWorthwhile && this.#options.followLeader ? leader : undefined,
+      preferred: this.#preferred,
+    };
   }
 
+  /** Ends the streaming calls. The others end with the client's connections. */
   close(): void {
-    this.#closed = true;
-    this.#parts.connections.close();
     for (const stream of this.#streams) stream.cancel(new Closed("the client is closed"));
   }
 
@@ -87,6 +82,7 @@ export class UnaryRunner implements OperationRunner {
       mutation: isMutation(request),
       isSerializable: isSerializable(request),
       isPage: isPage(request, options),
+      traffic: request.case === "list" ? traffic.bulkCalls : undefined,
     };
     const send = <Request extends Message, Response extends Message>(
       method: GrpcMethod<Request, Response>,
@@ -148,7 +144,10 @@ export class UnaryRunner implements OperationRunner {
       return stream.first(request.timeoutMs);
     };
     try {
-      let response: Response | undefined = await this.call({ ...call, mutation: false, send }, options);
+      let response: Response | undefined = await this.call(
+        { ...call, mutation: false, send, traffic: traffic.bulkCalls },
+        options,
+      );
       while (response !== undefined) {
         yield response;
         response = await stream?.next(options.timeoutMs ?? this.#options.requestTimeoutMs);

@@ -4,6 +4,7 @@ import { UnaryRunner } from "../calls/unary-runner.js";
 import { ClusterClient } from "../cluster/cluster-client.js";
 import type { Member } from "../cluster/member.js";
 import type { NodeStatus } from "../cluster/node-status.js";
+import type { Connections } from "../connection/connections.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { attempt } from "../errors/attempt.js";
 import { Closed } from "../errors/quorate-error.js";
@@ -70,7 +71,7 @@ const probe = { timeoutMs: 2_000 };
 
 /** What a client is built from. */
 export interface ClientSetup {
-  readonly pool: EndpointPool;
+  readonly connections: Connections;
   readonly options: ClientOptions;
   /** Whether the application specified the history ID. */
   readonly isPinned: boolean;
@@ -119,7 +120,8 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
 
   constructor(setup: ClientSetup, sessions: SessionSuccession | undefined) {
     super();
-    const { pool, options } = setup;
+    const { connections, options } = setup;
+    const { pool } = connections;
     this.#setup = setup;
     this.#options = options;
     this.#pool = pool;
@@ -128,14 +130,14 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       // A connected session's stream already reports every change of the members.
       if (sessions?.current.state !== "connected") this.#cluster.served(endpoint);
     };
-    this.#unary = new UnaryRunner(pool, options, served);
+    this.#unary = new UnaryRunner(connections, options, served);
     this.#cluster = new ClusterClient(this.#unary, pool);
     this.quota = new SpaceClient(this.#unary);
     this.auth = new AuthClient(this.#unary);
-    this.#keepAlives = new KeepAlives(pool, options.backoff);
+    this.#keepAlives = new KeepAlives(connections, options.backoff);
     // Without a session, an idle stream would keep a finished process alive.
     const idleMs = sessions === undefined ? 0 : bounds.idleWatchStreamMs;
-    this.#watches = new WatchConnections({ pool, options, served, idleMs });
+    this.#watches = new WatchConnections({ connections, options, served, idleMs });
     this.#routes = new CallRoutes({
       pool,
       options,
@@ -278,10 +280,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
 
   /** A watch that may move prepares that decision. Any other reports its failure to the registrations. */
   #watch(key: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress> {
-    // The request leaves no connection open, because a client with a session rarely needs one for unary
-    // calls.
-    const whoAmI = (by = new UnaryRunner(this.#pool, this.#options, () => undefined)) =>
-      new AuthClient(by).whoAmI({ signal: this.#ended.signal }).finally(() => by.close());
+    const whoAmI = () => this.auth.whoAmI({ signal: this.#ended.signal });
     const watched: WatcherOptions = options.mayMove
       ? { ...options, onServed: (on) => void this.#setup.credentials?.learn(on, whoAmI) }
       : { ...options, onEnd: (error) => this.#registrations.callFailed(error) };
@@ -309,7 +308,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   async #sessionRoutes(): Promise<CallRoutes> {
     if (this.#sessions !== undefined) return this.#routes;
     const quiet = { ...this.#options, onStateChange: () => undefined };
-    this.#registrar ??= SessionSuccession.open(this.#pool, quiet, this.#ended.signal).then(
+    this.#registrar ??= SessionSuccession.open(this.#setup.connections, quiet, this.#ended.signal).then(
       (sessions) => new QuorateClient(this.#setup, sessions),
       (error: unknown) => {
         this.#registrar = undefined;
@@ -555,8 +554,11 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     if (this.#sessions !== undefined) await this.#sessions.close();
     this.#keepAlives.close();
     this.#unary.close();
-    const registrar = await this.#registrar?.catch(() => undefined);
-    await Promise.all([registrar?.close(), this.histories.close()]);
+    const historiesClosed = this.histories.close();
+    // The registrar's session needs the connections to end.
+    if (this.#registrar !== undefined) await (await this.#registrar.catch(() => undefined))?.close();
+    this.#setup.connections.close();
+    await historiesClosed;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,4 +1,5 @@
 import { fetchToken, PasswordLogin } from "../auth/password-login.js";
+import { Connections } from "../connection/connections.js";
 import type { TokenSource } from "../endpoints/bearer.js";
 import { channelSecurity } from "../endpoints/channel-security.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -30,28 +31,29 @@ export async function connect(
   const sessions =
     taken.session === false
       ? undefined
-      : await SessionSuccession.open(setup.pool, setup.options, taken.signal).catch((error: unknown) => {
-          throw withCallers(error);
-        });
+      : await SessionSuccession.open(setup.connections, setup.options, taken.signal).catch(
+          (error: unknown) => {
+            setup.connections.close();
+            throw withCallers(error);
+          },
+        );
   return new QuorateClient(setup, sessions);
 }
 
 function setUp(given: readonly string[], taken: ConnectOptions, tls: TlsSource | undefined): ClientSetup {
   const resolved = resolveOptions(taken);
   const history = new HistoryBinding(taken.history);
-  const tokens = tokensOf(taken, (user, password, last) => {
-    const own = channelSecurity(tls, { token: () => last });
-    return fetchToken(pool, own, resolved, user, password);
-  });
-  const security = channelSecurity(tls, tokens);
-  const pool: EndpointPool = new EndpointPool(
-    ...([given, Math.random, resolved.followLeader, history, security] as const),
+  const tokens = tokensOf(taken, (user, password, last) =>
+    fetchToken(connections, resolved, user, password, last),
   );
+  const security = channelSecurity(tls, tokens);
+  const pool = new EndpointPool(given, Math.random, resolved.followLeader, history, security);
+  const connections: Connections = new Connections(pool);
   const { busyForMs = 0 } = taken;
   const busy = busyForMs === 0 ? undefined : { busyForMs, tls, tokens };
   const mayHaveCertificate = typeof taken.tls === "function" || Object(taken.tls).cert !== undefined;
   return {
-    pool,
+    connections,
     options: { ...resolved, busy },
     isPinned: taken.history !== undefined,
     credentials:

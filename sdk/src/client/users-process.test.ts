@@ -2,6 +2,7 @@ import { getEventListeners } from "node:events";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { FakeNode } from "../../test-support/fake-node.js";
+import { Connections } from "../connection/connections.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { resolveOptions, type StateChange } from "../options/options.js";
 import { Session } from "../session/session.js";
@@ -143,7 +144,7 @@ it.each<[string, () => string | Promise<string>]>([
 
 it("an operation that cannot be encoded fails without breaking the stream", async () => {
   const pool = new EndpointPool([node.endpoint], Math.random);
-  const session = await Session.open(pool, resolveOptions({}), undefined);
+  const session = await Session.open(new Connections(pool), resolveOptions({}), undefined);
   const put = (value: Uint8Array): Promise<string> =>
     session.run(
       {

@@ -7,6 +7,7 @@ import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { ConnectionHealth } from "./connection-health.js";
 import { Connections } from "./connections.js";
 import * as pings from "./ping.js";
+import { traffic } from "./traffic.js";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.clearAllTimers().useRealTimers());
@@ -16,8 +17,10 @@ function waiting(bytesBeforePing?: number, needsQuorum = true) {
   new ScriptedNetwork();
   const pool = new EndpointPool(["a:1"], () => 0);
   const sent = vi.spyOn(pings, "ping").mockReturnValue(() => undefined).mock.calls;
-  const connection = new Connections(pool).get("a:1");
-  const health = new ConnectionHealth(connection, pool, {
+  const connections = new Connections(pool);
+  const connection = connections.get("a:1", traffic.smallCalls);
+  vi.spyOn(connection, "isReady", "get").mockReturnValue(true);
+  const health = new ConnectionHealth(connection, connections, {
     isWaiting: () => true,
     needsQuorum: () => needsQuorum,
     bytesBeforePing: () => bytesBeforePing,

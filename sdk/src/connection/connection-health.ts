@@ -3,8 +3,11 @@ import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { downloadProgress } from "../endpoints/transfer-progress.js";
 import { NoQuorum, type QuorateError, Unavailable } from "../errors/quorate-error.js";
+import type { CallFailure } from "../errors/wire-error.js";
 import { onAbort } from "../process/abort-listeners.js";
+import { LightAbortController } from "../process/light-abort-controller.js";
 import type { Connection } from "./connection.js";
+import type { Connections } from "./connections.js";
 import { ping } from "./ping.js";
 import { survey } from "./survey.js";
 
@@ -36,6 +39,8 @@ interface Silence {
   readonly name: "overdue" | "suspect";
   steps: number;
   stepsMax: number;
+  /** Whether the node has responded without serving, so that the connection itself works. */
+  isAlive: boolean;
   readonly hasProgressed: () => boolean;
 }
 
@@ -54,7 +59,8 @@ const STEPS_PER_PING = 3;
 const UPLOAD_BYTES_PER_MS = 150;
 
 /**
- * Decides whether a node serves a connection. Sessions, watches and unary calls have no other detector.
+ * Decides whether a node serves one stream, or the unary calls and renewals on one connection. There is no
+ * other detector.
  *
  * Invariant: only evidence of a quorum shows that a node serves, and a user that waits has a deadline for it.
  * An open connection is no evidence, because a proxy keeps it open. Nor is a serializable read or an error.
@@ -71,7 +77,10 @@ const UPLOAD_BYTES_PER_MS = 150;
  */
 export class ConnectionHealth {
   readonly #connection: Connection;
+  readonly #connections: Connections;
   readonly #pool: EndpointPool;
+  readonly #stopped = new LightAbortController();
+  readonly #forget: () => void;
   readonly #user: ConnectionUser;
   #state: State = { name: "idle" };
   /** The time for which the node has announced its next heartbeat. */
@@ -80,10 +89,20 @@ export class ConnectionHealth {
   #timerAtMs = Number.POSITIVE_INFINITY;
   #cancelPing: (() => void) | undefined;
 
-  constructor(connection: Connection, pool: EndpointPool, user: ConnectionUser) {
+  constructor(connection: Connection, connections: Connections, user: ConnectionUser) {
     this.#connection = connection;
-    this.#pool = pool;
+    this.#connections = connections;
+    this.#pool = connections.pool;
     this.#user = user;
+    this.#forget = onAbort(connection.closed, () => this.stop());
+  }
+
+  /** Called when the user has gone. A verdict stays. */
+  stop(): void {
+    this.#stopped.abort();
+    this.#forget();
+    this.#cancelPing?.();
+    clearTimeout(this.#timer);
   }
 
   get isFailing(): boolean {
@@ -114,12 +133,16 @@ export class ConnectionHealth {
   }
 
   /** Called for evidence of a quorum, or for any response if the user needs none. */
-  markServing({ nextMs = this.#pool.pacing.responseMs, isBackground = false }: MessageInfo = {}): void {
+  markServing(
+    { nextMs = this.#pool.pacing.responseMs, isBackground = false }: MessageInfo = {},
+    showsQuorum = true,
+  ): void {
     const connection = this.#connection;
     const pool = this.#pool;
     const before = this.#state;
     const nowMs = performance.now();
-    connection.responded();
+    connection.served(showsQuorum);
+    if (this.#stopped.signal.aborted) return;
     this.#reset();
     const earliestDueMs = Math.max(this.#heartbeatAtMs, before.name === "waiting" ? before.dueAtMs : 0);
     // Setting a timer costs less than its wake-up, but too much for each response of a busy client.
@@ -130,8 +153,9 @@ export class ConnectionHealth {
       pool.hasAlternatives &&
       pool.proximity.claimSurvey(connection.endpoint, nowMs, surveyMs, isBackground)
     )
-      void survey(pool, connection);
+      void survey(this.#connections, connection, this.#stopped.signal);
     if (before.name === "failing") this.#user.onChange();
+    this.#connections.served(connection, nowMs);
   }
 
   /**
@@ -139,9 +163,12 @@ export class ConnectionHealth {
    */
   responded(info?: MessageInfo): void {
     const state = this.#state;
-    if (state.name !== "failing" && !this.#user.needsQuorum()) this.markServing(info);
-    // Reset the byte count, so that this response does not pass for progress of the awaited one.
-    else if ("hasProgressed" in state) state.hasProgressed();
+    if (state.name !== "failing" && !this.#user.needsQuorum()) this.markServing(info, false);
+    else if ("hasProgressed" in state) {
+      state.isAlive = true;
+      // Reset the byte count, so that this response does not pass for progress of the awaited one.
+      state.hasProgressed();
+    }
   }
 
   /** `isServing` is false if the node is alive, but does not receive or accept the user's requests. */
@@ -174,13 +201,17 @@ export class ConnectionHealth {
   }
 
   #newSilence(name: Silence["name"], steps: number): Silence {
-    return { name, steps, stepsMax: STEPS, hasProgressed: downloadProgress(this.#connection.channel) };
+    return {
+      name,
+      steps,
+      stepsMax: STEPS,
+      isAlive: false,
+      hasProgressed: downloadProgress(this.#connection.channel),
+    };
   }
 
   #schedule(delayMs: number): void {
-    const { closed } = this.#connection;
-    if (closed.aborted) return;
-    if (this.#timer === undefined) onAbort(closed, () => clearTimeout(this.#timer));
+    if (this.#stopped.signal.aborted) return;
     clearTimeout(this.#timer);
     this.#timerAtMs = performance.now() + delayMs;
     this.#timer = setTimeout(() => this.#step(), delayMs).unref();
@@ -198,24 +229,33 @@ export class ConnectionHealth {
     const silence = state.name === "waiting" ? this.#newSilence("overdue", 0) : state;
     this.#state = silence;
     silence.steps = silence.hasProgressed() ? 0 : silence.steps + 1;
-    if (silence.steps >= silence.stepsMax)
+    if (silence.steps === 0) this.#congested();
+    else if (silence.steps >= silence.stepsMax)
       this.#fail(new Unavailable(`${this.#connection.endpoint}: the node is not responding`));
     else if (this.#cancelPing === undefined && silence.steps % STEPS_PER_PING === 1) this.#ping(silence);
   }
 
+  #congested(): void {
+    this.#connection.markCongested();
+    this.#pool.notify("sharing");
+  }
+
   #ping(silence: Silence): void {
     const bytes = this.#user.bytesBeforePing();
-    if (bytes === undefined) return;
+    // On a broken channel, grpc-js would dial again by itself.
+    if (bytes === undefined || !this.#connection.isReady) return;
     const delaySteps = Math.floor((bytes / UPLOAD_BYTES_PER_MS + 2 * this.#connection.roundTripMs) / STEP_MS);
     silence.stepsMax = Math.max(silence.stepsMax, STEPS + delaySteps);
-    const done = (clients: number | undefined): void => {
+    const done = (result: number | CallFailure): void => {
       this.#cancelPing = undefined;
-      if (clients === undefined) return;
-      this.#heartbeatAtMs = performance.now() + bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(clients);
+      silence.isAlive = true;
+      if (typeof result !== "number") return;
+      this.#heartbeatAtMs = performance.now() + bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(result);
       this.markServing({ nextMs: 0, isBackground: true });
     };
     this.#cancelPing = ping(this.#connection, this.#pool.history.id, done, () => {
       // The node is alive, and probably waits for an election.
+      silence.isAlive = true;
       silence.stepsMax = 2 * STEPS + delaySteps;
     });
   }
@@ -223,7 +263,14 @@ export class ConnectionHealth {
   #fail(error: QuorateError): void {
     if (this.isFailing) return;
     // A shortened wait is no evidence against the node or the other connections.
-    if (this.#state.name !== "suspect") this.#pool.suspect(this.#connection.endpoint, performance.now());
+    const state = this.#state;
+    if (state.name !== "suspect") {
+      this.#pool.suspect(this.#connection.endpoint, performance.now());
+      this.#connection.rejected(error);
+    }
+    if (state.name === "overdue" && !state.isAlive && !(error instanceof NoQuorum))
+      this.#connection.markSilent();
+    this.#connections.disturbed();
     this.#state = { name: "failing", error };
     this.#user.onChange();
   }

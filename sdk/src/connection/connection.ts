@@ -1,98 +1,213 @@
 import { type Client, connectivityState } from "@grpc/grpc-js";
-import { type ChannelUse, channelReady, openChannel } from "../endpoints/channel.js";
-import type { ChannelSecurity } from "../endpoints/channel-security.js";
+import { bounds } from "../bounds.js";
+import { closeChannel } from "../endpoints/channel.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { mayBeForeign } from "../endpoints/rejections.js";
 import type { QuorateError } from "../errors/quorate-error.js";
+import { elapsedMs } from "../process/elapsed.js";
 import { LightAbortController } from "../process/light-abort-controller.js";
-import { pauseUnlessAborted } from "../process/retry.js";
+import type { AddressRanking } from "./address-ranking.js";
+import { Dial } from "./dial.js";
+import { pingFailure } from "./ping.js";
+import { conflicts, FEW_REQUESTS, type Traffic, traffic } from "./traffic.js";
+
+const NEVER = Number.NEGATIVE_INFINITY;
 
 /**
- * One connection to a node, from its dial to its close. A broken connection is replaced, not reconnected.
+ * One socket to one address, from its dial to its close. A broken connection is replaced, not reconnected.
  *
- * Invariant: an established connection closes only with its client, or once it is retired and has no user.
+ * Its users report what they see. A connection is *doubted* while it is silent or rejecting. That is a reason
+ * to dial another, but it stays available until then.
+ *
+ * Invariant: a connection that a node has answered closes only with its client, or once it is retired and has
+ * no user.
  */
 export class Connection {
   readonly endpoint: string;
-  readonly channel: Client;
+  readonly dial: Dial;
   /** Resolves when the dial has ended, with its error if it failed. */
   readonly dialled: Promise<QuorateError | undefined>;
-  /** The duration of the TCP handshake in milliseconds. */
-  roundTripMs = 0;
-  /** Since when the dial, or a request that could also use another connection, has had no response. */
-  pendingSinceMs: number | undefined = performance.now();
   /** Undefined until the dial has succeeded. */
   respondedAtMs: number | undefined;
-  /** When the dial failed, unless the client gave it up. */
-  failedAtMs: number | undefined;
-  /** Called if the TCP handshake takes longer than a near node's would. */
-  onDistant: (() => void) | undefined;
+  /** Whether a request has had a response. A proxy completes handshakes for a stopped node too. */
+  hasResponded = false;
+  /** When the last user left. */
+  releasedAtMs = performance.now();
+  readonly #pool: EndpointPool;
+  readonly #ranking: AddressRanking;
+  readonly #onUnused: () => void;
   readonly #closed = new LightAbortController();
-  #users = 0;
+  readonly #users = new Map<Traffic, number>();
   #isRetired = false;
+  #isRejecting = false;
+  #hasServed = false;
+  /** Since when a check has had no response. */
+  #unansweredSinceMs: number | undefined;
+  #congestedAtMs = NEVER;
+  #check: { readonly result: Promise<QuorateError | undefined>; readonly stop: AbortController } | undefined;
 
-  /** The dial starts after `delayMs`. */
-  constructor(pool: EndpointPool, endpoint: string, security: ChannelSecurity, use: ChannelUse, delayMs = 0) {
+  constructor(pool: EndpointPool, endpoint: string, ranking: AddressRanking, onUnused: () => void) {
     this.endpoint = endpoint;
-    this.channel = openChannel(endpoint, security, use, this);
-    const dial = () => channelReady(this.channel, endpoint, pool.pacing.attemptTimeoutMs);
-    this.dialled = (delayMs > 0 ? pauseUnlessAborted(delayMs, this.closed).then(dial) : dial()).then(
-      (error) => {
-        if (error === undefined) {
-          this.responded();
-          pool.proximity.measured(this);
-        } else if (!this.#isRetired) {
-          this.failedAtMs = performance.now();
-          pool.failed(endpoint, this.failedAtMs);
-          this.retire();
-        }
-        return error;
-      },
-    );
+    this.#pool = pool;
+    this.#ranking = ranking;
+    this.#onUnused = onUnused;
+    this.dial = new Dial(endpoint, ranking, pool.security, this.closed);
+    this.dialled = this.dial.ended.then((error) => {
+      if (error !== undefined) return error;
+      this.respondedAtMs = performance.now();
+      ranking.judge(this.dial.address, true);
+      return undefined;
+    });
+  }
+
+  /** @throws Error while the dial waits for DNS. */
+  get channel(): Client {
+    const { channel } = this.dial;
+    if (channel === undefined) throw new Error(`${this.endpoint}: the connection has no channel yet`);
+    return channel;
+  }
+
+  /** The duration of the TCP handshake in milliseconds. */
+  get roundTripMs(): number {
+    return this.dial.roundTripMs;
+  }
+
+  get isEstablished(): boolean {
+    return this.respondedAtMs !== undefined;
   }
 
   get isReady(): boolean {
-    return this.channel.getChannel().getConnectivityState(false) === connectivityState.READY;
+    return this.dial.channel?.getChannel().getConnectivityState(false) === connectivityState.READY;
   }
 
   /** Whether new calls may use the connection, now or after its dial. */
   get isUsable(): boolean {
-    return !this.#isRetired && (this.respondedAtMs === undefined || this.isReady);
+    return !this.#isRetired && (!this.isEstablished || this.isReady);
   }
 
-  /** Whether nobody waits for the connection's pending dial. */
-  get isAbandoned(): boolean {
-    return this.#users === 0 && this.respondedAtMs === undefined;
+  get isUsed(): boolean {
+    return this.#users.size > 0;
+  }
+
+  /** Whether a NAT may have forgotten the connection. */
+  get isSilent(): boolean {
+    if (this.#unansweredSinceMs === undefined) return false;
+    const limitMs = bounds.silenceTimeoutMs + this.#pool.pacing.reconnectWindowMs + 2 * this.roundTripMs;
+    return elapsedMs(this.#unansweredSinceMs) >= limitMs;
+  }
+
+  get isDoubted(): boolean {
+    return this.#isRejecting || this.isSilent;
+  }
+
+  /** Whether a request should wait for `check`. A zone or a NAT fails several connections together. */
+  get needsCheck(): boolean {
+    return this.#unansweredSinceMs !== undefined || this.#pool.isSuspect(this);
+  }
+
+  get isCongested(): boolean {
+    return elapsedMs(this.#congestedAtMs) < bounds.redialMs;
+  }
+
+  /** Whether a node has spent a handshake on this connection, and the client has gained nothing so far. */
+  get isFruitless(): boolean {
+    if (!this.isEstablished) return this.closed.aborted ? this.dial.hasCost : this.dial.isAnswered;
+    return this.isDoubted || (!this.#hasServed && (this.isUsed || this.closed.aborted));
   }
 
   get closed(): AbortSignal {
     return this.#closed.signal;
   }
 
+  /** Whether `wanted` can share the connection with its users. */
+  admits(wanted: Traffic): boolean {
+    for (const [user, count] of this.#users) {
+      const load = user.kind === "calls" && count > FEW_REQUESTS ? traffic.bulkCalls : user;
+      if (user.kind !== wanted.kind && conflicts(load, wanted, this.isCongested)) return false;
+    }
+    return true;
+  }
+
+  /** Records any response of a node. */
   responded(): void {
-    this.pendingSinceMs = undefined;
+    this.#unansweredSinceMs = undefined;
+    this.hasResponded = true;
     this.respondedAtMs = performance.now();
   }
 
+  /** Records a response that its user wanted. `showsQuorum`: a node that is cut off could not send it. */
+  served(showsQuorum: boolean): void {
+    this.responded();
+    this.#hasServed = true;
+    if (showsQuorum) this.#isRejecting = false;
+  }
+
+  /**
+   * Records that the node did not serve a request. Another connection may reach another node, or present a
+   * renewed certificate. A member's own name may have moved to another address.
+   */
+  rejected(error: QuorateError): void {
+    const isOfIdentity = mayBeForeign(error) || error.code === "PERMISSION_DENIED";
+    const isOfNode = error.code === "NO_QUORUM" || error.code === "UNAVAILABLE";
+    if (!isOfIdentity && (!isOfNode || this.#pool.isOneNode(this.endpoint))) return;
+    this.#isRejecting = true;
+    this.#ranking.judge(this.dial.address, false);
+  }
+
+  markSilent(): void {
+    this.#unansweredSinceMs = NEVER;
+  }
+
+  /** Records that a response is overdue while other data arrives. */
+  markCongested(): void {
+    this.#congestedAtMs = performance.now();
+  }
+
+  /** Sends a ping, unless one is pending. Resolves with an error unless a node responds. */
+  check(): Promise<QuorateError | undefined> {
+    if (this.#check !== undefined) return this.#check.result;
+    const stop = new LightAbortController();
+    this.#unansweredSinceMs ??= performance.now();
+    const result = pingFailure(this, this.#pool, false, stop.signal).then((failure) => {
+      if (this.#check?.stop === stop) this.#check = undefined;
+      return failure?.fromServer === false ? failure.error : undefined;
+    });
+    this.#check = { result, stop };
+    return result;
+  }
+
+  cancelCheck(): void {
+    this.#check?.stop.abort();
+    this.#check = undefined;
+  }
+
   /** Keeps the connection open until `release` is called. */
-  hold(): void {
-    this.#users += 1;
+  hold(user: Traffic): void {
+    this.#users.set(user, (this.#users.get(user) ?? 0) + 1);
   }
 
-  release(): void {
-    this.#users -= 1;
-    if (this.#isRetired) this.retire();
+  release(user: Traffic): void {
+    const count = this.#users.get(user) ?? 0;
+    if (count > 1) this.#users.set(user, count - 1);
+    else this.#users.delete(user);
+    if (this.isUsed) return;
+    this.releasedAtMs = performance.now();
+    if (this.#isRetired) this.close();
+    this.#onUnused();
   }
 
-  /** Makes new calls use another connection. A dial that is still pending fails. */
+  /** Makes new calls use another connection. */
   retire(): void {
     this.#isRetired = true;
-    if (this.#users === 0 || this.respondedAtMs === undefined) this.close();
+    if (!this.isUsed) this.close();
   }
 
-  /** Closes a retired connection. grpc-js fails the calls that still run at its next HTTP/2 ping. */
+  /** Closes the connection. Calls that still run get `closeTimeoutMs` to finish. */
   close(): void {
     if (this.closed.aborted) return;
+    this.#isRetired = true;
     this.#closed.abort();
-    this.channel.close();
+    const graceMs = this.isUsed ? bounds.closeTimeoutMs : bounds.silenceTimeoutMs;
+    if (this.dial.channel !== undefined) closeChannel(this.dial.channel, this.isEstablished ? graceMs : 0);
   }
 }

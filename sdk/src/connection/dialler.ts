@@ -1,18 +1,23 @@
 import { bounds } from "../bounds.js";
-import { silenceError } from "../endpoints/channel.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 import { Deadline } from "../process/deadline.js";
 import { after, type LongTimer } from "../process/long-timer.js";
-import type { Connection } from "./connection.js";
+import { Connection } from "./connection.js";
 import type { Connections } from "./connections.js";
+import type { Traffic } from "./traffic.js";
 
 /** What a search for a node tries, and how long it waits. Durations are in milliseconds. */
 export interface DialPlan {
+  readonly traffic: Traffic;
+  /** Whether the request can be sent only once, and so needs a connection on which a node has responded. */
+  readonly isUnrepeatable?: boolean;
+  /** Returns the connection of the stream that the search replaces, if that is still open. */
+  leaving?(): Connection | undefined;
   /** Called before each step. The search goes no further if this returns false. */
   isWanted?(): boolean;
   /** Returns the endpoints of a round, best first. */
   targets(): readonly string[];
-  /** How long a dial runs alone. */
+  /** How long a dial or a check runs alone. */
   headStartMs(): number;
   /** Whether a slow TCP handshake ends the head start. A fleet that leaves a node must not dial that much. */
   seeksNearest(): boolean;
@@ -21,27 +26,36 @@ export interface DialPlan {
    * resolved, `next` was called or `hedgeDelayMs` has passed. Must not reject.
    */
   send(connection: Connection, next: () => void): Promise<void>;
-  /** Absent for a request that waits for its node without a time limit. */
-  hedgeDelayMs?(connection: Connection): number;
+  /** Undefined for a request that waits for its node without a time limit. */
+  hedgeDelayMs(connection: Connection): number | undefined;
   /** The delay after a round that has taken `spentMs`. */
   pauseMs(round: number, spentMs: number): number;
-  /** Called when a dial has failed or, with `isPending`, when an attempt is slow. */
+  /** Called when a dial or a check has failed or, with `isPending`, when an attempt is slow. */
   onError(endpoint: string, error: QuorateError, isPending: boolean): void;
 }
 
+/** A search's use of one connection. */
+interface Attempt {
+  readonly connection: Connection;
+  /** What it waits for. The connection's health check covers a request that has no hedge delay. */
+  step: "connection" | "hedgedRequest" | "request";
+  sinceMs: number;
+  checkedAtMs: number;
+}
+
 /**
- * Searches for a node that serves a session, a watch stream or a call. It tries the endpoints in rounds, and
- * leaves slow attempts running.
+ * Searches for a node that serves a session, a watch stream, a call or a renewal. It tries the endpoints in
+ * rounds, and leaves slow attempts running. `Connections` decides whether an attempt needs a dial.
  *
- * Invariant: dials race, but requests take turns. While an attempt is pending, the next round waits for at
- * least a head start, so the clients of a slow cluster dial less often than those of a stopped one.
+ * Invariant: dials and checks race, but requests take turns. While an attempt is pending, the next round
+ * waits for at least a head start.
  */
 export class Dialler {
   readonly #connections: Connections;
   readonly #plan: DialPlan;
-  readonly #attempts = new Set<Connection>();
-  /** The connections whose dials have succeeded while a request had the turn. */
-  readonly #connected: Connection[] = [];
+  readonly #attempts = new Map<Connection, Attempt>();
+  /** The attempts whose connections became ready while a request had the turn. */
+  readonly #connected: Attempt[] = [];
   /** The attempt that the next one waits for. */
   #turn: { readonly isRequest: boolean } | undefined;
   /** The rest of the current round; undefined between rounds. */
@@ -74,23 +88,21 @@ export class Dialler {
     if (this.#turn === undefined) this.#advance();
   }
 
-  /** Gives the attempt that has the turn a new head start, after the plan has changed its length. */
-  restartTurn(): void {
-    if (this.#turn !== undefined) this.#wait(this.#plan.headStartMs());
-  }
-
-  stop(): void {
+  /** `keepsDials`: whether even unanswered dials continue, because they may help the user's next search. */
+  stop(keepsDials = false): void {
     this.#timer?.cancel();
     this.#turn = undefined;
     this.#connected.length = 0;
-    for (const connection of this.#attempts) this.#end(connection);
+    const pending = [...this.#attempts.keys()];
+    for (const attempt of this.#attempts.values()) this.#end(attempt);
+    if (!keepsDials) this.#connections.dropUnanswered(pending);
   }
 
   /** Reports the attempts that have been pending for `minMs`, as having no response within `limitMs`. */
   reportSlow(minMs: number, limitMs = minMs): void {
-    for (const { endpoint, channel, pendingSinceMs } of this.#attempts) {
-      if (pendingSinceMs !== undefined && performance.now() - pendingSinceMs >= minMs)
-        this.#plan.onError(endpoint, silenceError(channel, endpoint, limitMs), true);
+    for (const { connection, step, sinceMs } of this.#attempts.values()) {
+      if (step !== "request" && performance.now() - sinceMs >= minMs)
+        this.#plan.onError(connection.endpoint, connection.dial.silenceError(limitMs), true);
     }
   }
 
@@ -108,15 +120,16 @@ export class Dialler {
 
   #tryNext(): void {
     this.#targets ??= [...this.#plan.targets()];
+    const { traffic } = this.#plan;
+    const tried = { attempts: this.#attempts, leaving: this.#plan.leaving?.() };
     for (let endpoint = this.#targets.shift(); endpoint !== undefined; endpoint = this.#targets.shift()) {
-      const connection = this.#connections.get(endpoint);
-      if (this.#attempts.has(connection)) continue;
-      this.#attempts.add(connection);
-      connection.hold();
-      if (connection.respondedAtMs === undefined) void this.#awaitDial(connection);
-      else this.#send(connection);
+      const found = this.#connections.get(endpoint, traffic, tried);
+      if (found === undefined) continue;
+      if (found instanceof Connection) this.#begin(found);
+      else void this.#report(endpoint, found);
       return;
     }
+    this.#checkSlowRequests();
     const spentMs = performance.now() - this.#roundAtMs;
     const minMs = this.hasAttempts ? this.#plan.headStartMs() - spentMs : 0;
     const pauseMs = Math.max(1, minMs, this.#plan.pauseMs(this.#round++, spentMs));
@@ -126,27 +139,78 @@ export class Dialler {
     this.reportSlow(bounds.redialMs);
   }
 
-  async #awaitDial(connection: Connection): Promise<void> {
-    const next = this.#giveTurn(false, this.#plan.headStartMs());
-    if (this.#targets?.length && this.#plan.seeksNearest()) connection.onDistant = next;
-    const error = await connection.dialled;
-    if (!this.#attempts.has(connection)) return;
-    if (error !== undefined) {
-      this.#end(connection);
-      this.#plan.onError(connection.endpoint, error, false);
-      next();
-      return;
-    }
-    this.#connected.push(connection);
-    if (!this.#turn?.isRequest) this.#advance();
+  /** Reports an earlier dial's error like a new one's, so that the plan is never re-entered. */
+  async #report(endpoint: string, error: QuorateError): Promise<void> {
+    const next = this.#giveTurn(false, undefined);
+    const turn = this.#turn;
+    await Promise.resolve();
+    if (this.#turn === turn) this.#plan.onError(endpoint, error, false);
+    next();
   }
 
-  #send(connection: Connection): void {
-    const hedgeDelayMs = this.#plan.hedgeDelayMs?.(connection);
+  /** A check tells a slow node from a lost connection. Only the latter is dialled again. */
+  #checkSlowRequests(): void {
+    const nowMs = performance.now();
+    for (const attempt of this.#attempts.values()) {
+      const isDue = nowMs - attempt.checkedAtMs >= this.#connections.pool.pacing.redialMs;
+      if (attempt.step === "connection" || !isDue) continue;
+      attempt.checkedAtMs = nowMs;
+      void attempt.connection.check();
+    }
+  }
+
+  #begin(connection: Connection): void {
+    const sinceMs = connection.isEstablished ? performance.now() : connection.dial.startedAtMs;
+    const attempt: Attempt = {
+      connection,
+      step: "connection",
+      sinceMs,
+      checkedAtMs: Number.NEGATIVE_INFINITY,
+    };
+    this.#attempts.set(connection, attempt);
+    connection.hold(this.#plan.traffic);
+    if (connection.isEstablished && !this.#needsCheck(connection)) this.#send(attempt);
+    else void this.#awaitConnection(attempt);
+  }
+
+  #needsCheck(connection: Connection): boolean {
+    return connection.needsCheck || (this.#plan.isUnrepeatable === true && !connection.hasResponded);
+  }
+
+  async #awaitConnection(attempt: Attempt): Promise<void> {
+    const { connection } = attempt;
+    const next = this.#giveTurn(false, this.#plan.headStartMs());
+    if (this.#targets?.length && this.#plan.seeksNearest()) connection.dial.onDistant = next;
+    let error = await connection.dialled;
+    if (error === undefined && this.#isCurrent(attempt) && this.#needsCheck(connection)) {
+      attempt.sinceMs = performance.now();
+      error = await connection.check();
+    }
+    if (!this.#isCurrent(attempt)) return;
+    if (error === undefined) {
+      this.#connected.push(attempt);
+      if (!this.#turn?.isRequest) this.#advance();
+      return;
+    }
+    // A dial that has timed out has waited long enough, so it ends the pause between two rounds.
+    const isBetweenRounds = this.#round > 0 && this.#targets === undefined && this.#turn === undefined;
+    if (isBetweenRounds && performance.now() - attempt.sinceMs >= bounds.redialMs) {
+      this.#roundAtMs = performance.now();
+      this.#wait(1);
+    }
+    this.#end(attempt);
+    this.#plan.onError(connection.endpoint, error, false);
+    next();
+  }
+
+  #send(attempt: Attempt): void {
+    const { connection } = attempt;
+    const hedgeDelayMs = this.#plan.hedgeDelayMs(connection);
     const next = this.#giveTurn(true, hedgeDelayMs);
-    if (hedgeDelayMs !== undefined) connection.pendingSinceMs = performance.now();
+    attempt.step = hedgeDelayMs === undefined ? "request" : "hedgedRequest";
+    attempt.sinceMs = performance.now();
     void (connection.isReady ? this.#plan.send(connection, next) : Promise.resolve()).then(() => {
-      this.#end(connection);
+      this.#end(attempt);
       next();
     });
   }
@@ -166,7 +230,13 @@ export class Dialler {
     this.#timer = new Deadline(ms, () => this.#advance());
   }
 
-  #end(connection: Connection): void {
-    if (this.#attempts.delete(connection)) connection.release();
+  #isCurrent(attempt: Attempt): boolean {
+    return this.#attempts.get(attempt.connection) === attempt;
+  }
+
+  #end(attempt: Attempt): void {
+    if (!this.#isCurrent(attempt)) return;
+    this.#attempts.delete(attempt.connection);
+    attempt.connection.release(this.#plan.traffic);
   }
 }

@@ -1,10 +1,25 @@
-import { type ServiceError, status } from "@grpc/grpc-js";
+import { type Client, type ServiceError, status } from "@grpc/grpc-js";
 import { ClusterService, grpcServiceDefinition, type PingResponse } from "@quorate/proto";
+import { closedError } from "../endpoints/channel.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { metadataFor } from "../endpoints/history-binding.js";
+import type { QuorateError } from "../errors/quorate-error.js";
+import { type CallFailure, failureOfStatus } from "../errors/wire-error.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
-import type { Connection } from "./connection.js";
+import type { Dial } from "./dial.js";
+
+/** What a ping needs of its connection. */
+interface Pinged {
+  readonly endpoint: string;
+  readonly dial: Dial;
+  readonly channel: Client;
+  readonly isReady: boolean;
+  readonly closed: AbortSignal;
+  responded(): void;
+  rejected(error: QuorateError): void;
+  retire(): void;
+}
 
 const pingMethod = grpcServiceDefinition(ClusterService).ping;
 
@@ -13,17 +28,18 @@ const unsupported = [status.UNIMPLEMENTED, status.PERMISSION_DENIED, status.UNAU
 
 /**
  * Requests a confirmation that a node of this history ("" for any) can serve linearizable reads. `done`
- * receives the node's number of clients, or undefined on failure. `onReceived` is called when the node
+ * receives the node's number of clients, or the failure. `onReceived` is called when the node
  * acknowledges the ping. Returns a function that cancels the ping and its callbacks, as closing does.
  * Without `confirm`, the node responds at once.
  */
 export function ping(
-  { channel, closed }: Connection,
+  connection: Pinged,
   history: string,
-  done: (clients: number | undefined) => void,
+  done: (result: number | CallFailure) => void,
   onReceived?: () => void,
   confirm = true,
 ): () => void {
+  const { channel, closed, endpoint } = connection;
   let isCancelled = false;
   const call = channel.makeUnaryRequest(
     pingMethod.path,
@@ -35,7 +51,7 @@ export function ping(
     (error: ServiceError | null, response?: PingResponse) => {
       forget();
       const isConfirmed = error === null || unsupported.includes(error.code);
-      if (!isCancelled) done(isConfirmed ? Number(response?.clients ?? 0) : undefined);
+      if (!isCancelled) done(isConfirmed ? Number(response?.clients ?? 0) : failureOfStatus(error, endpoint));
     },
   );
   call.on("metadata", () => {
@@ -49,19 +65,38 @@ export function ping(
   return cancel;
 }
 
-/** Resolves with whether a ping succeeds. Retires the connection if it gets no response in time. */
-export function isPingServed(connection: Connection, pool: EndpointPool, confirm: boolean): Promise<boolean> {
-  if (connection.closed.aborted) return Promise.resolve(false);
+/**
+ * Sends a ping, and resolves with its failure, if any. It tells the connection the result, and retires one
+ * that gives none in time.
+ */
+export function pingFailure(
+  connection: Pinged,
+  pool: EndpointPool,
+  confirm: boolean,
+  signal: AbortSignal,
+): Promise<CallFailure | undefined> {
+  const cancelled = (): CallFailure => ({ error: closedError(connection.endpoint), fromServer: false });
+  // On a broken channel, grpc-js would dial again by itself.
+  if (signal.aborted || !connection.isReady) return Promise.resolve(cancelled());
   return new Promise((resolve) => {
-    const end = (clients?: number): void => {
+    const end = (failure: CallFailure | undefined): void => {
       cancel();
       deadline.cancel();
-      forget();
-      if (deadline.passed) connection.retire();
-      resolve(clients !== undefined);
+      for (const forget of forgets) forget();
+      resolve(failure);
     };
-    const cancel = ping(connection, pool.history.id, end, undefined, confirm);
-    const deadline = new Deadline(pool.pacing.attemptTimeoutMs, end);
-    const forget = onAbort(connection.closed, end);
+    const done = (result: number | CallFailure): void => {
+      const failure = typeof result === "number" ? undefined : result;
+      if (failure === undefined || failure.fromServer) connection.responded();
+      if (failure !== undefined) connection.rejected(failure.error);
+      end(failure);
+    };
+    const cancel = ping(connection, pool.history.id, done, undefined, confirm);
+    const { attemptTimeoutMs } = pool.pacing;
+    const deadline = new Deadline(attemptTimeoutMs, () => {
+      end({ error: connection.dial.silenceError(attemptTimeoutMs), fromServer: false });
+      connection.retire();
+    });
+    const forgets = [connection.closed, signal].map((each) => onAbort(each, () => end(cancelled())));
   });
 }

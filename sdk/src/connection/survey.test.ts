@@ -6,6 +6,7 @@ import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { ConnectionHealth } from "./connection-health.js";
 import { Connections } from "./connections.js";
 import * as pings from "./ping.js";
+import { traffic } from "./traffic.js";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -18,11 +19,14 @@ function connected(delaysMs: readonly number[]) {
   const { dials } = new ScriptedNetwork();
   const pool = new EndpointPool(["a:1", "b:1"], () => 0);
   let sent = 0;
-  vi.spyOn(pings, "isPingServed").mockImplementation(({ endpoint }) => {
+  vi.spyOn(pings, "pingFailure").mockImplementation(({ endpoint }) => {
     const ms = endpoint === "a:1" ? delaysMs[sent++ % delaysMs.length] : 1;
-    return new Promise((resolve) => setTimeout(resolve, ms, true));
+    return new Promise((resolve) => setTimeout(resolve, ms));
   });
-  const health = new ConnectionHealth(new Connections(pool).get("a:1"), pool, {
+  const connections = new Connections(pool);
+  // Without spares, only surveys dial.
+  vi.spyOn(connections, "served").mockReturnValue();
+  const health = new ConnectionHealth(connections.get("a:1", traffic.smallCalls), connections, {
     isWaiting: () => false,
     bytesBeforePing: () => undefined,
     onChange: () => undefined,

@@ -17,6 +17,14 @@ export interface TokenSource {
   rejected?(token: string): void;
 }
 
+/** Passes a call's own token to the interceptor. It is not sent. */
+const OWN_TOKEN = "quorate-own-token";
+
+/** Makes a call present `token` ("" for none) instead of waiting for the client's, as a login must. */
+export function setOwnToken(metadata: Metadata, token: string): void {
+  metadata.set(OWN_TOKEN, token);
+}
+
 /**
  * Adds the caller's token, if there is one, to every call. A call waits for its token, and is never sent if
  * getting it fails.
@@ -29,10 +37,12 @@ export function bearerInterceptor(source: TokenSource): Interceptor {
     let end: ((status: StatusObject) => void) | undefined;
     return new InterceptingCall(nextCall(options), {
       start: (metadata, listener, next) => {
+        const own = metadata.get(OWN_TOKEN)[0]?.toString();
+        metadata.remove(OWN_TOKEN);
         const send = (token: string): void => {
           end = undefined;
           if (token !== "") metadata.set("authorization", `Bearer ${token}`);
-          if (source.rejected === undefined) next(metadata, listener);
+          if (source.rejected === undefined || own !== undefined) next(metadata, listener);
           else {
             next(metadata, {
               onReceiveStatus: (status, pass) => {
@@ -42,7 +52,7 @@ export function bearerInterceptor(source: TokenSource): Interceptor {
             });
           }
         };
-        const token = source.token();
+        const token = own ?? source.token();
         if (typeof token === "string") {
           send(token);
           return;

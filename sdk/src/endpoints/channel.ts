@@ -1,30 +1,25 @@
 import type { Socket } from "node:net";
 import { Client, connectivityState, Metadata } from "@grpc/grpc-js";
-import { connectionProblem, endingSilentConnections } from "@quorate/proto";
+import { connectionProblem } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
 import { Deadline } from "../process/deadline.js";
+import { DELAY_MAX_MS } from "../process/long-timer.js";
 import type { ChannelSecurity } from "./channel-security.js";
-import { nextDial } from "./dials.js";
-import { isUnresolved, targetOf } from "./name-resolver.js";
+import { observingDials } from "./dials.js";
+import { targetOf } from "./name-resolver.js";
 import type { TlsSource } from "./tls-source.js";
 
 /** The maximum size of a sent or received message, in bytes: twice the server's limit. */
 const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
+/** The HTTP/2 flow control window. Half of it exceeds what TCP's default buffers carry in a round trip. */
+const WINDOW_BYTES = 8 * 1024 * 1024;
 /**
- * The HTTP/2 flow control window of a channel, and its pings, which find a peer that vanished without closing
- * the connection. A ping's response can queue behind a full window or a page of 4 MiB, whichever is smaller,
- * and that arrives within the timeout at 1.2 Mbit/s.
+ * HTTP/2 pings keep proxies and NATs open, and find a spare whose peer has vanished. A ping's response can
+ * queue behind a page of 4 MiB, which arrives within the timeout at 1.2 Mbit/s.
  */
-const flowControl = {
-  /** Half of this window exceeds what TCP's default buffers carry in a round trip. */
-  calls: { windowBytes: 8 * 1024 * 1024, pingMs: 5_000, pingTimeoutMs: 30_000 },
-  /** A session's keepalives test its connection, so pings only have to keep proxies and NATs open. */
-  sessions: { windowBytes: 8 * 1024 * 1024, pingMs: 20_000, pingTimeoutMs: 30_000 },
-  /** The small window makes a node, not the client, hold the events of a watch that is paused. */
-  watches: { windowBytes: 1024 * 1024, pingMs: 5_000, pingTimeoutMs: 8_000 },
-} as const;
+const PING = { intervalMs: 20_000, timeoutMs: 30_000 };
 /** The timeout for retrieving a failed channel's error, which is already known locally. */
 const ERROR_TIMEOUT_MS = 100;
 
@@ -38,12 +33,12 @@ const CONNECT_TIMEOUT_MS = 2 * bounds.redialMs;
 const sockets = new WeakMap<Client, Socket>();
 const tlsSources = new WeakMap<Client, TlsSource>();
 
-/** The kind of traffic on a channel. */
-export type ChannelUse = keyof typeof flowControl;
-
 /** Receives the timing of a channel's TCP handshake. */
 export interface Handshake {
+  /** Whether it has completed. From then on, a node may be working on the connection. */
+  isAnswered: boolean;
   roundTripMs: number;
+  /** Called if it takes longer than a near node's would. */
   readonly onDistant: (() => void) | undefined;
 }
 
@@ -54,6 +49,7 @@ function timeHandshake(socket: Socket, handshake: Handshake): void {
   socket.once("close", () => deadline.cancel());
   socket.once("connect", () => {
     const elapsedMs = performance.now() - startedAtMs;
+    handshake.isAnswered = true;
     handshake.roundTripMs = deadline.passed ? elapsedMs : Math.min(elapsedMs, bounds.nearMs);
     deadline.cancel();
   });
@@ -65,24 +61,24 @@ export function receivedBytes(channel: Client): number {
 }
 
 /**
- * Opens a channel with a dedicated connection to one endpoint, so that channels cannot block each other. A
- * closed channel does not keep the process alive. `security` comes from the client's endpoint pool.
+ * Opens a channel with one socket to `address`, which is one of the endpoint's. TLS verifies the endpoint's
+ * name. Only calls and an unanswered TCP connection keep the process alive.
  */
 export function openChannel(
   endpoint: string,
+  address: string,
   security: ChannelSecurity,
-  use: ChannelUse,
   handshake: Handshake,
 ): Client {
   const { credentials, options, tls } = security(endpoint);
-  const trackDial: typeof nextDial = (dialled) =>
-    nextDial((socket) => {
-      sockets.set(channel, socket);
-      timeHandshake(socket, handshake);
-      dialled(socket);
-    });
-  const channel: Client = new Client(targetOf(endpoint), endingSilentConnections(credentials, trackDial), {
+  const observed = observingDials(credentials, (socket) => {
+    sockets.set(channel, socket);
+    socket.unref();
+    timeHandshake(socket, handshake);
+  });
+  const channel: Client = new Client(targetOf(address), observed, {
     ...options,
+    "grpc.default_authority": endpoint,
     "grpc.use_local_subchannel_pool": 1,
     "grpc.enable_channelz": 0,
     // Disable gRPC's retries: only the SDK knows which requests are safe to resend.
@@ -90,20 +86,36 @@ export function openChannel(
     // Ignore `http_proxy`, which could make a local cluster unreachable.
     "grpc.enable_http_proxy": 0,
     "grpc.service_config_disable_resolution": 1,
-    "grpc-node.flow_control_window": flowControl[use].windowBytes,
+    "grpc-node.flow_control_window": WINDOW_BYTES,
     "grpc.max_send_message_length": MESSAGE_BYTES_MAX,
     "grpc.max_receive_message_length": MESSAGE_BYTES_MAX,
-    "grpc.keepalive_time_ms": flowControl[use].pingMs,
-    "grpc.keepalive_timeout_ms": flowControl[use].pingTimeoutMs,
+    "grpc.keepalive_time_ms": PING.intervalMs,
+    "grpc.keepalive_timeout_ms": PING.timeoutMs,
+    "grpc.keepalive_permit_without_calls": 1,
+    "grpc.client_idle_timeout_ms": DELAY_MAX_MS,
   });
   if (tls !== undefined) tlsSources.set(channel, tls);
   return channel;
 }
 
+/** Closes a channel, and destroys its socket after `graceMs`. A hung node would never close its half. */
+export function closeChannel(channel: Client, graceMs: number): void {
+  channel.close();
+  const socket = sockets.get(channel);
+  if (graceMs === 0) socket?.destroy();
+  if (socket === undefined || socket.destroyed) return;
+  const timer = setTimeout(() => socket.destroy(), graceMs).unref();
+  socket.once("close", () => clearTimeout(timer));
+}
+
+export function closedError(endpoint: string): Unavailable {
+  return new Unavailable(`${endpoint}: the client closed the connection`);
+}
+
 /** The error for a channel whose dial or request has had no response for `afterMs`. */
 export function silenceError(client: Client, endpoint: string, afterMs: number): Unavailable {
   const isReady = client.getChannel().getConnectivityState(false) === connectivityState.READY;
-  const missing = isReady ? "no response" : isUnresolved(endpoint) ? "no response from DNS" : "no connection";
+  const missing = isReady ? "no response" : "no connection";
   const reason = tlsSources.get(client)?.problem ?? `${missing} within ${duration(afterMs)}`;
   return new Unavailable(`${endpoint}: ${reason}`);
 }
@@ -122,9 +134,9 @@ export function channelReady(
     const giveUp = (afterMs: number): void => resolve(silenceError(client, endpoint, afterMs));
     const connectMs = Math.min(timeoutMs, CONNECT_TIMEOUT_MS);
     let deadline = new Deadline(connectMs, () => {
-      if (sockets.get(client)?.readyState !== "open") giveUp(connectMs);
-      else deadline = new Deadline(timeoutMs - connectMs, () => giveUp(timeoutMs));
-    });
+      if (sockets.get(client)?.connecting !== false) giveUp(connectMs);
+      else deadline = new Deadline(timeoutMs - connectMs, () => giveUp(timeoutMs)).unref();
+    }).unref();
     const check = (): void => {
       if (deadline.passed) return;
       // Do not ask a closed channel to connect: grpc-js would dial once more, and nobody would close that
@@ -133,12 +145,12 @@ export function channelReady(
       const state = closed ? connectivityState.SHUTDOWN : channel.getConnectivityState(true);
       if (state === connectivityState.IDLE || state === connectivityState.CONNECTING) {
         // The timeout is enforced by our own deadline, not by this watcher.
-        channel.watchConnectivityState(state, Date.now() + deadline.leftMs, check);
+        channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, check);
         return;
       }
       deadline.cancel();
       if (state === connectivityState.READY) resolve(undefined);
-      else if (closed) resolve(new Unavailable(`${endpoint}: the client closed the connection`));
+      else if (closed) resolve(closedError(endpoint));
       else void failureOf(client).then((reason) => resolve(new Unavailable(`${endpoint}: ${reason}`)));
     };
     check();

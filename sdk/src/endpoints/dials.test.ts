@@ -39,7 +39,7 @@ it("closing a channel ends its connection attempts, and leaves those of other gR
     // The kernel may accept slightly more connections than the backlog.
     while (own().length === 0) {
       channels.push(
-        openChannel(endpoint, () => ({ credentials: credentials.createInsecure(), options: {} }), "calls", {
+        openChannel(endpoint, endpoint, () => ({ credentials: credentials.createInsecure(), options: {} }), {
           roundTripMs: 0,
           onDistant: undefined,
         }),

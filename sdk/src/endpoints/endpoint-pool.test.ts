@@ -23,11 +23,11 @@ describe("an endpoint pool", () => {
     pool.candidates(0),
   ];
 
-  it("dials again after a timeout only at an address that is known to balance", () => {
-    const pool = new EndpointPool(["all:1"], () => 0);
-    expect(pool.needsRedial("all:1", { code: "DEADLINE_EXCEEDED" })).toBe(false);
-    pool.learnMembers(["a:1", "b:1", "c:1"]);
-    expect(pool.needsRedial("all:1", { code: "DEADLINE_EXCEEDED" })).toBe(true);
+  it("takes an endpoint for one node only if exactly one member advertises it", () => {
+    const pool = new EndpointPool(["left:1", "right:1", "a:1"], () => 0);
+    expect(pool.isOneNode("a:1")).toBe(false);
+    pool.learnMembers(["a:1", "right:1", "right:1"]);
+    expect(pool.endpoints.map((each) => pool.isOneNode(each))).toEqual([false, false, true]);
   });
 
   it("rotates the first endpoint of each round", () => {
@@ -37,15 +37,19 @@ describe("an endpoint pool", () => {
 
   it("puts the preferred endpoint first and the avoided one last", () => {
     const pool = new EndpointPool(["a:1", "b:1", "c:1"], () => 0);
-    expect(pool.candidates(0, "c:1", (endpoint) => endpoint === "a:1")).toEqual(["c:1", "b:1", "a:1"]);
+    expect(pool.candidates(0, { preferred: "c:1", isAvoided: (endpoint) => endpoint === "a:1" })).toEqual([
+      "c:1",
+      "b:1",
+      "a:1",
+    ]);
   });
 
   it("tries a suspected endpoint last, even if it is preferred, until it responds again", () => {
     const pool = new EndpointPool(["a:1", "b:1"], () => 0);
     pool.suspect("a:1", 0);
-    expect(pool.candidates(0, "a:1")).toEqual(["b:1", "a:1"]);
+    expect(pool.candidates(0, { preferred: "a:1" })).toEqual(["b:1", "a:1"]);
     pool.succeeded("a:1");
-    expect(pool.candidates(0, "a:1")).toEqual(["a:1", "b:1"]);
+    expect(pool.candidates(0, { preferred: "a:1" })).toEqual(["a:1", "b:1"]);
   });
 });
 

@@ -1,10 +1,9 @@
 import { bounds } from "../bounds.js";
-import { InvalidArgument, type QuorateError } from "../errors/quorate-error.js";
+import { InvalidArgument } from "../errors/quorate-error.js";
 import { type ChannelSecurity, channelSecurity } from "./channel-security.js";
 import { FleetPacing } from "./fleet-pacing.js";
 import { HistoryBinding } from "./history-binding.js";
 import { Proximity } from "./proximity.js";
-import { mayBeForeign } from "./rejections.js";
 
 /** Maximum number of endpoints, both configured and discovered. A cluster has far fewer. */
 export const ENDPOINTS_MAX = 64;
@@ -34,8 +33,22 @@ export type SessionPlace =
   | "reconnecting"
   | undefined;
 
-/** `session` has changed; the session has left a failing node; the distances to the nodes were measured. */
-type PoolEvent = "session" | "failover" | "survey";
+/**
+ * `session` has changed; the session has left a failing node; the distances to the nodes were measured; users
+ * that share a connection may now be in each other's way.
+ */
+type PoolEvent = "session" | "failover" | "survey" | "sharing";
+
+/** How a search orders the endpoints. */
+export interface EndpointOrder {
+  /** The first of the near endpoints that have not failed, whatever it costs. */
+  readonly first?: string | undefined;
+  /** The first among endpoints that are equal in everything else. */
+  readonly preferred?: string | undefined;
+  readonly isAvoided?: (endpoint: string) => boolean;
+  /** Endpoints with a lower cost come first among equally good ones. */
+  readonly costOf?: (endpoint: string) => number;
+}
 
 /**
  * Tracks a client's known endpoints, their health and distance, and the expected history ID. The session,
@@ -50,6 +63,8 @@ export class EndpointPool {
   readonly proximity = new Proximity();
   /** The leader's endpoint in the latest member list; "" for none. */
   leader = "";
+  /** When the latest connection was established. */
+  connectedAtMs = Number.NEGATIVE_INFINITY;
   /** The known endpoints, and until when each is tried after the others because it has failed. */
   readonly #demotedUntilMs = new Map<string, number>();
   /** The endpoints that the application configured. They are never removed. */
@@ -87,27 +102,19 @@ export class EndpointPool {
     return this.#demotedUntilMs.size > 1;
   }
 
-  /** Whether the endpoint appears to be a load balancer for all members, such as a Kubernetes Service. */
-  isBalancer(endpoint: string): boolean {
-    const isOnlyGiven = this.given.length === 1 && this.given[0] === endpoint;
-    return isOnlyGiven && this.#members.length > 1 && !this.#members.includes(endpoint);
+  get members(): readonly string[] {
+    return this.#members;
   }
 
-  /** Whether another connection to the endpoint would reach the same node. An only address may not. */
+  /** Whether exactly one member advertises the endpoint. Any other endpoint may lead anywhere. */
   isOneNode(endpoint: string): boolean {
-    return this.hasAlternatives && !this.isBalancer(endpoint);
+    const at = this.#members.indexOf(endpoint);
+    return at >= 0 && at === this.#members.lastIndexOf(endpoint);
   }
 
-  /** How long an attempt may be pending before the endpoint is dialled again, in milliseconds. */
-  redialMs(endpoint: string): number {
-    return this.isBalancer(endpoint) ? this.pacing.headStartMs() / 2 : this.pacing.redialMs;
-  }
-
-  /** Whether reconnecting to the same endpoint after this error might reach a different, working node. */
-  needsRedial(endpoint: string, error: QuorateError): boolean {
-    // Any other only address may be one slow node, where the next call would time out on the dial.
-    if (error.code === "DEADLINE_EXCEEDED") return this.isBalancer(endpoint);
-    return mayBeForeign(error) || (error.code === "NO_QUORUM" && !this.isOneNode(endpoint));
+  /** Whether the cluster is known to have several nodes to which the endpoint may lead. */
+  mayBeBalancer(endpoint: string): boolean {
+    return this.#members.length > 1 && !this.isOneNode(endpoint);
   }
 
   get session(): SessionPlace {
@@ -165,25 +172,36 @@ export class EndpointPool {
 
   /**
    * Returns the endpoints to try, in order: near ones, far ones, those that have failed recently, and those
-   * that the caller avoids. The near ones rotate, except that `preferred` comes first.
+   * that the caller avoids. Equal ones rotate.
    */
-  candidates(
-    nowMs: number,
-    preferred?: string,
-    isAvoided: (endpoint: string) => boolean = () => false,
-  ): string[] {
+  candidates(nowMs: number, { first, preferred, isAvoided, costOf = () => 0 }: EndpointOrder = {}): string[] {
     const all = this.endpoints;
     const start = this.#rotation++ % all.length;
     const rotated = [...all.slice(start), ...all.slice(0, start)];
     const rank = (endpoint: string): number => {
-      // The next connection to a load balancer may reach another node.
-      if (endpoint === preferred && this.isBalancer(endpoint)) return 0;
-      if (isAvoided(endpoint)) return 4;
-      if (nowMs < (this.#demotedUntilMs.get(endpoint) ?? 0)) return 3;
+      // If the application names only a balancer, the members' own endpoints may be unreachable.
+      const isOnlyGiven = this.given.length === 1 && this.given[0] === endpoint;
+      if (endpoint === preferred && isOnlyGiven && this.mayBeBalancer(endpoint)) return 1;
+      if (isAvoided?.(endpoint)) return 4;
+      if (this.hasFailed(endpoint, nowMs)) return 3;
       if (this.proximity.isFar(endpoint)) return 2;
-      return endpoint === preferred ? 0 : 1;
+      return endpoint === first ? 0 : 1;
     };
-    return rotated.sort((a, b) => rank(a) - rank(b));
+    return rotated.sort(
+      (a, b) =>
+        rank(a) - rank(b) || costOf(a) - costOf(b) || Number(b === preferred) - Number(a === preferred),
+    );
+  }
+
+  /** Whether the endpoint has failed recently. */
+  hasFailed(endpoint: string, nowMs: number): boolean {
+    return nowMs < (this.#demotedUntilMs.get(endpoint) ?? 0);
+  }
+
+  /** Reports that a dial has succeeded. */
+  connected(connection: { readonly endpoint: string; readonly roundTripMs: number }): void {
+    this.connectedAtMs = performance.now();
+    this.proximity.measured(connection);
   }
 
   /** Reports that a node does not serve one of the client's connections. It is then tried last. */

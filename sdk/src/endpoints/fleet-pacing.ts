@@ -15,8 +15,6 @@ const RECONNECT_SHARE = 1 / 4;
  * at the same time.
  */
 const RANDOM_SHARE = 1 / 3;
-/** A holder is promised 2 s after its session's move. A large fleet's sessions get so many ms of that. */
-const HOLDER_DELAY_MS = 1_500;
 
 /**
  * Computes a client's reconnect delays from the number of sessions (the "fleet") and the client's random rank
@@ -120,32 +118,17 @@ export class FleetPacing {
     return (this.#place + (isAwaited ? 0 : 1)) * this.reconnectWindowMs;
   }
 
-  /**
-   * The delay in milliseconds before a lock holder's watch leaves a failing node. Its dial would compete with
-   * those of the sessions, which lose their locks if they are late.
-   */
-  get holderDelayMs(): number {
-    return this.reconnectWindowMs + (this.isLarge ? HOLDER_DELAY_MS : 0);
-  }
-
-  /**
-   * Returns a watch stream's head start. Parallel dials of many holders would slow a busy cluster further.
-   */
-  watchHeadStartMs(isAwaited: boolean): number {
-    return this.isLarge && !isAwaited ? this.redialMs : this.headStartMs();
-  }
-
   /** The delay in milliseconds before the session migrates away from a node that is shutting down. */
   get leaveMs(): number {
     return this.#place * Math.min(this.reconnectWindowMs, bounds.leaveMaxMs);
   }
 
-  /** How long an attempt may be pending before its node is dialled again, in milliseconds. */
+  /** How long an attempt may be pending before an address of unknown kind is dialled again, in ms. */
   get redialMs(): number {
     return bounds.redialMs + 2 * this.reconnectWindowMs;
   }
 
-  /** The timeout of a handshake or a hello, in milliseconds. It limits the pending attempts at a node. */
+  /** The timeout of a ping or a hello, in milliseconds. It limits the pending attempts at a node. */
   get attemptTimeoutMs(): number {
     return 8 * this.redialMs;
   }

@@ -20,12 +20,6 @@ interface Host {
 export class HostAddresses {
   readonly #hosts = new Map<string, Host>();
 
-  /** Whether a dial to this host is waiting for DNS. */
-  isUnresolved(name: string): boolean {
-    const host = this.#hosts.get(name);
-    return host?.listeners !== undefined && host.known === undefined;
-  }
-
   /**
    * Resolves a name before its first use, because the machine that fails later may also host the DNS server.
    */

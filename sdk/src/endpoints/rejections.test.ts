@@ -5,8 +5,18 @@ import { Rejections } from "./rejections.js";
 const changed = new HistoryChanged("another cluster");
 const denied = new Unauthenticated("unknown token");
 
-function among(endpoints: string[], { id = "a".repeat(16), isLasting = false } = {}) {
-  const rejections = new Rejections({ endpoints, given: endpoints, history: { id } }, () => isLasting);
+function among(endpoints: string[], { id = "a".repeat(16), isLasting = false, redials = true } = {}) {
+  const rejections = new Rejections(
+    {
+      endpoints,
+      given: endpoints,
+      history: { id },
+      get connectedAtMs() {
+        return redials ? performance.now() : 0;
+      },
+    },
+    () => isLasting,
+  );
   const isFinal = (endpoint: string, error: QuorateError): boolean => {
     rejections.add(endpoint, error);
     return rejections.isFinal(error);
@@ -46,3 +56,11 @@ it.each([changed, denied])(
     expect(verdicts).toEqual([false, false, false, false, true]);
   },
 );
+
+it("does not end a session because one old connection keeps leading to another cluster", () => {
+  const { isFinal } = among(["a"], { isLasting: true, redials: false });
+  const now = vi.spyOn(performance, "now");
+  expect([0, 10, 20, 5_000].map((ms) => now.mockReturnValue(ms) && isFinal("a", changed))).not.toContain(
+    true,
+  );
+});

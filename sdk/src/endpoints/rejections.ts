@@ -9,6 +9,8 @@ export interface KnownEndpoints {
   /** The endpoints that the application configured. The others were discovered, and may no longer exist. */
   readonly given: readonly string[];
   readonly history: { readonly id: string };
+  /** When the client's latest connection was established. */
+  readonly connectedAtMs: number;
 }
 
 /**
@@ -60,7 +62,8 @@ export class Rejections {
       const last = this.#last.get(endpoint);
       if (last?.error.code !== error.code) return false;
       // A client's only address may lead to another cluster for a moment, as a Kubernetes Service can.
-      const isRecent = performance.now() - last.sinceMs < bounds.historyRecheckMs;
+      // Only a new connection shows where it leads now.
+      const isRecent = this.#known.connectedAtMs - last.sinceMs < bounds.historyRecheckMs;
       if (isRecent && this.#known.endpoints.length === 1 && this.#isLasting()) return false;
       responses += last.repeats;
     }

@@ -19,7 +19,7 @@ it.each([
   try {
     const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     const { options } = expectedServer(endpoint);
-    const channel = openChannel(endpoint, () => ({ credentials: make(), options }), "calls", {
+    const channel = openChannel(endpoint, endpoint, () => ({ credentials: make(), options }), {
       roundTripMs: 0,
       onDistant: undefined,
     });

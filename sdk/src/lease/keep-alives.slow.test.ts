@@ -7,6 +7,7 @@ import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
+import { Connections } from "../connection/connections.js";
 import * as channels from "../endpoints/channel.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../endpoints/history-binding.js";
@@ -38,14 +39,16 @@ async function silent(): Promise<{ endpoint: string; connections: () => number }
   return { endpoint: `127.0.0.1:${address.port}`, connections: () => sockets.length };
 }
 
-function keepAlives(endpoints: string[], preferred?: string, history?: string): KeepAlives {
-  const pool = new EndpointPool(endpoints, () => 0, true, new HistoryBinding(history));
-  const made = new KeepAlives(
-    pool,
-    { baseMs: 5, maxMs: 20 },
-    preferred === undefined ? undefined : () => preferred,
+/** The endpoints are tried in their order. */
+function keepAlives(endpoints: string[], history?: string): KeepAlives {
+  const connections = new Connections(
+    new EndpointPool(endpoints, () => 0, true, new HistoryBinding(history)),
   );
-  ends.push(() => made.close());
+  const made = new KeepAlives(connections, { baseMs: 5, maxMs: 20 });
+  ends.push(
+    () => made.close(),
+    () => connections.close(),
+  );
   return made;
 }
 
@@ -70,14 +73,14 @@ describe("a keepalive", () => {
   });
 
   it.each([0, 1])(
-    "a keepalive eventually leaves the session's node that goes silent after %i rejections",
+    "a keepalive eventually leaves a node that goes silent after %i rejections",
     async (count) => {
       const own = await startNode();
       const other = await startNode(own.store);
       own.onOperation = () =>
         own.keepAlives.length <= count ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "ignore" };
       const id = Number(own.store.createSession(9_000n));
-      const sent = keepAlives([own.endpoint, other.endpoint], own.endpoint);
+      const sent = keepAlives([own.endpoint, other.endpoint]);
       const renewal = sent.renew(id, { timeoutMs: 10_000, hedgeDelayMs: 300 });
       await expect(renewal).resolves.toMatchObject({ ttlMs: 9_000 });
     },
@@ -103,7 +106,7 @@ describe("a keepalive", () => {
   it("batches concurrent keepalives: one call for a thousand leases", async () => {
     const node = await startNode(new FakeStore());
     const ids = Array.from({ length: 1_000 }, () => Number(node.store.createSession(9_000n)));
-    const sent = keepAlives([node.endpoint], node.endpoint);
+    const sent = keepAlives([node.endpoint]);
     const options = { timeoutMs: 60_000, hedgeDelayMs: 60_000 };
     const renewals = await Promise.all([...ids, 5_000_000].map((id) => sent.renew(id, options)));
     expect(renewals.map(({ ttlMs }) => ttlMs)).toEqual([...ids.map(() => 9_000), 0]);
@@ -150,7 +153,6 @@ describe("a keepalive", () => {
     const nodes = [await startNode(undefined, { historyId }), await startNode(undefined, { historyId })];
     const sent = keepAlives(
       nodes.map(({ endpoint }) => endpoint),
-      undefined,
       historyId,
     );
     const patiently = { timeoutMs: 60_000, hedgeDelayMs: 60_000 };
@@ -203,7 +205,7 @@ describe("keepalives and history IDs", () => {
     const [stranger, own] = [await nodeOf(b, 1_000n), await nodeOf(a, 9_000n)];
     expect(stranger.id).toBe(own.id);
     const { endpoint } = stranger.node;
-    const sent = keepAlives([endpoint, own.node.endpoint], endpoint, a);
+    const sent = keepAlives([endpoint, own.node.endpoint], a);
     expect((await sent.renew(own.id, patiently)).ttlMs).toBe(9_000);
     expect([stranger.node.keepAlives.length, own.node.keepAlives.length]).toEqual([0, 1]);
   });
@@ -211,7 +213,7 @@ describe("keepalives and history IDs", () => {
   it("a keepalive ignores responses from a node without history IDs", async () => {
     const [unknowing, own] = [await nodeOf("", 1_000n), await nodeOf(a, 9_000n)];
     const { endpoint } = unknowing.node;
-    const sent = keepAlives([endpoint, own.node.endpoint], endpoint, a);
+    const sent = keepAlives([endpoint, own.node.endpoint], a);
     expect((await sent.renew(own.id, patiently)).ttlMs).toBe(9_000);
     expect(unknowing.node.keepAlives).toHaveLength(1);
   });
@@ -229,7 +231,6 @@ describe("keepalives and history IDs", () => {
     const strangers = [await nodeOf(b, 9_000n), await nodeOf(b, 9_000n), await nodeOf("", 9_000n)];
     const sent = keepAlives(
       strangers.map(({ node }) => node.endpoint),
-      undefined,
       a,
     );
     const changed = await new Promise<HistoryChanged | undefined>((onGone) => {
@@ -250,7 +251,7 @@ describe("keepalives and history IDs", () => {
   it("a keepalive retries while an unreachable node may have its history ID, then reports the mismatch", async () => {
     const [stranger, down] = [await nodeOf(b, 9_000n), await nodeOf(a, 9_000n)];
     down.node.stop();
-    const sent = keepAlives([stranger.node.endpoint, down.node.endpoint], undefined, a);
+    const sent = keepAlives([stranger.node.endpoint, down.node.endpoint], a);
     const lastError = await new Promise((onLapse) => {
       const keeper = new LeaseKeeper({
         renewer: sent,

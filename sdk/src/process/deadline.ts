@@ -29,6 +29,7 @@ export class Deadline {
   #immediate: NodeJS.Immediate | undefined;
   #wasExtended = false;
   #passed = false;
+  #keepsAlive = true;
 
   /**
    * The deadline expires after `timeoutMs`, or never for Infinity. It keeps the process alive until it
@@ -51,6 +52,14 @@ export class Deadline {
     return this.#passed ? 0 : Math.max(1, this.#atMs - performance.now());
   }
 
+  /** Lets the process end before a new deadline expires. */
+  unref(): this {
+    this.#keepsAlive = false;
+    this.#timer.cancel();
+    this.#timer = after(this.leftMs, () => this.#due(), false);
+    return this;
+  }
+
   /** Cancels the deadline. */
   cancel(): void {
     this.#timer.cancel();
@@ -64,13 +73,13 @@ export class Deadline {
       this.#wasExtended = true;
       const moreMs = Math.min(lateMs, CATCH_UP_MAX_MS);
       this.#atMs = nowMs + moreMs;
-      this.#timer = after(moreMs, () => this.#due());
+      this.#timer = after(moreMs, () => this.#due(), this.#keepsAlive);
       return;
     }
     this.#immediate = immediately(() => {
       if (this.#hasProgressed?.()) {
         this.#atMs = performance.now() + this.#timeoutMs;
-        this.#timer = after(this.#timeoutMs, () => this.#due());
+        this.#timer = after(this.#timeoutMs, () => this.#due(), this.#keepsAlive);
         return;
       }
       this.#passed = true;

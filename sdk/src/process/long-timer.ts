@@ -8,14 +8,15 @@ export interface LongTimer {
 
 /**
  * Like setTimeout, but supports any delay, and never fires for Infinity. Keeps the process alive while
- * pending.
+ * pending, unless `keepsAlive` is false.
  */
-export function after(delayMs: number, callback: () => void): LongTimer {
+export function after(delayMs: number, callback: () => void, keepsAlive = true): LongTimer {
   const dueAtMs = performance.now() + delayMs;
   let timer: NodeJS.Timeout | undefined;
   const arm = (): void => {
     const leftMs = dueAtMs - performance.now();
     timer = setTimeout(leftMs > DELAY_MAX_MS ? arm : callback, Math.min(DELAY_MAX_MS, Math.max(0, leftMs)));
+    if (!keepsAlive) timer.unref();
   };
   if (delayMs !== Number.POSITIVE_INFINITY) arm();
   return { cancel: () => clearTimeout(timer) };

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
+import { Connections } from "../connection/connections.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
 import { resolveOptions } from "../options/options.js";
@@ -38,8 +39,10 @@ async function opened(
   });
   const network = Object.assign(new ScriptedNetwork(), setup);
   const options = resolveOptions({ sessionTtlMs: network.ttlMs, onStateChange: () => undefined });
-  const open = () => Session.open(new EndpointPool(given, Math.random), options, undefined);
-  const opening = open();
+  const newOwner = () => new Connections(new EndpointPool(given, Math.random));
+  const open = () => Session.open(newOwner(), options, undefined);
+  const connections = newOwner();
+  const opening = Session.open(connections, options, undefined);
   await run(network.latencyMs + 20);
   const session = await opening;
   // A session that is left reconnecting would count in the later tests of this process.
@@ -51,7 +54,7 @@ async function opened(
     network.dials.length = 0;
     if (health[0] === "down" || health[0] === "foreign") network.current?.break();
   };
-  return { network, session, other, third, fail, open };
+  return { network, connections, session, other, third, fail, open };
 }
 
 const fault = fc.constantFrom(...faults);
@@ -103,11 +106,11 @@ it("does not pause between the dials of an only address, which may each reach an
   expect(session.state).toBe("connected");
 });
 
-it("closes every connection when the session ends, and dials no more", async () => {
+it("closes every connection with the client, and dials no more", async () => {
   const property = fc.asyncProperty(setups, scripts, scripts, async (setup, open, closing) => {
-    const { network, session } = await opened(setup);
+    const { network, connections, session } = await opened(setup);
     await play(network, open);
-    void session.close();
+    void session.close().then(() => connections.close());
     await play(network, closing);
     await run(4_000);
     network.dials.length = 0;

@@ -1,8 +1,9 @@
 import type { SessionReply, SessionWelcome } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import type { Connection } from "../connection/connection.js";
-import { Connections } from "../connection/connections.js";
+import type { Connections } from "../connection/connections.js";
 import { Dialler } from "../connection/dialler.js";
+import { traffic } from "../connection/traffic.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { Fleet } from "../endpoints/fleet-pacing.js";
 import { Rejections } from "../endpoints/rejections.js";
@@ -89,14 +90,17 @@ export class SessionConnection {
   #nextMoveAtMs = 0;
   #timer: Deadline | undefined;
 
-  constructor(pool: EndpointPool, { backoff, followLeader }: ClientOptions, owner: ConnectionOwner) {
+  constructor(connections: Connections, { backoff, followLeader }: ClientOptions, owner: ConnectionOwner) {
+    const { pool } = connections;
     this.#pool = pool;
     this.#owner = owner;
-    this.#connections = new Connections(pool, "sessions");
+    this.#connections = connections;
     this.#rejections = new Rejections(pool, () => this.#reason !== "opening");
-    this.#placement = new SessionPlacement(pool, followLeader);
+    this.#placement = new SessionPlacement(connections, followLeader);
     this.#unsubscribe = pool.on("survey", () => this.update());
-    this.#dialler = new Dialler(this.#connections, {
+    this.#dialler = new Dialler(connections, {
+      traffic: traffic.hellos,
+      leaving: () => (this.#isConnected ? this.#stream?.connection : undefined),
       targets: () => this.#rejections.sorted(this.#targets()),
       headStartMs: () => pool.pacing.headStartMs(this.#ttlLeftMs),
       seeksNearest: () => this.#reason === "opening",
@@ -132,6 +136,7 @@ export class SessionConnection {
     const reason = this.#reasonAt(nowMs);
     if (reason === this.#reason) return;
     this.#reason = reason;
+    if (this.isFailingOver) this.#connections.disturbed();
     const { pacing } = this.#pool;
     const isPaced = reason === "disconnected" && this.#state === "open";
     if (isPaced) reconnecting.add(this);
@@ -213,7 +218,7 @@ export class SessionConnection {
   #targets(): string[] {
     const current = this.#stream?.endpoint;
     const placement = this.#placement;
-    if (current === undefined) return this.#pool.candidates(performance.now());
+    if (current === undefined) return this.#connections.candidates(traffic.hellos);
     if (this.isFailingOver) return placement.replacementsOf(current);
     // The session works, so it does not add to the load of a slow cluster.
     if (this.#dialler.hasAttempts) return [];
@@ -241,7 +246,7 @@ export class SessionConnection {
     if (signal.aborted) return;
     let opened: OpenedStream | undefined;
     try {
-      opened = await SessionStream.open(connection, owner.hello(), owner.handlers, this.#pool, signal);
+      opened = await SessionStream.open(connection, owner.hello(), owner.handlers, this.#connections, signal);
       const { ended, isStopping } = opened.stream;
       if (signal.aborted || ended || (isStopping && this.#isConnected))
         throw new Unavailable(`${endpoint}: the stream ended after its welcome`);
@@ -249,10 +254,9 @@ export class SessionConnection {
       opened?.stream.discard();
       const error =
         cause instanceof QuorateError ? cause : new Unavailable(`${endpoint}: ${String(cause)}`, { cause });
-      // A node that waits for an election gets the next hello on this connection, which costs much less.
-      if (error.code === "NO_QUORUM" && this.#pool.isOneNode(endpoint)) connection.responded();
-      else connection.retire();
       if (signal.aborted) return;
+      if (error.code === "NO_QUORUM") connection.responded();
+      connection.rejected(error);
       if (error.code === "UNAVAILABLE") this.#pool.failed(endpoint, performance.now());
       this.#attemptFailed(endpoint, error);
       return;
@@ -316,7 +320,6 @@ export class SessionConnection {
     this.#dialler.stop();
     this.#helloAbort.abort();
     this.#helloAbort = new LightAbortController();
-    this.#connections.retire();
     this.#rejections.clear();
   }
 

@@ -1,4 +1,6 @@
 import { bounds } from "../bounds.js";
+import type { Connections } from "../connection/connections.js";
+import { traffic } from "../connection/traffic.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 
 /**
@@ -9,6 +11,7 @@ const ACTIVE_RESPONSES = 4;
 
 /** Chooses the nodes that a session moves to. */
 export class SessionPlacement {
+  readonly #connections: Connections;
   readonly #pool: EndpointPool;
   readonly #followLeader: boolean;
   /** Until when each endpoint that was unreachable or slow is chosen only to replace a failed one. */
@@ -16,8 +19,9 @@ export class SessionPlacement {
   #leader = "";
   #responses = 0;
 
-  constructor(pool: EndpointPool, followLeader: boolean) {
-    this.#pool = pool;
+  constructor(connections: Connections, followLeader: boolean) {
+    this.#connections = connections;
+    this.#pool = connections.pool;
     this.#followLeader = followLeader;
   }
 
@@ -45,7 +49,7 @@ export class SessionPlacement {
   /** Each node is left for slowness only once, or a slow cluster would keep its sessions moving. */
   alternativesTo(current: string): string[] {
     return this.replacementsOf(current).filter(
-      (each) => !this.#isAvoided(each) && (each !== current || this.#pool.isBalancer(current)),
+      (each) => !this.#isAvoided(each) && (each !== current || this.#pool.mayBeBalancer(current)),
     );
   }
 
@@ -56,16 +60,19 @@ export class SessionPlacement {
     const others = pool.endpoints.filter((each) => each !== failed);
     const leader = others.find((each) => each === this.#wantedLeader);
     // The members' own endpoints may be unreachable for a client of a load balancer.
-    const preferred = pool.isBalancer(failed)
-      ? failed
-      : (leader ?? others[Math.floor(Math.random() * others.length)]);
-    return pool.candidates(performance.now(), preferred, (each) => each === failed);
+    const balancer = pool.mayBeBalancer(failed)
+      ? (anyOf(pool.given.filter((each) => each !== failed)) ?? failed)
+      : undefined;
+    const preferred = balancer ?? leader ?? anyOf(others);
+    return this.#connections.candidates(traffic.hellos, { preferred, isAvoided: (each) => each === failed });
   }
 
   get #wantedLeader(): string | undefined {
     const { pacing, proximity } = this.#pool;
     const leader = this.#leader;
-    const isWorthwhile = pacing.prefersLeader && (pacing.isSmall || this.#responses >= ACTIVE_RESPONSES);
+    // After a failover, a fleet's handshakes would keep the new leader from renewing sessions.
+    const mayMove = this.#responses >= ACTIVE_RESPONSES && this.#connections.isQuiet;
+    const isWorthwhile = pacing.prefersLeader && (pacing.isSmall || mayMove);
     const isUsable = leader !== "" && !this.#isAvoided(leader) && !proximity.isFar(leader);
     return this.#followLeader && isWorthwhile && isUsable ? leader : undefined;
   }
@@ -73,4 +80,8 @@ export class SessionPlacement {
   #isAvoided(endpoint: string): boolean {
     return performance.now() < (this.#avoidedUntilMs.get(endpoint) ?? 0);
   }
+}
+
+function anyOf(endpoints: readonly string[]): string | undefined {
+  return endpoints[Math.floor(Math.random() * endpoints.length)];
 }

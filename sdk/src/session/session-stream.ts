@@ -14,7 +14,8 @@ import { bounds } from "../bounds.js";
 import { isSerializable } from "../calls/operation.js";
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { Connections } from "../connection/connections.js";
+import type { Traffic } from "../connection/traffic.js";
 import { pageProgress } from "../endpoints/transfer-progress.js";
 import { duration } from "../errors/duration.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
@@ -69,16 +70,18 @@ export interface StreamHandlers {
   isStandingBy(): boolean;
   /** Returns the bytes of the stream's oldest unanswered message. */
   uploadBytes(stream: SessionStream): number;
+  /** Whether the session has many or large operations pending. */
+  hasBacklog(stream: SessionStream): boolean;
   /** Called when the stream starts or stops failing, or being stalled. */
   onHealth(): void;
   /** Called when the stream ends. No further callback follows. */
   onEnd(stream: SessionStream, failure: CallFailure): void;
 }
 
-/** A bidirectional session stream on a dedicated channel. */
+/** A bidirectional session stream. */
 export class SessionStream {
   readonly endpoint: string;
-  readonly #connection: Connection;
+  readonly connection: Connection;
   readonly health: ConnectionHealth;
   readonly #call: ClientDuplexStream<SessionRequest, SessionReply>;
   readonly #handlers: StreamHandlers;
@@ -103,11 +106,17 @@ export class SessionStream {
   /** Whether this stream creates the session rather than resumes it. */
   readonly #isNew: boolean;
   readonly #keepAlives = new StreamKeepAlives();
+  /** A renewal becomes a call only when this stream is busy or slow, so it needs another connection. */
+  readonly #traffic: Traffic = {
+    kind: "session",
+    delays: (other) =>
+      this.#settleHello === undefined && (other === "renewals" || this.#handlers.hasBacklog(this)),
+  };
 
   private constructor(
     connection: Connection,
     { historyId, secret, sessionId }: Hello,
-    pool: EndpointPool,
+    connections: Connections,
     handlers: StreamHandlers,
     settleHello: (outcome: SessionWelcome | QuorateError) => void,
   ) {
@@ -115,8 +124,8 @@ export class SessionStream {
     this.endpoint = endpoint;
     this.#historyId = historyId;
     this.#isNew = sessionId === 0;
-    this.#connection = connection;
-    this.health = new ConnectionHealth(connection, pool, {
+    this.connection = connection;
+    this.health = new ConnectionHealth(connection, connections, {
       isWaiting: () =>
         !this.#ended &&
         !this.#call.writableEnded &&
@@ -142,7 +151,7 @@ export class SessionStream {
       metadata,
       {},
     );
-    connection.hold();
+    connection.hold(this.#traffic);
     this.#call.on("data", (reply: SessionReply) => this.#receive(reply));
     this.#call.on("drain", () => {
       this.#writable = true;
@@ -164,7 +173,7 @@ export class SessionStream {
     connection: Connection,
     hello: Hello,
     handlers: StreamHandlers,
-    pool: EndpointPool,
+    connections: Connections,
     signal: AbortSignal,
   ): Promise<OpenedStream> {
     const sentAtMs = performance.now();
@@ -175,12 +184,12 @@ export class SessionStream {
         if (outcome instanceof Error) reject(outcome);
         else resolve({ stream, welcome: outcome, sentAtMs });
       };
-      const stream = new SessionStream(connection, hello, pool, handlers, settle);
+      const stream = new SessionStream(connection, hello, connections, handlers, settle);
       const endAfter = (ms: number): Deadline =>
         new Deadline(ms, () =>
           stream.destroy(new Unavailable(`${stream.endpoint}: no session within ${duration(ms)}`)),
         );
-      let deadline = endAfter(pool.pacing.attemptTimeoutMs);
+      let deadline = endAfter(connections.pool.pacing.attemptTimeoutMs);
       const forget = onAbort(signal, () => {
         deadline.cancel();
         // If this stream creates a session, wait for the welcome so that the session can be closed.
@@ -227,7 +236,7 @@ export class SessionStream {
   }
 
   pageProgress(timeoutMs: number): () => boolean {
-    return pageProgress(this.#connection.channel, timeoutMs);
+    return pageProgress(this.connection.channel, timeoutMs);
   }
 
   /** `isUrgent`: whether an application waits for the operations. */
@@ -247,9 +256,9 @@ export class SessionStream {
     this.health.expectResponse();
   }
 
-  /** Whether the stream can send a keepalive now, which requires that none is pending. */
+  /** Whether the stream can send a keepalive now, which requires that nothing would delay it. */
   get carriesKeepAlives(): boolean {
-    return this.writable && this.#keepAlives.size === 0;
+    return this.writable && this.#keepAlives.size === 0 && !this.connection.isCongested;
   }
 
   /**
@@ -298,7 +307,7 @@ export class SessionStream {
     setTimeout(end, DRAIN_MS).unref();
   }
 
-  /** Ends the stream and its channel at once. */
+  /** Ends the stream at once. */
   destroy(reason: QuorateError): void {
     this.#finish({ error: reason, fromServer: false });
   }
@@ -359,7 +368,8 @@ export class SessionStream {
     if (this.#ended) return;
     this.#ended = true;
     this.#call.cancel();
-    this.#connection.release();
+    this.health.stop();
+    this.connection.release(this.#traffic);
     this.#keepAlives.end(failure);
     if (this.#settleHello === undefined) this.#handlers.onEnd(this, failure);
     else this.#settleHello(failure.error);

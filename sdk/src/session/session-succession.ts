@@ -1,5 +1,5 @@
 import { bounds } from "../bounds.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { Connections } from "../connection/connections.js";
 import { isFinal, isRollback } from "../errors/classification.js";
 import { Closed, HistoryChanged, QuorateError } from "../errors/quorate-error.js";
 import type { ClientOptions, StateChange } from "../options/options.js";
@@ -29,7 +29,7 @@ interface Opened {
  * their own state.
  */
 export class SessionSuccession {
-  readonly #pool: EndpointPool;
+  readonly #connections: Connections;
   readonly #options: ClientOptions;
   readonly #closing = new AbortController();
   readonly #calls = new WaitingCalls(() => this.#settled());
@@ -42,8 +42,8 @@ export class SessionSuccession {
   /** The last error from an attempt to open the next session. */
   #lastError: QuorateError | undefined;
 
-  private constructor(pool: EndpointPool, options: ClientOptions, first: Opened) {
-    this.#pool = pool;
+  private constructor(connections: Connections, options: ClientOptions, first: Opened) {
+    this.#connections = connections;
     this.#options = options;
     this.#current = first.session;
     first.subscribe(this.#report);
@@ -51,11 +51,11 @@ export class SessionSuccession {
 
   /** Creates the first session; see `Session.open`. */
   static async open(
-    pool: EndpointPool,
+    connections: Connections,
     options: ClientOptions,
     signal: AbortSignal | undefined,
   ): Promise<SessionSuccession> {
-    return new SessionSuccession(pool, options, await open(pool, options, signal));
+    return new SessionSuccession(connections, options, await open(connections, options, signal));
   }
 
   /** The most recent session, which may have ended. */
@@ -156,7 +156,7 @@ export class SessionSuccession {
 
   async #openOnce(): Promise<void> {
     const { signal } = this.#closing;
-    const { session, subscribe } = await open(this.#pool, this.#options, signal, (lastError) => {
+    const { session, subscribe } = await open(this.#connections, this.#options, signal, (lastError) => {
       this.#lastError = lastError;
     });
     if (signal.aborted) {
@@ -187,7 +187,7 @@ export class SessionSuccession {
 }
 
 async function open(
-  pool: EndpointPool,
+  connections: Connections,
   options: ClientOptions,
   signal: AbortSignal | undefined,
   onAttemptError?: (error: QuorateError) => void,
@@ -197,7 +197,7 @@ async function open(
     early.push(change);
   };
   const onStateChange = (change: StateChange): void => report(change);
-  const session = await Session.open(pool, { ...options, onStateChange }, signal, onAttemptError);
+  const session = await Session.open(connections, { ...options, onStateChange }, signal, onAttemptError);
   return {
     session,
     subscribe: (to) => {

@@ -1,5 +1,7 @@
 import type { SessionReply } from "@quorate/proto";
 import type { OperationRequest, OperationResponse, OperationRunner } from "../calls/operation.js";
+import type { Connections } from "../connection/connections.js";
+import { BULK_BYTES, FEW_REQUESTS } from "../connection/traffic.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { isTransient } from "../errors/classification.js";
 import { mostInformativeError } from "../errors/most-informative-error.js";
@@ -80,7 +82,8 @@ export class Session implements OperationRunner, Renewer {
   #endReason: QuorateError | undefined;
   readonly #closer: SessionCloser;
 
-  private constructor(pool: EndpointPool, options: ClientOptions) {
+  private constructor(connections: Connections, options: ClientOptions) {
+    const { pool } = connections;
     this.#pool = pool;
     this.#identity = new SessionIdentity(pool.history, options.sessionTtlMs, options.clientInfo);
     this.#states = new SessionStates(options.onStateChange);
@@ -109,10 +112,11 @@ export class Session implements OperationRunner, Renewer {
       onUnsendable: (operation, cause) => this.#sender.unsendable(operation, cause),
       isStandingBy: () => this.#standbyCount > 0,
       uploadBytes: (stream) => this.#queue.oldestMessage(stream)?.bytes ?? 0,
+      hasBacklog: (stream) => this.#queue.size > FEW_REQUESTS || handlers.uploadBytes(stream) > BULK_BYTES,
       onHealth: () => this.#connection.update(),
       onEnd: (stream, failure) => this.#onStreamEnd(stream, failure),
     };
-    this.#connection = new SessionConnection(pool, options, {
+    this.#connection = new SessionConnection(connections, options, {
       handlers,
       hello: () => this.#identity.hello,
       adopt: (opened) => this.#adopt(opened),
@@ -125,7 +129,7 @@ export class Session implements OperationRunner, Renewer {
       fail: (error) => (this.#opening === undefined ? this.#expire(error) : this.#opening.end(error)),
     });
     this.#renewals = sessionRenewals({
-      pool,
+      connections,
       backoff: options.backoff,
       queue: this.#queue,
       secret: this.#identity.secret,
@@ -139,13 +143,13 @@ export class Session implements OperationRunner, Renewer {
    * each failed attempt.
    */
   static async open(
-    pool: EndpointPool,
+    connections: Connections,
     options: ClientOptions,
     signal: AbortSignal | undefined,
     onAttemptError?: (error: QuorateError) => void,
   ): Promise<Session> {
     throwIfAborted("connect", signal);
-    const session = new Session(pool, options);
+    const session = new Session(connections, options);
     const reportSlow = (): void => session.#connection.reportSlow();
     const opening = new SessionOpening(options.connectTimeoutMs, signal, reportSlow, onAttemptError);
     session.#opening = opening;
@@ -237,7 +241,7 @@ export class Session implements OperationRunner, Renewer {
     const ownNodeOnly = (): boolean =>
       leaseId === this.sessionId &&
       this.#pool.pacing.isLarge &&
-      (this.#connection.isFailingOver || this.#queue.size === 0);
+      (this.#connection.isFailingOver || (this.#queue.size === 0 && !this.#stream?.connection.isCongested));
     return this.#renewals.renew(leaseId, { ...options, ownNodeOnly });
   }
 
@@ -295,8 +299,11 @@ export class Session implements OperationRunner, Renewer {
   #dropBacklog(): boolean {
     const stream = this.#stream;
     this.#sender.stop(new Closed("the client was closed"));
-    // The close request would wait behind the stream's unsent data, so it goes on a new stream.
-    if (stream?.writable === false) stream.destroy(new Closed("the client was closed"));
+    // The close request would wait behind the stream's unsent data, so it needs another connection.
+    if (stream?.writable === false) {
+      stream.connection.retire();
+      stream.destroy(new Closed("the client was closed"));
+    }
     return stream !== undefined;
   }
 

@@ -63,6 +63,11 @@ export class WatchConnection implements WatchFeed, StreamUser {
     return false;
   }
 
+  get mayFlood(): boolean {
+    for (const watcher of this.#wanted) if (!watcher.isOfLock) return true;
+    return false;
+  }
+
   get prefersLeader(): boolean {
     let awaitsTurn = false;
     for (const watcher of this.#wanted) {
@@ -88,7 +93,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
   /** Ends the watch if it specifies a different history ID from the client's. */
   #endsForHistory(watcher: Watcher): boolean {
     try {
-      this.#parts.pool.history.named(watcher.wanted);
+      this.#parts.connections.pool.history.named(watcher.wanted);
       return false;
     } catch (error) {
       if (!(error instanceof QuorateError)) throw error;
@@ -119,9 +124,11 @@ export class WatchConnection implements WatchFeed, StreamUser {
     clearTimeout(this.#idle);
     // The error is stale, since no connection was attempted after the last watch ended.
     if (this.#wanted.size === 0) this.#lastError = undefined;
+    const couldFlood = !watcher.isOfLock && this.mayFlood;
     this.#wanted.add(watcher);
     watcher.unserved(this.#lastError);
     if (watcher.awaitsTurn) this.#stream.followLeader();
+    if (!watcher.isOfLock && !couldFlood) this.#stream.leaveSharedConnection();
     if (this.#stream.isOpen) this.#start(watcher);
     else this.#stream.update();
   }
@@ -171,7 +178,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     if (this.#retries.has(watcher)) return;
     const watchId = this.#nextId++;
     try {
-      const value = watcher.create(watchId, this.#parts.pool.history.named(watcher.wanted));
+      const value = watcher.create(watchId, this.#parts.connections.pool.history.named(watcher.wanted));
       this.#stream.send({ case: "create", value });
       this.#active.set(watchId, watcher);
       this.#ids.set(watcher, watchId);
@@ -196,7 +203,11 @@ export class WatchConnection implements WatchFeed, StreamUser {
   receive({ watchId, reply, historyId }: WatchReply): void {
     const watcher = this.#active.get(watchId);
     if (watcher !== undefined && reply.case !== "ended") {
-      const mismatch = this.#parts.pool.history.mismatch(historyId, watcher.named, this.#stream.endpoint);
+      const mismatch = this.#parts.connections.pool.history.mismatch(
+        historyId,
+        watcher.named,
+        this.#stream.endpoint,
+      );
       if (mismatch !== undefined) {
         this.#onForeignNode(watcher, mismatch);
         return;
@@ -240,8 +251,9 @@ export class WatchConnection implements WatchFeed, StreamUser {
       case "UNAVAILABLE":
         // This node cannot serve watches, so move them all. A node that only lacks a quorum can still serve
         // other calls, but the session may be idle on it, and a lock waiter will need the session.
-        if (error.code === "UNAVAILABLE") this.#parts.pool.failed(this.#stream.endpoint, performance.now());
-        else this.#parts.pool.suspect(this.#stream.endpoint, performance.now());
+        if (error.code === "UNAVAILABLE")
+          this.#parts.connections.pool.failed(this.#stream.endpoint, performance.now());
+        else this.#parts.connections.pool.suspect(this.#stream.endpoint, performance.now());
         this.#stream.replace(error);
         return;
       case "HISTORY_CHANGED":
@@ -270,7 +282,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
    * move to another node. If every node has a different history ID, all watches fail.
    */
   #onForeignNode(watcher: Watcher, error: QuorateError): void {
-    if (watcher.named !== this.#parts.pool.history.id) {
+    if (watcher.named !== this.#parts.connections.pool.history.id) {
       // Only this watch fails, because the application specified its history ID.
       watcher.end(error);
       return;

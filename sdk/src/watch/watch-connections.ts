@@ -6,7 +6,7 @@ import type { WatchParts } from "./watch-stream.js";
 import type { Watcher } from "./watcher.js";
 
 /**
- * Distributes the client's watches over as many connections as the server's per-connection limit requires.
+ * Distributes the client's watches over as many streams as the server's per-stream limit requires.
  */
 export class WatchConnections {
   readonly #parts: WatchParts;

@@ -1,7 +1,7 @@
 import type { WatchReply, WatchRequest } from "@quorate/proto";
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { Connections } from "../connection/connections.js";
 
 /**
  * Milliseconds within which a watch without heartbeats gets a progress notification. Nodes send one every 5
@@ -21,9 +21,9 @@ export class WatchHealth extends ConnectionHealth {
   /** The latest awaited ID, until the node is known to have received its request. */
   #unconfirmed: bigint | undefined;
 
-  constructor(connection: Connection, pool: EndpointPool, onChange: () => void) {
+  constructor(connection: Connection, connections: Connections, onChange: () => void) {
     const ids = { all: new Set<bigint>(), awaited: new Set<bigint>(), hasHeartbeats: true };
-    super(connection, pool, {
+    super(connection, connections, {
       isWaiting: () => ids.all.size > 0,
       needsQuorum: () => ids.awaited.size > 0,
       bytesBeforePing: () => (ids.hasHeartbeats || ids.awaited.size === 0 ? undefined : 0),

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
+import { Connections } from "../connection/connections.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { resolveOptions } from "../options/options.js";
 import * as immediates from "../process/immediate.js";
@@ -18,9 +19,10 @@ afterEach(() => void vi.useRealTimers());
 async function afterFailover(clusterSessions, isNotified = true) {
   const network = new ScriptedNetwork();
   const pool = new EndpointPool(MEMBERS, () => 0);
+  pool.learnMembers(MEMBERS);
   pool.pacing.joined({ nodeSessions: clusterSessions / 3, clusterSessions }, 10_000, 0.5);
   const holder = { wantsStream: true, isAwaited: false, opened: () => undefined, lost: () => undefined };
-  const stream = new WatchStream({ pool, options: resolveOptions({}) }, holder);
+  const stream = new WatchStream({ connections: new Connections(pool), options: resolveOptions({}) }, holder);
   stream.update();
   await run(10);
   network.dials.length = 0;
@@ -36,13 +38,11 @@ it("a holder's watch follows its session at once in a small cluster", async () =
   expect(dials).toEqual([MEMBERS[2]]);
 });
 
-it("a holder's watch lets a large fleet's sessions move first, and dials a slow cluster once", async () => {
-  const { dials } = await afterFailover(300);
-  await run(1_500);
+it("a holder's watch lets a large fleet's sessions move first", async () => {
+  const { dials } = await afterFailover(3_000);
+  await run(1_900);
   expect(dials).toEqual([]);
-  await run(500);
-  expect(dials).toEqual([MEMBERS[2]]);
-  await run(1_000);
+  await run(2_000);
   expect(dials).toEqual([MEMBERS[2]]);
 });
 
@@ -52,17 +52,6 @@ it("a holder that starts to wait for an event moves its watch at once", async ()
   holder.isAwaited = true;
   stream.update();
   expect(dials).toEqual([MEMBERS[2]]);
-});
-
-it("a holder that starts to wait gives its pending dial only the usual head start", async () => {
-  const { dials, holder, network, pool, stream } = await afterFailover(300);
-  network.dialMs = 60_000;
-  await run(pool.pacing.holderDelayMs + 10);
-  holder.isAwaited = true;
-  stream.update();
-  expect(dials).toEqual([MEMBERS[2]]);
-  await run(pool.pacing.headStartMs() + 50);
-  expect(dials).toHaveLength(2);
 });
 
 it("a holder that starts to wait replaces its broken stream at once", async () => {
@@ -86,7 +75,10 @@ it.each([
   const pool = new EndpointPool(MEMBERS, () => 0);
   const options = resolveOptions({ backoff: { baseMs: 1_000 } });
   const user = { wantsStream: true, isAwaited: true, opened: () => undefined, lost: () => undefined };
-  const stream = new WatchStream({ pool, options, served: () => undefined }, user);
+  const stream = new WatchStream(
+    { connections: new Connections(pool), options, served: () => undefined },
+    user,
+  );
   stream.update();
   while (!stream.isOpen) await run(1);
   if (hasServed) stream.serves();

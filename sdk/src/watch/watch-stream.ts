@@ -7,9 +7,10 @@ import {
   type Entry as WireEntry,
 } from "@quorate/proto";
 import type { Connection } from "../connection/connection.js";
-import { Connections } from "../connection/connections.js";
+import type { Connections } from "../connection/connections.js";
 import { Dialler } from "../connection/dialler.js";
-import { isPingServed } from "../connection/ping.js";
+import { pingFailure } from "../connection/ping.js";
+import type { Traffic } from "../connection/traffic.js";
 import type { EndpointPool, SessionPlace } from "../endpoints/endpoint-pool.js";
 import { Rejections } from "../endpoints/rejections.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
@@ -17,13 +18,14 @@ import { failureOfStatus } from "../errors/wire-error.js";
 import type { ClientOptions } from "../options/options.js";
 import { backoffMs, jitteredMs } from "../process/backoff.js";
 import { immediately } from "../process/immediate.js";
+import { LightAbortController } from "../process/light-abort-controller.js";
 import { WatchHealth } from "./watch-health.js";
 
 const watchMethod = grpcServiceDefinition(WatchService).watch;
 
 /** What the watches of one client share. */
 export interface WatchParts {
-  readonly pool: EndpointPool;
+  readonly connections: Connections;
   readonly options: ClientOptions;
   /** Called with the endpoint each time that it serves a watch. */
   readonly served: (endpoint: string) => void;
@@ -33,13 +35,14 @@ export interface WatchParts {
 
 interface CurrentStream {
   readonly endpoint: string;
+  readonly connection: Connection;
   readonly health: WatchHealth;
   readonly call: ClientDuplexStream<WatchRequest, WatchReply>;
   readonly openedAtMs: number;
   /** Whether the server has accepted a watch on this stream, which shows that the client is authenticated. */
   letIn: boolean;
-  /** Whether the stream must be replaced because the session has left a failing node. */
-  followsSession?: true;
+  /** Set if the session has left a failing node, or other traffic needs the connection. */
+  mustMove?: true;
   /** Stops listening to the pool, and releases the connection. */
   readonly forget: () => void;
 }
@@ -50,6 +53,8 @@ export interface StreamUser {
   readonly wantsStream: boolean;
   /** Whether anybody waits for the events. The holder of a lock does not. */
   readonly isAwaited: boolean;
+  /** Whether any amount of events may arrive at any time. The watches of locks get only a few. */
+  readonly mayFlood: boolean;
   /**
    * Whether the watches belong to lock waiters. They prefer the leader, which reports a release one network
    * hop sooner than a follower.
@@ -70,9 +75,9 @@ export interface StreamUser {
 }
 
 /**
- * A stream shared by many watches. It uses a dedicated channel so that heavy event traffic does not delay
- * other responses. If it breaks while watches remain, it reconnects to another endpoint. If its connection is
- * failing, it stays open until another node has confirmed that it can serve.
+ * A stream shared by many watches. If it breaks while watches remain, it reconnects to another endpoint. If
+ * it is failing or in the way of other traffic, it stays open until another node has confirmed that it can
+ * serve.
  */
 export class WatchStream {
   readonly #pool: EndpointPool;
@@ -92,37 +97,51 @@ export class WatchStream {
   #failures = 0;
   #hasServed = false;
   #isSearching = false;
-  #isYielding = false;
-  /** Whether the search was started with a lock holder's delay and head start. */
+  /** Whether the search was started with a lock holder's delay. */
   #isDelayed = false;
+  /** Cancels the pings of the current search. */
+  #pingAbort = new LightAbortController();
+  /** During a failover, even the application's watches share a connection, so that they need no dial. */
+  readonly #traffic: Traffic = {
+    kind: "watches",
+    delays: () => this.#connections.isQuiet && this.#user.mayFlood,
+  };
   /** Where the session was connected when this stream last tried to move to the leader. */
   #followed: SessionPlace;
 
-  constructor({ pool, options, served }: WatchParts, user: StreamUser) {
+  constructor({ connections, options, served }: WatchParts, user: StreamUser) {
+    const { pool } = connections;
     this.#pool = pool;
     this.#backoff = options.backoff;
-    this.#connections = new Connections(pool, "watches");
+    this.#connections = connections;
     this.#rejections = new Rejections(pool, () => this.#hasServed || pool.session !== undefined);
-    this.#dialler = new Dialler(this.#connections, {
+    this.#dialler = new Dialler(connections, {
+      traffic: this.#traffic,
+      leaving: () => this.#current?.connection,
       targets: () => this.#targets(),
-      headStartMs: () => pool.pacing.watchHeadStartMs(user.isAwaited),
+      headStartMs: () => pool.pacing.headStartMs(),
       seeksNearest: () => !this.isOpen && this.#avoided.size === 0,
       send: (connection) => this.#tryNode(connection),
-      hedgeDelayMs: () => pool.pacing.watchHeadStartMs(user.isAwaited),
+      hedgeDelayMs: () => pool.pacing.headStartMs(),
       pauseMs: (round, spentMs) =>
         backoffMs(round, options.backoff, Math.random) + pool.pacing.watchReconnectMs(true) - spentMs,
       onError: (_, error) => {
         if (!this.isOpen) user.unserved(error);
       },
     });
-    pool.on("session", () => {
-      if (this.#isYielding && this.#isSearching) this.#dialler.start();
-      this.followLeader();
+    pool.on("session", () => this.followLeader());
+    pool.on("sharing", () => {
+      const current = this.#current;
+      if (current === undefined || connections.admits(current.connection, this.#traffic)) return;
+      // A session's brief backlog is no reason to move the watches of locks.
+      if (!current.connection.isCongested && !user.mayFlood) return;
+      current.mustMove = true;
+      this.update();
     });
     // Without heartbeats, the fault that has moved the session could go unnoticed here for seconds.
     pool.on("failover", () => {
       if (this.#current === undefined || user.isAwaited) return;
-      this.#current.followsSession = true;
+      this.#current.mustMove = true;
       this.#search();
     });
     this.#served = served;
@@ -153,23 +172,31 @@ export class WatchStream {
 
   /** Starts a search after `delayMs` if the watches need another node, and stops it if they do not. */
   update(delayMs = 0): void {
-    const { health, followsSession = false } = this.#current ?? {};
-    const needsNode = this.#user.wantsStream && (followsSession || (health?.isFailing ?? true));
+    const { health, mustMove = false } = this.#current ?? {};
+    const needsNode = this.#user.wantsStream && (mustMove || (health?.isFailing ?? true));
     // A holder that starts to wait for something has the usual recovery time.
-    if (this.#isDelayed && this.#user.isAwaited) this.#dialler.restartTurn();
-    else if (needsNode === this.#isSearching) return;
+    const hasBecomeUrgent = this.#isDelayed && this.#user.isAwaited;
+    if (needsNode === this.#isSearching && !hasBecomeUrgent) return;
     this.#isSearching = needsNode;
     this.#isDelayed = needsNode && !this.#user.isAwaited;
     if (needsNode) this.#dialler.start(delayMs);
     else {
       this.#dialler.stop();
-      this.#connections.retire();
+      this.#pingAbort.abort();
+      this.#pingAbort = new LightAbortController();
     }
   }
 
   /** Like `update`, but lock holders let the sessions reconnect first. */
   #search(): void {
-    this.update(this.#user.isAwaited ? 0 : this.#pool.pacing.holderDelayMs);
+    this.update(this.#user.isAwaited ? 0 : this.#pool.pacing.reconnectWindowMs);
+  }
+
+  /** Called before the first watch that may flood, since data that has been sent cannot be taken back. */
+  leaveSharedConnection(): void {
+    const connection = this.#current?.connection;
+    if (connection !== undefined && !this.#connections.admits(connection, this.#traffic))
+      this.#move("a connection of its own");
   }
 
   /** Moves the stream to the leader if its watches prefer that, at most once for each change of leader. */
@@ -196,32 +223,26 @@ export class WatchStream {
   }
 
   #targets(): readonly string[] {
-    const { session, pacing } = this.#pool;
-    // The session of a large fleet reconnects first, since only the session has a deadline.
-    this.#isYielding = session === "reconnecting" && pacing.isLarge;
-    if (this.#isYielding) return [];
-    const preferred =
-      this.#leader ?? (this.isOpen && typeof session === "object" ? session.endpoint : undefined);
+    const { session } = this.#pool;
+    const preferred = typeof session === "object" ? session.endpoint : undefined;
     const isAvoided = (endpoint: string): boolean =>
       endpoint === this.endpoint || this.#avoided.has(endpoint);
-    return this.#rejections.sorted(this.#pool.candidates(performance.now(), preferred, isAvoided));
+    return this.#rejections.sorted(
+      this.#connections.candidates(this.#traffic, { first: this.#leader, preferred, isAvoided }),
+    );
   }
 
   async #tryNode(connection: Connection): Promise<void> {
-    if (this.isOpen && !(await this.#hasQuorum(connection))) return;
-    if (connection.closed.aborted) return;
+    const { signal } = this.#pingAbort;
+    // Without the await, an open connection would start the watches before their caller has returned.
+    const failure = await (this.isOpen ? pingFailure(connection, this.#pool, true, signal) : undefined);
+    if (failure !== undefined || signal.aborted || !connection.isReady) return;
     const left = this.#current;
-    if (left) this.#user.lost(left.health.failure ?? new Unavailable("the watch is moving with its session"));
+    if (left)
+      this.#user.lost(left.health.failure ?? new Unavailable("the watch is moving to another connection"));
     this.#attach(connection);
     // A proxy may have sent the ping to a healthy node, and the stream to the failed one.
     if (left) this.#current?.health.expectResponse(this.#pool.pacing.redialMs);
-  }
-
-  async #hasQuorum(connection: Connection): Promise<boolean> {
-    const isServed = await isPingServed(connection, this.#pool, true);
-    connection.responded();
-    if (!this.#pool.isOneNode(connection.endpoint)) connection.retire();
-    return isServed;
   }
 
   #attach(connection: Connection): void {
@@ -233,7 +254,7 @@ export class WatchStream {
       {},
     );
     const { endpoint } = connection;
-    const health = new WatchHealth(connection, this.#pool, () => {
+    const health = new WatchHealth(connection, this.#connections, () => {
       if (health !== this.#current?.health) return;
       if (health.failure === undefined) this.#user.recovered();
       else this.#user.unserved(health.failure);
@@ -244,11 +265,12 @@ export class WatchStream {
     });
     const forget = (): void => {
       forgetSurveys();
-      connection.release();
+      health.stop();
+      connection.release(this.#traffic);
     };
-    connection.hold();
+    connection.hold(this.#traffic);
     const openedAtMs = performance.now();
-    const current: CurrentStream = { endpoint, call, health, openedAtMs, letIn: false, forget };
+    const current: CurrentStream = { endpoint, connection, call, health, openedAtMs, letIn: false, forget };
     call.on("data", (reply: WatchReply) => this.#receive(current, reply));
     call.on("error", () => undefined);
     call.on("status", (status: StatusObject) => immediately(() => this.#broken(current, status)));
@@ -279,7 +301,6 @@ export class WatchStream {
     if (current.health.isFailing) return;
     this.#pool.succeeded(current.endpoint);
     this.#served(current.endpoint);
-    this.#connections.resetPacing();
     this.#avoided.clear();
     this.#rejections.clear();
     this.#failures = 0;
@@ -288,6 +309,7 @@ export class WatchStream {
 
   /** Records a rejection that may come from another cluster. Returns whether it is final. */
   recordForeignNode(error: QuorateError): boolean {
+    this.#current?.connection.rejected(error);
     this.#rejections.add(this.endpoint, error);
     return this.#rejections.isFinal(error);
   }
@@ -311,7 +333,9 @@ export class WatchStream {
   /** Moves every watch to another endpoint. */
   replace(reason: QuorateError): void {
     if (this.#current === undefined) return;
-    const { endpoint, letIn, openedAtMs } = this.#current;
+    const { endpoint, connection, letIn, openedAtMs } = this.#current;
+    connection.rejected(reason);
+    this.#connections.disturbed();
     this.#avoided.add(endpoint);
     this.end();
     this.#user.lost(reason);

@@ -1,4 +1,5 @@
 import { parentPort, workerData } from "node:worker_threads";
+import { Connections } from "../../connection/connections.js";
 import { channelSecurity } from "../../endpoints/channel-security.js";
 import { EndpointPool } from "../../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../../endpoints/history-binding.js";
@@ -26,8 +27,9 @@ let { token, tls = {} } = data;
 const lease = new SharedLease(data);
 const security = channelSecurity(data.tls && new TlsSource(() => tls), { token: () => token ?? "" });
 const history = new HistoryBinding(data.history);
-const pool = new EndpointPool(data.endpoints, Math.random, true, history, security);
-const keepAlives = new KeepAlives(pool, resolveOptions({}).backoff, undefined, { secret });
+const pool = new EndpointPool(data.given, Math.random, data.learns, history, security);
+pool.learnMembers(data.members);
+const keepAlives = new KeepAlives(new Connections(pool), resolveOptions({}).backoff, secret);
 let renewing = false;
 /**
  * The first keepalive must dial and compile code, so it is much slower than later ones. Send it early rather
@@ -64,10 +66,10 @@ function send(message: LeaseThreadMessage): void {
 let readings = 0;
 parentPort?.on("message", (message: ClockReading | (ClockReading & LeaseThreadUpdate)) => {
   lease.synchronize(message.clockMs);
-  if ("endpoints" in message) {
+  if ("members" in message) {
     token = message.token ?? token;
     tls = message.tls ?? tls;
-    pool.learnMembers(message.endpoints);
+    pool.learnMembers(message.members);
   } else if (++readings < CLOCK_READINGS) {
     send("clock");
   } else {

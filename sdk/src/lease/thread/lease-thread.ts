@@ -8,8 +8,8 @@ import { SharedLease } from "./shared-lease.js";
 
 /** Settings that may change while the thread runs, and are sent to it periodically. */
 export interface LeaseThreadUpdate {
-  /** The members' endpoints, as far as the client knows. */
-  readonly endpoints: readonly string[];
+  /** The endpoints that the members advertise, as far as the client knows. */
+  readonly members: readonly string[];
   readonly token: string | undefined;
   readonly tls: TlsOptions | undefined;
 }
@@ -26,6 +26,9 @@ export type LeaseThreadMessage = "clock" | "ready";
 export interface LeaseThreadData extends LeaseThreadUpdate, ClockReading {
   readonly memory: SharedArrayBuffer;
   /** The id of the session. */
+  /** The endpoints that the application configured, and whether the client also uses the members'. */
+  readonly given: readonly string[];
+  readonly learns: boolean;
   readonly leaseId: number;
   readonly secret: string;
   readonly ttlMs: number;
@@ -75,14 +78,16 @@ export class LeaseThread {
    */
   async start(leaseId: number, secret: string): Promise<void> {
     const { busyForMs } = this.#options;
-    const { endpoints, history } = this.#pool;
+    const { given, learns, members, history } = this.#pool;
     const workerData: LeaseThreadData = {
       memory: this.lease.memory,
       leaseId,
       secret,
       ttlMs: this.#ttlMs,
       busyForMs,
-      endpoints,
+      given,
+      learns,
+      members,
       history: history.id,
       tls: await this.#tls(),
       token: await this.#token(),
@@ -143,7 +148,7 @@ export class LeaseThread {
   async #sendUpdate(worker: Worker): Promise<void> {
     // Without a new token, the thread goes on with the last one.
     const token = await this.#token().catch(() => undefined);
-    const news: LeaseThreadUpdate = { endpoints: this.#pool.endpoints, token, tls: await this.#tls() };
+    const news: LeaseThreadUpdate = { members: this.#pool.members, token, tls: await this.#tls() };
     worker.postMessage({ ...news, clockMs: performance.now() });
   }
 

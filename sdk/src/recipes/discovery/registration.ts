@@ -1,8 +1,8 @@
 import { parseObject } from "#common/json";
-import { InterruptiblePause } from "../../endpoints/interruptible-pause.js";
 import { onAbort, onceAborted } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
+import { InterruptiblePause } from "../../process/interruptible-pause.js";
 import { throwIfAborted, within } from "../../process/timeout.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import { registrationCalls } from "./arguments.js";

@@ -1,0 +1,55 @@
+import { bounds } from "../bounds.js";
+import type { FleetPacing } from "../endpoints/fleet-pacing.js";
+import { jitteredMs } from "../process/backoff.js";
+import { elapsedMs } from "../process/elapsed.js";
+import type { Connection } from "./connection.js";
+
+/**
+ * Bounds all dials of one client. It counts the fruitless handshakes of the last `handshakeTimeoutMs`, and
+ * each one beyond a burst doubles the delay before the next dial. A connection that serves is free, so a
+ * proxy may close connections as often as it likes.
+ *
+ * Invariant: the slower the nodes are, the less often the client dials.
+ */
+export class DialBudget {
+  readonly #pacing: FleetPacing;
+  #recent: Connection[] = [];
+  #jitter = 1;
+
+  constructor(pacing: FleetPacing) {
+    this.#pacing = pacing;
+  }
+
+  /** `isRepeat`: the endpoint already has a connection that the user could take. Such dials have no burst. */
+  allows(endpoint: string, isRepeat: boolean): boolean {
+    this.#recent = this.#recent.filter(({ dial }) => elapsedMs(dial.startedAtMs) < bounds.handshakeTimeoutMs);
+    if (this.#hasJustFailed(endpoint)) return false;
+    const counted = this.#recent.filter(
+      (each) => each.isFruitless || (each.endpoint === endpoint && each.isUsable && !each.isEstablished),
+    );
+    const latest = counted.at(-1);
+    const doublings = counted.length - (isRepeat ? 1 : bounds.dialBurst);
+    if (latest === undefined || doublings < 0) return true;
+    const delayMs = Math.min((this.#pacing.headStartMs() / 2) * 2 ** doublings, 4 * this.#pacing.redialMs);
+    return elapsedMs(latest.dial.startedAtMs) >= this.#jitter * delayMs;
+  }
+
+  dialled(connection: Connection): void {
+    // Only the latest refusal of an endpoint matters.
+    this.#recent = this.#recent.filter(
+      (each) => each.endpoint !== connection.endpoint || !each.closed.aborted || each.isFruitless,
+    );
+    this.#recent.push(connection);
+    this.#jitter = jitteredMs(1);
+  }
+
+  /** A refused dial costs only the client. The endpoints that refuse share one dial per `dialIntervalMs`. */
+  #hasJustFailed(endpoint: string): boolean {
+    const failed = this.#recent.filter((each) => each.closed.aborted && !each.isEstablished);
+    const latest = failed.findLast((each) => each.endpoint === endpoint);
+    const endpoints = new Set(failed.map((each) => each.endpoint));
+    return (
+      latest !== undefined && elapsedMs(latest.dial.startedAtMs) < endpoints.size * bounds.dialIntervalMs
+    );
+  }
+}

@@ -1,0 +1,82 @@
+import type { Client } from "@grpc/grpc-js";
+import { bounds } from "../bounds.js";
+import {
+  channelReady,
+  closedError,
+  type Handshake,
+  openChannel,
+  receivedBytes,
+  silenceError,
+} from "../endpoints/channel.js";
+import type { ChannelSecurity } from "../endpoints/channel-security.js";
+import { resolveEndpoint } from "../endpoints/name-resolver.js";
+import { duration } from "../errors/duration.js";
+import { Unavailable } from "../errors/quorate-error.js";
+import { onAbort } from "../process/abort-listeners.js";
+import { elapsedMs } from "../process/elapsed.js";
+import type { AddressRanking } from "./address-ranking.js";
+
+/**
+ * Opens the channel of one connection: looks the endpoint up, and connects to its best address. If that fails
+ * at once, the next address follows, so there is never more than one socket.
+ */
+export class Dial implements Handshake {
+  readonly startedAtMs = performance.now();
+  /** Undefined until the endpoint has been looked up. */
+  channel: Client | undefined;
+  address = "";
+  isAnswered = false;
+  roundTripMs = 0;
+  onDistant: (() => void) | undefined;
+  /** Whether a node has worked on a handshake that then failed. */
+  hasCost = false;
+  /** Resolves when the dial has ended, with its error if it failed. */
+  readonly ended: Promise<Unavailable | undefined>;
+  readonly #endpoint: string;
+
+  /** Whoever aborts `closed` also closes `channel`. */
+  constructor(endpoint: string, ranking: AddressRanking, security: ChannelSecurity, closed: AbortSignal) {
+    this.#endpoint = endpoint;
+    this.ended = new Promise((resolve) => {
+      const cancel = resolveEndpoint(endpoint, (found) => {
+        if ("message" in found) resolve(new Unavailable(`${endpoint}: unknown host`, { cause: found }));
+        else resolve(this.#connect(found, ranking, security, closed));
+      });
+      onAbort(closed, () => {
+        cancel();
+        resolve(closedError(endpoint));
+      });
+    });
+  }
+
+  /** The error for a dial, or a request on its channel, that has had no response for `afterMs`. */
+  silenceError(afterMs: number): Unavailable {
+    if (this.channel !== undefined) return silenceError(this.channel, this.#endpoint, afterMs);
+    return new Unavailable(`${this.#endpoint}: no response from DNS within ${duration(afterMs)}`);
+  }
+
+  async #connect(
+    addresses: readonly string[],
+    ranking: AddressRanking,
+    security: ChannelSecurity,
+    closed: AbortSignal,
+  ): Promise<Unavailable | undefined> {
+    const resolvedAtMs = performance.now();
+    let reported: Unavailable | undefined;
+    for (const address of ranking.ranked(addresses)) {
+      this.channel?.close();
+      ranking.dialled(address);
+      this.address = address;
+      this.isAnswered = false;
+      this.channel = openChannel(this.#endpoint, address, security, this);
+      const error = await channelReady(this.channel, this.#endpoint, bounds.handshakeTimeoutMs);
+      if (error === undefined) return undefined;
+      // The error of an address that has answered says more than a refusal.
+      if (reported === undefined || this.isAnswered) reported = error;
+      this.hasCost = receivedBytes(this.channel) > 0;
+      // After a slow failure, the search has already dialled the next address.
+      if (closed.aborted || this.hasCost || elapsedMs(resolvedAtMs) >= bounds.redialMs) break;
+    }
+    return reported ?? new Unavailable(`${this.#endpoint}: unknown host`);
+  }
+}

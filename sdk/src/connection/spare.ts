@@ -1,0 +1,82 @@
+import { bounds } from "../bounds.js";
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { elapsedMs } from "../process/elapsed.js";
+import type { Connection } from "./connection.js";
+
+/**
+ * Decides when a client is quiet, and then which connections it keeps: those in use, and enough others to
+ * reach two nodes. It acts only on responses, so it has no timer, and a short script opens no spare.
+ */
+export class Spare {
+  /** False from a failure until the client has been served for a while. */
+  isQuiet = true;
+  readonly #pool: EndpointPool;
+  readonly #quietMs = bounds.quietMs * (1 + Math.random() / 2);
+  /** The start of the current period; undefined until its first response. */
+  #sinceMs: number | undefined;
+  #dialledAtMs = Number.NEGATIVE_INFINITY;
+  /** Doubles with each dial, because the other nodes may be unreachable, or a proxy may close idle spares. */
+  #pauseMs = 0;
+
+  constructor(pool: EndpointPool) {
+    this.#pool = pool;
+  }
+
+  disturbed(): void {
+    this.isQuiet = false;
+    this.#sinceMs = undefined;
+    this.#pauseMs = 0;
+  }
+
+  /** Called for each response. Returns whether it ends a quiet period, which includes the client's turn. */
+  endsQuietPeriod(nowMs: number): boolean {
+    this.#sinceMs = Math.min(nowMs, this.#sinceMs ?? nowMs);
+    if (nowMs - this.#sinceMs < this.#quietMs + this.#pool.pacing.surveyMs) return false;
+    this.#sinceMs = nowMs;
+    this.isQuiet = true;
+    return true;
+  }
+
+  /** Closes the unused connections that are doubted, or that have not been needed for a while. */
+  closeSurplus(open: ReadonlySet<Connection>): void {
+    const { proximity } = this.#pool;
+    const distanceOf = ({ endpoint }: Connection): number => proximity.roundTripMs(endpoint) ?? 0;
+    const unused = [...open].filter((each) => each.isEstablished && !each.isUsed);
+    for (const connection of unused.sort((a, b) => distanceOf(b) - distanceOf(a))) {
+      const others = [...open].filter((each) => each !== connection);
+      const isOld = elapsedMs(connection.releasedAtMs) >= bounds.moveRetryMs;
+      const isSurplus = isOld && this.#reach(others) >= this.#reach([...open]);
+      if (connection.isDoubted || isSurplus) connection.retire();
+    }
+  }
+
+  /** Returns the endpoint to dial, if the client needs a spare now. */
+  claimDial(open: readonly Connection[]): string | undefined {
+    const pool = this.#pool;
+    const sinceDialMs = elapsedMs(this.#dialledAtMs);
+    if (pool.members.length === 1 || this.#reach(open) === 2 || sinceDialMs < this.#pauseMs) return undefined;
+    const at = (endpoint: string): Connection[] => open.filter((each) => each.endpoint === endpoint);
+    const chosen = pool
+      .candidates(performance.now(), { costOf: (endpoint) => at(endpoint).length })
+      .find((endpoint) => at(endpoint).every((each) => each.isEstablished && pool.mayBeBalancer(endpoint)));
+    if (chosen === undefined) return undefined;
+    const hasLasted = sinceDialMs > 2 * bounds.sparePauseMaxMs;
+    const doubledMs = hasLasted ? 0 : Math.min(2 * this.#pauseMs, bounds.sparePauseMaxMs);
+    this.#pauseMs = Math.max(bounds.quietMs, doubledMs);
+    this.#dialledAtMs = performance.now();
+    return chosen;
+  }
+
+  /** Returns how many nodes the working connections may reach, up to two. */
+  #reach(connections: readonly Connection[]): number {
+    const pool = this.#pool;
+    const nowMs = performance.now();
+    const nodes = connections
+      .filter((each) => each.isEstablished && !each.isDoubted)
+      .filter(
+        (each) => each.isUsed || pool.mayBeBalancer(each.endpoint) || !pool.hasFailed(each.endpoint, nowMs),
+      )
+      .map((each) => (pool.mayBeBalancer(each.endpoint) ? each : each.endpoint));
+    return Math.min(2, new Set(nodes).size);
+  }
+}

@@ -1,0 +1,31 @@
+/** `background` is what the SDK sends by itself: logins, surveys and requests for the members. */
+export type TrafficKind = "session" | "watches" | "calls" | "renewals" | "background";
+
+/** What a user of a connection sends and receives. */
+export interface Traffic {
+  readonly kind: TrafficKind;
+  /** Whether its data could delay traffic of another kind on the same connection. */
+  delays(other: TrafficKind): boolean;
+}
+
+/** Up to this many pending requests delay nothing else. */
+export const FEW_REQUESTS = 8;
+/** A request of more bytes is bulk data. The slowest supported link needs half a second for it. */
+export const BULK_BYTES = 64 * 1024;
+
+const light = (kind: TrafficKind): Traffic => ({ kind, delays: () => false });
+
+/** The traffic that does not change while it uses a connection. */
+export const traffic = {
+  hellos: light("session"),
+  renewals: light("renewals"),
+  background: light("background"),
+  smallCalls: light("calls"),
+  bulkCalls: { kind: "calls", delays: () => true },
+} as const satisfies Record<string, Traffic>;
+
+/** Whether two users need separate connections. `isCongested`: data has just delayed a response there. */
+export function conflicts(a: Traffic, b: Traffic, isCongested: boolean): boolean {
+  if (a.kind === b.kind || a.kind === "background" || b.kind === "background") return false;
+  return isCongested || a.delays(b.kind) || b.delays(a.kind);
+}
