@@ -266,8 +266,10 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     const { error, fromServer } = attempt.failure;
     if (!fromServer && (error.code === "DEADLINE_EXCEEDED" || this.#options.signal?.aborted))
       shared.gaveUpAtMs = performance.now();
-    if (fromServer) pool.succeeded(endpoint);
-    else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
+    if (fromServer) {
+      connection.responded();
+      pool.succeeded(endpoint);
+    } else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
     if (fromServer && !isTransient(error)) health.responded({ isBackground });
     // A denied call says nothing about the connection.
     if (error.code !== "PERMISSION_DENIED") connection.rejected(error);

@@ -306,4 +306,5 @@ it("does not query the outcome of a mutation from another history, whose ID may 
   await expect(other.outcome({ ...kept, sessionId: other.sessionId })).rejects.toBeInstanceOf(HistoryChanged);
   const unbound = await open({ session: false });
   await expect(unbound.outcome(kept)).rejects.toBeInstanceOf(HistoryChanged);
+  await eventually(() => first.state === "expired");
 });

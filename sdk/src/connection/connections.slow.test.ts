@@ -111,14 +111,14 @@ it("watches that end before their dials start do not delay the next watch", asyn
   await expect(watch.next()).resolves.toMatchObject({ done: false });
 });
 
-it("a put without a session outlasts a long pause of its node, and its connection closes afterwards", async () => {
+it("a put without a session outlasts a long pause of its node, and the connection stays in use", async () => {
   const link = await FakeLink.to(await startNode());
   const client = await open(link.endpoint, { ...patient, session: false });
   await client.get("/a");
   link.darken();
   void pause(15_000).then(() => link.heal());
   await expect(client.put("/a", "1")).resolves.toHaveProperty("revision");
-  await eventually(() => link.closed === 1);
+  await client.get("/a");
   expect(link.connections).toBe(1);
 });
 
@@ -168,8 +168,10 @@ it("rejected hellos leave no listeners on their connection", async () => {
 it("a put without a session is not sent again if its stream was refused, which a proxy may do late", async () => {
   const server = createServer();
   let streams = 0;
-  server.on("stream", (stream) => {
+  server.on("stream", (stream, headers) => {
     stream.on("error", () => undefined);
+    if (headers[":path"].endsWith("/Ping"))
+      return stream.respond({ "grpc-status": "12" }, { endStream: true });
     streams += 1;
     stream.close(constants.NGHTTP2_REFUSED_STREAM);
   });

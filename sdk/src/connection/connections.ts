@@ -45,7 +45,7 @@ export class Connections {
 
   constructor(pool: EndpointPool) {
     this.pool = pool;
-    this.#budget = new DialBudget(pool.pacing);
+    this.#budget = new DialBudget(pool);
     this.#spare = new Spare(pool);
   }
 

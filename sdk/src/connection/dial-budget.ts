@@ -1,5 +1,5 @@
 import { bounds } from "../bounds.js";
-import type { FleetPacing } from "../endpoints/fleet-pacing.js";
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { jitteredMs } from "../process/backoff.js";
 import { elapsedMs } from "../process/elapsed.js";
 import type { Connection } from "./connection.js";
@@ -12,12 +12,12 @@ import type { Connection } from "./connection.js";
  * Invariant: the slower the nodes are, the less often the client dials.
  */
 export class DialBudget {
-  readonly #pacing: FleetPacing;
+  readonly #pool: EndpointPool;
   #recent: Connection[] = [];
   #jitter = 1;
 
-  constructor(pacing: FleetPacing) {
-    this.#pacing = pacing;
+  constructor(pool: EndpointPool) {
+    this.#pool = pool;
   }
 
   /** `isRepeat`: the endpoint already has a connection that the user could take. Such dials have no burst. */
@@ -30,7 +30,8 @@ export class DialBudget {
     const latest = counted.at(-1);
     const doublings = counted.length - (isRepeat ? 1 : bounds.dialBurst);
     if (latest === undefined || doublings < 0) return true;
-    const delayMs = Math.min((this.#pacing.headStartMs() / 2) * 2 ** doublings, 4 * this.#pacing.redialMs);
+    const { pacing } = this.#pool;
+    const delayMs = Math.min((pacing.headStartMs() / 2) * 2 ** doublings, 4 * pacing.redialMs);
     return elapsedMs(latest.dial.startedAtMs) >= this.#jitter * delayMs;
   }
 
@@ -43,9 +44,16 @@ export class DialBudget {
     this.#jitter = jitteredMs(1);
   }
 
-  /** A refused dial costs only the client. The endpoints that refuse share one dial per `dialIntervalMs`. */
+  /**
+   * A refused dial costs only the client. The nodes that refuse share one dial per `dialIntervalMs`. So do
+   * the balancers, which must not wait for members that the client can never reach.
+   */
   #hasJustFailed(endpoint: string): boolean {
-    const failed = this.#recent.filter((each) => each.closed.aborted && !each.isEstablished);
+    const isBalancer = this.#pool.mayBeBalancer(endpoint);
+    const failed = this.#recent.filter(
+      (each) =>
+        each.closed.aborted && !each.isEstablished && this.#pool.mayBeBalancer(each.endpoint) === isBalancer,
+    );
     const latest = failed.findLast((each) => each.endpoint === endpoint);
     const endpoints = new Set(failed.map((each) => each.endpoint));
     return (

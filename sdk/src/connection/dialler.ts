@@ -194,7 +194,7 @@ export class Dialler {
     }
     // A dial that has timed out has waited long enough, so it ends the pause between two rounds.
     const isBetweenRounds = this.#round > 0 && this.#targets === undefined && this.#turn === undefined;
-    if (isBetweenRounds && performance.now() - attempt.sinceMs >= bounds.redialMs) {
+    if (isBetweenRounds && performance.now() - attempt.sinceMs >= this.#connections.pool.pacing.redialMs) {
       this.#roundAtMs = performance.now();
       this.#wait(1);
     }

@@ -30,7 +30,8 @@ it("reconnects to the last known address while the name server is down", async (
   const lookup = mockLookup().mockResolvedValue(loopback);
   const client = await open(`down.test:${node.port}`);
   lookup.mockRejectedValue(Object.assign(new Error("getaddrinfo EAI_AGAIN"), { code: "EAI_AGAIN" }));
-  node.breakSessions();
+  node.stop();
+  await node.start();
   await eventually(() => lookup.mock.calls.length > 1);
   expect(await client.get("/a")).toBeUndefined();
 });

@@ -132,11 +132,11 @@ describe("a keepalive", () => {
   it("a keepalive limits how often it reconnects to a hung node, and fails at its deadline", async () => {
     const hung = await silent();
     const sent = keepAlives([hung.endpoint]);
-    await expect(sent.renew(7, { timeoutMs: 1_000, hedgeDelayMs: 100 })).rejects.toMatchObject({
+    await expect(sent.renew(7, { timeoutMs: 3_000, hedgeDelayMs: 100 })).rejects.toMatchObject({
       code: expect.stringMatching(/DEADLINE_EXCEEDED|UNAVAILABLE/),
     });
     expect(hung.connections()).toBeGreaterThan(1);
-    expect(hung.connections()).toBeLessThanOrEqual(6);
+    expect(hung.connections()).toBeLessThanOrEqual(4);
   });
 
   it("a keepalive succeeds on a new connection when the first one is dead", async () => {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { FleetPacing } from "../endpoints/fleet-pacing.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { LeaseKeeper } from "./lease-keeper.js";
 import type { Renewer } from "./renewer.js";
@@ -15,11 +15,10 @@ async function renewingSession() {
   const renew: Renewer["renew"] = (_id, limits) =>
     new Promise((resolve, reject) => {
       const renewing = new Renewing(limits, {
-        pool: new EndpointPool(["a:1", "b:1", "c:1"], () => 0),
+        pacing: new FleetPacing(),
         backoff: { baseMs: 20, maxMs: 1_000 },
-        home: () => session.endpoint,
-        preferred: undefined,
-        tryEndpoint: (endpoint) => new Promise((fail) => attempts.push({ endpoint, fail })),
+        onStream: () => new Promise((fail) => attempts.push({ endpoint: session.endpoint, fail })),
+        byCall: () => new Promise((_, fail) => attempts.push({ endpoint: "any node", fail })),
         settled: (result) => (result instanceof Error ? reject(result) : resolve(result)),
       });
       session.resume = () => renewing.resume();
@@ -55,9 +54,9 @@ it("stops trying other nodes once a welcome has renewed the session, and sends t
   expect(endpoints()).toEqual(["a:1", "a:1"]);
 });
 
-it("tries every other node within the TTL while the session stays on a silent one", async () => {
+it("searches by a call within the TTL while the session stays on a silent node", async () => {
   const { keeper, endpoints } = await renewingSession();
   await vi.advanceTimersByTimeAsync(4_000);
   expect(keeper.lapsed).toBe(false);
-  expect(endpoints().sort()).toEqual(["a:1", "b:1", "c:1"]);
+  expect(endpoints()).toEqual(["a:1", "any node"]);
 });

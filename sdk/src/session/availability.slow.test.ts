@@ -190,7 +190,7 @@ describe("a session stays on its node", () => {
     first.node.isLeader = true;
     first.node.answersAfter = pause(2_500);
     await client.put("/a", "1");
-    expect(second.link.connections).toBe(0);
+    expect(second.node.requests).toEqual([]);
   });
 });
 
@@ -289,11 +289,9 @@ describe("among nodes at different distances", () => {
     ["follows a leader that is as far as its own node", [30, 30], 1],
   ])("a session %s", async (_, delaysMs, hellos) => {
     const { first, second } = await twoSites({}, delaysMs);
-    // A distant client has dialled both nodes.
-    second.link.connections = 0;
     first.node.announceLeader(second.link.endpoint);
     await pause(3_000);
-    expect([second.link.connections, second.node.requests.length]).toEqual([1, hellos]);
+    expect([second.link.connections - second.link.closed, second.node.requests.length]).toEqual([1, hellos]);
   });
 });
 
