@@ -689,6 +689,13 @@ const values = {
 
   /** Milliseconds without events after which a watch that asked for progress gets a progress notification. */
   watchProgressIntervalMs: 5_000,
+  /**
+   * Milliseconds from the start of a successful quorum check in which lock holders get progress
+   * notifications. The SDK leaves a node 7 s after the last one, and must learn of a broken lock within 10 s.
+   */
+  holderProgressAgeMs: 1_500,
+  /** Milliseconds between quorum checks while such a notification is withheld. It may be a second late. */
+  holderProgressRetryMs: 200,
 
   /**
    * Interval between checks of the certificate files, in milliseconds. It bounds how long a connection

@@ -208,6 +208,33 @@ async function settled(measure: () => number): Promise<number> {
   }
 }
 
+it("withholds progress only from lock holders while the node is not current", async () => {
+  const call = openWatches();
+  const replies: WatchReply[] = [];
+  call.on("data", (reply) => replies.push(reply));
+  const idsOf = (kind: string) =>
+    replies.filter(({ reply }) => reply.case === kind).map(({ watchId }) => Number(watchId));
+  const watches = [
+    { watchId: 1n, heartbeats: false },
+    { watchId: 2n, heartbeats: true, notifyTurn: true },
+    { watchId: 3n, heartbeats: false },
+    { watchId: 4n, heartbeats: true },
+    { watchId: 5n },
+  ];
+  for (const watch of watches)
+    call.write(request({ case: "create", value: { path: "/a", progress: true, ...watch } }));
+  await eventuallyPasses(() => expect([idsOf("created").length, idsOf("turn")]).toEqual([5, [2]]));
+  await pause(bounds.holderProgressAgeMs + 100);
+  replies.length = 0;
+  node.waiting = [];
+  node.watches.tick(performance.now() + bounds.watchProgressIntervalMs);
+  call.write(request({ case: "cancel", value: { watchId: 3n } }));
+  await eventuallyPasses(() => expect(idsOf("ended")).toEqual([3]));
+  expect(idsOf("progress")).toEqual([4, 5]);
+  node.waiting = undefined;
+  await eventuallyPasses(() => expect(idsOf("progress")).toEqual([4, 5, 1, 2]));
+});
+
 it("reports the largest watch count among the open streams", async () => {
   const [one, two] = [openWatches(), openWatches()];
   one.write(creation(1n, "/a"));

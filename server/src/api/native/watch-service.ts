@@ -31,6 +31,7 @@ import type { SharedEncodings } from "../grpc/shared-encodings.js";
 import { toGrpcError, toWireError } from "./errors.js";
 import type { Heartbeats, WaitingStream } from "./heartbeats.js";
 import { type History, problemOfHistory } from "./history-binding.js";
+import { HolderProgress, type HolderWatch } from "./holder-progress.js";
 import { revision } from "./requests.js";
 import { WatchOutflow } from "./responses/watch-outflow.js";
 
@@ -47,12 +48,13 @@ export interface WatchStreams {
 /** Registers the Watch service on a gRPC server. */
 export function addWatchService(
   server: ServiceServer,
-  operations: Pick<Operations, "state" | "watches">,
+  operations: Pick<Operations, "state" | "watches" | "quorum">,
   guard: Guard,
   heartbeats: Heartbeats,
 ): WatchStreams {
   const { watch: method } = grpcServiceDefinition(WatchService);
   const encodings: SharedEncodings = new Map();
+  const holders = new HolderProgress(() => operations.quorum.confirm());
   const open = new Set<WatchConnection>();
   const watch: handleBidiStreamingCall<WatchRequest, Reply> = (call) => {
     const client = {
@@ -61,7 +63,7 @@ export function addWatchService(
       address: call.getPeer(),
     };
     const access = new WatchAccess(operations.state, guard, client);
-    const connection = new WatchConnection(call, access, operations, encodings, heartbeats);
+    const connection = new WatchConnection(call, access, operations, encodings, heartbeats, holders);
     open.add(connection);
     call.once("close", () => open.delete(connection));
   };
@@ -80,6 +82,7 @@ class WatchConnection implements WatchStream, WaitingStream {
   readonly #byId = new Map<bigint, WatchReplies>();
   readonly outflow: WatchOutflow;
   readonly #heartbeats: Heartbeats;
+  readonly #holders: HolderProgress;
   /** The IDs of the watches that need heartbeats. */
   readonly #awaited = new Set<bigint>();
   /** Whether such a watch was requested since the last heartbeat. */
@@ -92,7 +95,9 @@ class WatchConnection implements WatchStream, WaitingStream {
     operations: Pick<Operations, "state" | "watches">,
     encodings: SharedEncodings,
     heartbeats: Heartbeats,
+    holders: HolderProgress,
   ) {
+    this.#holders = holders;
     this.#heartbeats = heartbeats;
     this.#call = call;
     this.#state = operations.state;
@@ -162,7 +167,7 @@ class WatchConnection implements WatchStream, WaitingStream {
       this.#watches.end(before.watch, new RequestError("INVALID_ARGUMENT", message));
       return;
     }
-    const replies = new WatchReplies(this.outflow, request, () => {
+    const replies = new WatchReplies(this.outflow, this.#holders, request, () => {
       this.#byId.delete(watchId);
       this.#awaited.delete(watchId);
     });
@@ -201,12 +206,13 @@ class WatchConnection implements WatchStream, WaitingStream {
     this.#closed = true;
     this.outflow.close();
     this.#watches.close();
+    for (const replies of this.#byId.values()) this.#holders.forget(replies);
     this.#byId.clear();
   }
 }
 
 /** Sends one watch's events to the client. */
-class WatchReplies implements ClientWatchSink {
+class WatchReplies implements ClientWatchSink, HolderWatch {
   /** Undefined until the watch starts. */
   watch: ClientWatch | undefined;
   readonly #outflow: WatchOutflow;
@@ -217,8 +223,13 @@ class WatchReplies implements ClientWatchSink {
   readonly #notifiesTurn: boolean;
   readonly #hasHeartbeats: boolean;
   readonly #forget: () => void;
+  readonly #holders: HolderProgress;
+  /** Whether the client takes progress notifications in place of heartbeats. */
+  #isOfHolder: boolean;
 
-  constructor(outflow: WatchOutflow, request: WatchCreate, forget: () => void) {
+  constructor(outflow: WatchOutflow, holders: HolderProgress, request: WatchCreate, forget: () => void) {
+    this.#holders = holders;
+    this.#isOfHolder = request.heartbeats === false;
     this.#outflow = outflow;
     this.#watchId = request.watchId;
     this.#previous = request.previous;
@@ -241,6 +252,7 @@ class WatchReplies implements ClientWatchSink {
   }
 
   turn(at: number): void {
+    this.#isOfHolder ||= this.#hasHeartbeats;
     this.#outflow.write(this.#watchId, {
       case: "turn",
       value: { $typeName: "quorate.v1.WatchTurn", revision: BigInt(at) },
@@ -252,12 +264,18 @@ class WatchReplies implements ClientWatchSink {
   }
 
   events(changes: readonly Change[], at: number, more: boolean): void {
+    if (this.#isOfHolder) this.#holders.forget(this);
     const seen = { changes, revision: at, previous: this.#previous };
     if (this.#takesShared && !more) this.#outflow.share(this.#watchId, seen);
     else this.#outflow.writeEvents([this.#watchId], seen, more);
   }
 
   progress(at: number): void {
+    if (this.#isOfHolder) this.#holders.send(this, at);
+    else this.sendProgress(at);
+  }
+
+  sendProgress(at: number): void {
     this.#outflow.write(this.#watchId, {
       case: "progress",
       value: { $typeName: "quorate.v1.WatchProgress", revision: BigInt(at) },
@@ -265,6 +283,7 @@ class WatchReplies implements ClientWatchSink {
   }
 
   ended(problem: Problem): void {
+    this.#holders.forget(this);
     this.#forget();
     this.#outflow.write(this.#watchId, {
       case: "ended",

@@ -133,7 +133,8 @@ export type WatchCreate = Message<"quorate.v1.WatchCreate"> & {
   notifyTurn?: boolean | undefined;
 
   /**
-   * Requests heartbeats on the stream until this watch ends or receives `turn`.
+   * Requests heartbeats on the stream until this watch ends or receives `turn`. After that `turn`, or if this is
+   * explicitly false, progress notifications take their place: the node sends them only while it is current.
    *
    * @generated from field: optional bool heartbeats = 12;
    */
