@@ -1,4 +1,4 @@
-import { isIP } from "node:net";
+import { createServer as createTcpServer, isIP, type Server as TcpServer } from "node:net";
 import { connect, createServer, type TLSSocket, type TlsOptions, type Server as TlsServer } from "node:tls";
 import type { Server } from "@grpc/grpc-js";
 import { expectedServer, hostOf } from "@quorate/proto";
@@ -11,6 +11,7 @@ import type { CertificateFiles } from "./certificate-files.js";
 import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
 import { Connections } from "./connections.js";
 import { DiallingCredentials } from "./dialling-credentials.js";
+import { HandshakeQueue } from "./handshake-queue.js";
 import { listenAt } from "./listening.js";
 import { lookupOf } from "./name-lookup.js";
 import { type PortConnections, portConnections } from "./port-connections.js";
@@ -34,6 +35,9 @@ export class SecurePort implements Port {
   readonly #connections: Connections;
   readonly #logger: Logger;
   readonly #servers: TlsServer[] = [];
+  readonly #listeners: TcpServer[] = [];
+  /** Shared by the native and the etcd port, which also share the event loop. */
+  readonly #handshakes = new HandshakeQueue();
   readonly #taken: PortConnections[] = [];
   readonly #name: GrpcPortName;
   readonly #bounds: ConnectionBounds;
@@ -73,8 +77,22 @@ export class SecurePort implements Port {
       const protocols = hasHttp ? { ALPNCallback: preferred } : { ALPNProtocols: ["h2"] };
       const secured = this.#securedServer((socket) => taken.add(socket), protocols);
       this.#servers.push(secured);
-      return secured;
+      return this.#listenerFor(secured);
     });
+  }
+
+  /** Returns the server that accepts the connections of `secured`. Clients queue for it, and peers do not. */
+  #listenerFor(secured: TlsServer): TcpServer {
+    const listener = this.#name === "client" ? createTcpServer() : secured;
+    this.#listeners.push(listener);
+    this.#bounds.guard(this.#name, listener);
+    if (listener !== secured)
+      listener.on("connection", (socket) =>
+        this.#handshakes.add(socket, () => secured.emit("connection", socket)),
+      );
+    // An error such as a failed accept does not affect other connections.
+    listener.on("error", (error) => this.#logger.warn({ problem: error.message }, "error on a TLS port"));
+    return listener;
   }
 
   /**
@@ -89,14 +107,11 @@ export class SecurePort implements Port {
       ...protocols,
       handshakeTimeout: bounds.tlsHandshakeMs,
     });
-    this.#bounds.guard(this.#name, secured);
     secured.on("secureConnection", (socket) => {
       socket.on("error", () => undefined);
       socket.setNoDelay();
       if (this.#connections.admit(socket, this.#files.current.revocations) === undefined) accept(socket);
     });
-    // An error such as a failed accept does not affect other connections.
-    secured.on("error", (error) => this.#logger.warn({ problem: error.message }, "error on a TLS port"));
     secured.on("tlsClientError", (error, socket) => {
       const { remoteAddress: caller } = socket;
       this.#logger.debug({ caller, problem: error.message }, "a TLS handshake failed");
@@ -152,7 +167,9 @@ export class SecurePort implements Port {
   }
 
   close(): void {
-    for (const server of this.#servers.splice(0)) server.close();
+    this.#servers.length = 0;
+    for (const listener of this.#listeners.splice(0)) listener.close();
+    this.#handshakes.close();
     for (const taken of this.#taken.splice(0)) taken.close();
   }
 }

@@ -1,0 +1,91 @@
+import type { Socket } from "node:net";
+import { bounds } from "../bounds.js";
+
+/**
+ * Decides when the TLS handshakes of clients begin. They run on the event loop, so a fleet that reconnects
+ * would otherwise keep the node from serving its peers and its connected clients.
+ *
+ * Invariant: responses to ClientHellos use a budget of time, which refills in full while the event loop is
+ * idle, and at `handshakeBusyShare` otherwise. A caller queues only once it has sent something, and holds
+ * nothing after its turn, so a slow or silent one delays nobody. A caller that has left gets no turn.
+ */
+export class HandshakeQueue {
+  /** All callers whose handshakes have not begun. */
+  readonly #callers = new Set<Socket>();
+  /** The functions that begin the queued handshakes, in order of arrival. */
+  readonly #queue = new Map<Socket, () => void>();
+  #budgetMs: number = bounds.handshakeBurstMs;
+  #refilledAt = performance.eventLoopUtilization();
+  #isScheduled = false;
+
+  /** Calls `begin` at the caller's turn, with its bytes unread. `ConnectionBounds` limits the callers. */
+  add(socket: Socket, begin: () => void): void {
+    if (socket.destroyed) return;
+    const drop = (): void => void socket.destroy();
+    const silent = setTimeout(drop, bounds.tlsHandshakeMs);
+    let hello = Buffer.alloc(0);
+    const forget = (): void => {
+      clearTimeout(silent);
+      this.#callers.delete(socket);
+      this.#queue.delete(socket);
+    };
+    const pass = (): void => {
+      forget();
+      if (socket.destroyed) return;
+      socket.pause().off("data", read).off("end", drop).off("close", forget);
+      socket.unshift(hello);
+      begin();
+      socket.off("error", drop);
+    };
+    const enqueue = (): void => {
+      if (socket.destroyed) return;
+      clearTimeout(silent);
+      this.#queue.set(socket, pass);
+      this.#schedule();
+    };
+    // Only a socket that is read reports that its caller has left, one iteration after its last bytes.
+    const read = (bytes: Buffer): void => {
+      if (hello.length === 0) setImmediate(enqueue);
+      hello = Buffer.concat([hello, bytes]);
+      if (hello.length > bounds.handshakeQueuedBytesMax) drop();
+    };
+    this.#callers.add(socket);
+    socket.on("data", read).on("end", drop).on("error", drop).on("close", forget);
+  }
+
+  /** Closes the connections whose handshakes have not begun. */
+  close(): void {
+    for (const socket of this.#callers) socket.destroy();
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#queue.size === 0) return;
+    this.#isScheduled = true;
+    this.#refill();
+    const afterPoll = (): void => void setImmediate(() => void this.#turn());
+    if (this.#budgetMs > 0) afterPoll();
+    else setTimeout(afterPoll, Math.ceil(-this.#budgetMs));
+  }
+
+  async #turn(): Promise<void> {
+    this.#refill();
+    for (const pass of this.#queue.values()) {
+      if (this.#budgetMs <= 0) break;
+      const beganMs = performance.now();
+      pass();
+      // A TLS socket processes the bytes that preceded it in the next tick.
+      await new Promise((resolve) => process.nextTick(resolve));
+      this.#budgetMs -= Math.min(performance.now() - beganMs, bounds.handshakeChargedMsMax);
+    }
+    this.#isScheduled = false;
+    this.#schedule();
+  }
+
+  #refill(): void {
+    const now = performance.eventLoopUtilization();
+    const { idle, active } = performance.eventLoopUtilization(now, this.#refilledAt);
+    this.#refilledAt = now;
+    const earnedMs = idle + active * bounds.handshakeBusyShare;
+    this.#budgetMs = Math.min(this.#budgetMs + earnedMs, bounds.handshakeBurstMs);
+  }
+}
