@@ -11,7 +11,6 @@ import { trailer } from "./fake-store.js";
 /** `dark` completes no dial, `hung` responds to nothing after the dial, and `partitioned` has no quorum. */
 export const faults = ["down", "dark", "hung", "partitioned", "foreign"] as const;
 export type Health = "healthy" | (typeof faults)[number];
-const CONNECT_TIMEOUT_MS = 2_000;
 export const MEMBERS = ["10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"];
 
 /** A session stream. */
@@ -112,9 +111,9 @@ export class ScriptedNetwork {
     });
     vi.spyOn(channels, "channelReady").mockImplementation(async (channel, endpoint, timeoutMs) => {
       const health = this.healthOf(endpoint);
-      const delayMs = health === "dark" ? CONNECT_TIMEOUT_MS : health === "down" ? 1 : this.dialMs;
+      const delayMs = health === "dark" ? timeoutMs : health === "down" ? 1 : this.dialMs;
       await new Promise((resolve) => setTimeout(resolve, Math.min(delayMs, timeoutMs)));
-      if (health === "down" || health === "dark" || delayMs >= timeoutMs || !this.open.has(channel))
+      if (health === "down" || delayMs >= timeoutMs || !this.open.has(channel))
         return new Unavailable(health);
       ready.add(channel);
       return undefined;

@@ -77,11 +77,14 @@ it("a busy client dials at a limited rate while its only address has no quorum",
   const node = await startNode();
   node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
   const link = await FakeLink.to(node);
-  const client = await open(link.endpoint, { ...patient, session: false, backoff: { baseMs: 1, maxMs: 1 } });
-  const startedAtMs = performance.now();
+  const client = await open(link.endpoint, {
+    ...patient,
+    session: false,
+    backoff: { baseMs: 50, maxMs: 50 },
+  });
   await Promise.allSettled(Array.from({ length: 20 }, () => client.get("/a", { timeoutMs: 2_000 })));
   expect(link.connections).toBeGreaterThan(1);
-  expect(link.connections).toBeLessThanOrEqual(8 + (performance.now() - startedAtMs) / 50);
+  expect(link.connections).toBeLessThanOrEqual(6);
 });
 
 it("a dial continues for later calls after its call has timed out", async () => {

@@ -1,0 +1,141 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
+import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { NoQuorum } from "../errors/quorate-error.js";
+import { Connections } from "./connections.js";
+import { traffic } from "./traffic.js";
+
+const run = (ms) => vi.advanceTimersByTimeAsync(ms);
+const [NODE] = MEMBERS;
+const BALANCER = "10.0.0.9:1";
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  vi.spyOn(Math, "random").mockReturnValue(0.5);
+});
+afterEach(() => void vi.clearAllTimers().useRealTimers());
+
+function owner(given = MEMBERS, learns = true) {
+  const network = new ScriptedNetwork();
+  const pool = new EndpointPool(given, () => 0, learns);
+  pool.learnMembers(MEMBERS);
+  const connections = new Connections(pool);
+  const get = (endpoint, user = traffic.smallCalls) => connections.get(endpoint, user);
+  return { network, connections, get };
+}
+
+async function repeat(forMs, everyMs, step) {
+  for (let ms = 0; ms < forMs; ms += everyMs) {
+    step();
+    await run(everyMs);
+  }
+}
+
+describe("dials", () => {
+  it("gives a node one handshake, however many users wait and however long it takes", async () => {
+    const { network, get } = owner();
+    network.dialMs = 19_000;
+    await repeat(20_000, 100, () => Object.values(traffic).map((user) => get(NODE, user)));
+    expect([network.dials, get(NODE).isReady]).toEqual([[NODE], true]);
+  });
+
+  it("finishes a handshake that nobody waits for, but drops an unanswered TCP connection", async () => {
+    const { network, connections, get } = owner();
+    network.dialMs = 5_000;
+    network.healthOf = (endpoint) => (endpoint === NODE ? "healthy" : "dark");
+    const [answered, unanswered] = MEMBERS.map((each) => get(each));
+    connections.dropUnanswered([answered, unanswered]);
+    expect(unanswered.closed.aborted).toBe(true);
+    await run(6_000);
+    expect(answered.isReady).toBe(true);
+  });
+
+  it.each([
+    [NODE, 1, 1],
+    [BALANCER, 15, 25],
+  ])("dials %s %i to %i times in a minute without a quorum", async (endpoint, min, max) => {
+    const { network, get } = owner([endpoint]);
+    await repeat(60_000, 50, () => {
+      const connection = get(endpoint);
+      if (connection.isReady) connection.rejected(new NoQuorum("no leader"));
+    });
+    expect(network.dials.length).toBeGreaterThanOrEqual(min);
+    expect(network.dials.length).toBeLessThanOrEqual(max);
+  });
+
+  it("replaces connections that have served as often as a proxy closes them", async () => {
+    const { get } = owner([BALANCER]);
+    for (let count = 0; count < 100; count++) {
+      const connection = get(BALANCER);
+      await run(5);
+      expect(connection.isReady).toBe(true);
+      connection.served(true);
+      connection.retire();
+    }
+  });
+
+  it("dials at once after an application's fake timers have set the clock back", async () => {
+    const { network, get } = owner();
+    await run(3_600_000);
+    network.healthOf = () => "down";
+    get(NODE);
+    await run(5);
+    vi.spyOn(performance, "now").mockReturnValue(0);
+    get(NODE);
+    expect(network.dials).toHaveLength(2);
+  });
+});
+
+describe("the spare", () => {
+  async function served(...given) {
+    const parts = owner(...given);
+    const used = parts.get(parts.connections.pool.given[0]);
+    used.hold(traffic.smallCalls);
+    await run(5);
+    const serve = (ms) => repeat(ms, 500, () => parts.connections.served(used, performance.now()));
+    return { ...parts, serve };
+  }
+
+  it("is opened to another node after two quiet seconds, kept, and replaced when it is lost", async () => {
+    const { network, serve } = await served();
+    await serve(2_000);
+    expect(network.dials).toEqual([NODE]);
+    await serve(120_000);
+    expect(network.dials).toHaveLength(2);
+    network.healthOf = (endpoint) => (endpoint === network.dials[1] ? "down" : "healthy");
+    await serve(10_000);
+    expect([new Set(network.dials).size, network.open.size]).toEqual([3, 2]);
+  });
+
+  it("is not opened while failures continue", async () => {
+    const { network, connections, serve } = await served();
+    for (let count = 0; count < 10; count++) {
+      connections.disturbed();
+      await serve(1_500);
+    }
+    expect(network.dials).toEqual([NODE]);
+  });
+
+  it.each([
+    [BALANCER, 2],
+    [NODE, 1],
+  ])("leaves a client that uses only %s with %i connections", async (endpoint, count) => {
+    const { network, serve } = await served([endpoint], false);
+    await serve(120_000);
+    expect([network.dials.length, network.open.size]).toEqual([count, count]);
+  });
+
+  it("is tried ever more rarely if the other nodes are unreachable", async () => {
+    const { network, serve } = await served();
+    network.healthOf = (endpoint) => (endpoint === NODE ? "healthy" : "down");
+    await serve(600_000);
+    expect(network.dials.length).toBeLessThanOrEqual(12);
+  });
+
+  it("is the only unused connection that stays open", async () => {
+    const { network, get, serve } = await served();
+    for (const endpoint of MEMBERS) get(endpoint);
+    await serve(40_000);
+    expect([network.dials.length, network.open.size]).toEqual([3, 2]);
+  });
+});

@@ -1,0 +1,108 @@
+import { promises as dns } from "node:dns";
+import { once } from "node:events";
+import { createServer as createHttp2Server } from "node:http2";
+import { connect, createServer } from "node:net";
+import { ErrorCode } from "@quorate/proto";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { FakeLink } from "../../test-support/fake-link.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
+import { pause } from "../process/retry.js";
+
+steadyClock();
+const { startNode, open } = fakeCluster();
+
+// Clients then start with the first endpoint.
+beforeEach(() => void vi.spyOn(Math, "random").mockReturnValue(0));
+
+it("a session, its lock's watch and small calls use one connection", async () => {
+  const node = await startNode();
+  const link = await FakeLink.to(node);
+  const client = await open(link.endpoint, { followLeader: false });
+  await client.lock("/lock");
+  await eventually(() => node.watches.count === 1);
+  await client.status();
+  expect(link.connections).toBe(1);
+});
+
+it("a failover needs no handshake, whichever node fails", async () => {
+  for (const failed of [0, 1]) {
+    const first = await startNode();
+    const nodes = [first, await startNode(first.store)];
+    const links = await Promise.all(nodes.map((node) => FakeLink.to(node)));
+    const client = await open(links.map(({ endpoint }) => endpoint));
+    await using watch = client.watch("/a");
+    await eventually(() => nodes[1].watches.count === 1);
+    for (const link of links) link.handshakeMs = 60_000;
+    nodes[failed].stop();
+    await eventually(() => nodes[1 - failed].watches.count === 1);
+    await client.put("/a", "1");
+    expect(await watch.next()).toMatchObject({ done: false });
+    expect(links[1 - failed].connections).toBe(1);
+  }
+});
+
+it.each([false, true])(
+  "a flood of events on a slow link costs no lock (after a failure: %s)",
+  async (hasFailed) => {
+    const node = await startNode();
+    const link = await FakeLink.to(node);
+    const writer = await open(node, { session: false });
+    const client = await open(link.endpoint, { followLeader: false, sessionTtlMs: 5_000 });
+    const lock = await client.lock("/lock");
+    await using _watch = client.watch("/data");
+    await eventually(() => node.watches.count === 2);
+    if (hasFailed) {
+      const creates = node.watches.creates.length;
+      node.stop();
+      await node.start();
+      await eventually(() => node.watches.creates.length >= creates + 2 && client.state === "connected");
+    }
+    link.downloadBytesPerMs = 150;
+    for (let count = 0; count < 20; count++) await writer.put("/data", Buffer.alloc(100_000));
+    if (!hasFailed) await client.get("/a", { timeoutMs: 2_000 });
+    await pause(8_000);
+    expect(lock.signal.aborted).toBe(false);
+  },
+);
+
+it("a first mutation passes a proxy whose node has stopped", async () => {
+  const proxy = createHttp2Server((_, response) => response.writeHead(502).end());
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void proxy.close());
+  const endpoints = [`127.0.0.1:${proxy.address().port}`, (await startNode()).endpoint];
+  const client = await open(endpoints, { session: false });
+  await expect(client.put("/a", "1")).resolves.toHaveProperty("revision");
+});
+
+describe("a name with several addresses", () => {
+  /** Returns an endpoint whose second address is `second`'s. The first leads to `firstPort`, if any. */
+  async function nameOf(second, firstPort) {
+    vi.spyOn(dns, "lookup").mockResolvedValue([{ address: "127.0.0.2" }, { address: "127.0.0.1" }]);
+    if (firstPort !== undefined) {
+      const relay = createServer((socket) => {
+        const upstream = connect(firstPort, "127.0.0.1");
+        for (const each of [socket, upstream]) each.on("error", () => undefined);
+        socket.pipe(upstream).pipe(socket);
+      });
+      await once(relay.listen(second.port, "127.0.0.2"), "listening");
+      onTestFinished(() => void relay.close());
+    }
+    return `several.test:${second.port}`;
+  }
+
+  describe.each([true, false])("(session: %s)", (session) => {
+    it.each(["refuses", "hangs", "has no quorum"])("is served if the first %s", async (fault) => {
+      const first = await startNode();
+      first.refuseHello = ErrorCode.NO_QUORUM;
+      first.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
+      const link = await FakeLink.to(first);
+      if (fault === "hangs") link.darken();
+      const firstPort = fault === "refuses" ? undefined : Number(link.endpoint.split(":")[1]);
+      const endpoint = await nameOf(await startNode(), firstPort);
+      const client = await open(endpoint, { session, connectTimeoutMs: 2_000, requestTimeoutMs: 2_000 });
+      await expect(client.put("/a", "1")).resolves.toHaveProperty("revision");
+    });
+  });
+});
