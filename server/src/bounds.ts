@@ -727,13 +727,13 @@ const values = {
    * for long. A client has this long for its first bytes, and again from its turn in the handshake queue.
    */
   tlsHandshakeMs: 10_000,
-  /** Milliseconds that responses to clients' ClientHellos may take in a row: a quarter of a Raft heartbeat. */
+  /** Milliseconds that responses to ClientHellos may take in a row: a quarter of a Raft heartbeat. */
   handshakeBurstMs: 25,
   /** Their share of a busy event loop. The rest of a connection's setup costs at least as much again. */
   handshakeBusyShare: 0.25,
   /** Maximum milliseconds that one response counts for, since the process may have been paused in it. */
   handshakeChargedMsMax: 250,
-  /** Maximum bytes that a client may send before its turn: a full TLS record. A ClientHello has about 2 KiB. */
+  /** Maximum bytes that a client may send before its turn: a TLS record. A ClientHello has about 2 KiB. */
   handshakeQueuedBytesMax: 16_389,
   /**
    * The timeout for a client's first bytes on a port with several protocols, in milliseconds. It allows for
