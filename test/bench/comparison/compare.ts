@@ -65,7 +65,7 @@ export async function compare(args: string[]): Promise<void> {
   }
   for (const name of options.trials) {
     const quick = progress.next() < QUICK_SHARE || options.quick;
-    results.trials.push({ trial: name, outcomes: await trials[name].run(installed, quick) });
+    results.trials.push({ trial: name, outcomes: await trials[name].run(installed, quick, options.storm) });
     keep();
   }
   process.stdout.write(`${report(results)}\n`);

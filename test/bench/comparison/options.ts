@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import type { SystemName } from "../systems/system.js";
+import type { StormOptions } from "../trials/trial.js";
 import { type TrialName, trials } from "../trials/trials.js";
 import { type CaseName, cases } from "./cases.js";
 
@@ -13,12 +14,18 @@ const USAGE = `npm run bench -- [options]
   --peers etcd,zookeeper  compare Quorate with these on this machine; by default it is measured alone
   --baseline FOLDER       also compare with another built checkout of Quorate; may be repeated
   --cases put,get         only these cases or trials; by default every case, in about 20 minutes
-  --trials                every trial instead, in about twenty minutes
+  --trials                every trial instead, in about 25 minutes
   --sizes 1,1000          run each case at these sizes of load instead of its own
   --rounds 9              alternating slices of each system; the medians count
   --seconds 0.5           length of a slice
   --quick                 three slices, and fewer failovers
   --output FILE           also write every run as JSON, after each case
+
+For storm-restart and storm-kill:
+  --clients 100           the size of the fleet
+  --node-cores 0.2        limit each node's CPU time with a cgroup, which needs root; by default no limit
+  --one-address           the clients know only the address of a TCP balancer
+  --passwords             the clients also log in with a password
 
 Cases, with their sizes of load:
 ${Object.entries(cases)
@@ -53,6 +60,7 @@ export interface Options {
   readonly quick: boolean;
   /** Overall time limit in seconds. Cases run fewer rounds if necessary to meet it. */
   readonly secondsMax: number;
+  readonly storm: StormOptions;
   readonly output: string | undefined;
 }
 
@@ -70,6 +78,10 @@ export function readOptions(args: string[]): Options | undefined {
       seconds: { type: "string" },
       quick: { type: "boolean", default: false },
       output: { type: "string" },
+      clients: { type: "string" },
+      "node-cores": { type: "string" },
+      "one-address": { type: "boolean", default: false },
+      passwords: { type: "boolean", default: false },
       help: { type: "boolean", default: false },
     },
   });
@@ -77,7 +89,7 @@ export function readOptions(args: string[]): Options | undefined {
     process.stdout.write(`${USAGE}\n`);
     return undefined;
   }
-  const { quick, output } = values;
+  const { quick, output, clients, "node-cores": nodeCores } = values;
   const chosen = oneOf(
     [...caseNames, ...trialNames],
     values.cases ?? (values.trials ? trialNames : caseNames).join(","),
@@ -93,6 +105,12 @@ export function readOptions(args: string[]): Options | undefined {
     quick,
     // An explicit number of rounds is never reduced.
     secondsMax: values.rounds ? Number.POSITIVE_INFINITY : quick ? SECONDS_MAX.quick : SECONDS_MAX.usual,
+    storm: {
+      clients: clients === undefined ? undefined : Math.ceil(positive("clients", clients)),
+      nodeCores: nodeCores === undefined ? undefined : positive("node-cores", nodeCores),
+      hasOneAddress: values["one-address"],
+      hasPasswords: values.passwords,
+    },
     output,
   };
 }

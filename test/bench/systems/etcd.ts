@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { freePorts } from "../../cluster/free-ports.js";
 import { type Peer, PeerSystem } from "./peer-system.js";
-import type { Installed } from "./system.js";
+import type { Installed, Security, System } from "./system.js";
 
 const run = promisify(execFile);
 const INSTALL = "apt-get install etcd-server etcd-client nghttp2-client";
@@ -32,9 +32,27 @@ export async function installedEtcd(): Promise<Installed> {
   const { stdout } = await run("etcd", ["--version"]).catch((cause: unknown) => {
     throw new Error(`etcd is not installed: ${INSTALL}`, { cause });
   });
+  const title = stdout.split("\n", 1)[0]?.replace(" Version:", "") ?? "etcd";
+  return { name: "etcd", title, start: (security) => startEtcd(title, security) };
+}
+
+async function startEtcd(title: string, security: Security | undefined): Promise<System> {
+  const scheme = security ? "https" : "http";
+  const serverFlags: string[] = [];
+  const clientFlags: string[] = [];
+  if (security !== undefined) {
+    const { ca, node, client } = security;
+    serverFlags.push("--cert-file", node.cert, "--key-file", node.key);
+    serverFlags.push("--trusted-ca-file", ca, "--client-cert-auth");
+    clientFlags.push("--cacert", ca, "--cert", client.cert, "--key", client.key);
+  }
+  const etcdctl = async (endpoint: string, ...args: string[]): Promise<string> => {
+    const env = { ...process.env, ETCDCTL_API: "3" };
+    return (await run("etcdctl", ["--endpoints", endpoint, ...clientFlags, ...args], { env })).stdout;
+  };
   const peer: Peer = {
     name: "etcd",
-    title: stdout.split("\n", 1)[0]?.replace(" Version:", "") ?? "etcd",
+    title,
     nodes: async (dir) => {
       const ports = await freePorts(6);
       const nodes = [0, 1, 2].map((i) => ({
@@ -48,7 +66,8 @@ export async function installedEtcd(): Promise<Installed> {
         command: [
           "etcd",
           ...["--name", name, "--data-dir", join(dir, name), "--logger", "zap", "--log-level", "error"],
-          ...["--listen-client-urls", `http://${client}`, "--advertise-client-urls", `http://${client}`],
+          ...["--listen-client-urls", `${scheme}://${client}`],
+          ...["--advertise-client-urls", `${scheme}://${client}`, ...serverFlags],
           ...["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer],
           ...["--initial-cluster", members, "--initial-cluster-state", "new"],
           ...["--quota-backend-bytes", String(SPACE_BYTES)],
@@ -57,9 +76,7 @@ export async function installedEtcd(): Promise<Installed> {
       }));
     },
     status: async (endpoint) => {
-      const env = { ...process.env, ETCDCTL_API: "3" };
-      const args = ["--endpoints", endpoint, "endpoint", "status", "-w", "json"];
-      const [answer] = JSON.parse((await run("etcdctl", args, { env })).stdout) as {
+      const [answer] = JSON.parse(await etcdctl(endpoint, "endpoint", "status", "-w", "json")) as {
         Status: { leader?: number; header: { member_id: number; revision?: number } };
       }[];
       if (answer === undefined) throw new Error(`no status of ${endpoint}`);
@@ -67,5 +84,15 @@ export async function installedEtcd(): Promise<Installed> {
       return { leads: leader === header.member_id, revision: header.revision ?? 0 };
     },
   };
-  return { ...peer, start: () => PeerSystem.start(peer) };
+  const system = await PeerSystem.start(peer);
+  if (security?.password === undefined) return system;
+  try {
+    await etcdctl(system.endpoints.join(), "user", "add", `root:${security.password}`);
+    await etcdctl(system.endpoints.join(), "auth", "enable");
+  } catch (error) {
+    await system[Symbol.asyncDispose]();
+    throw error;
+  }
+  clientFlags.push("--user", `root:${security.password}`);
+  return system;
 }

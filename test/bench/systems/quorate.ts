@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { LocalCluster, type LocalClusterOptions } from "../../cluster/local-cluster.js";
-import type { Installed, System } from "./system.js";
+import type { Installed, Security, System } from "./system.js";
 
 const DEFAULTS: LocalClusterOptions = { etcd: true };
 
@@ -17,8 +17,32 @@ export function baseline(checkout: string): Installed {
     name: "quorate",
     title: basename(checkout),
     version: JSON.parse(readFileSync(resolve(checkout, "package.json"), "utf8")).version,
-    start: () => QuorateSystem.start({ ...DEFAULTS, program }, sdk),
+    start: (security) => startQuorate(security, { ...DEFAULTS, program }, sdk),
   };
+}
+
+/** Starts a cluster, which is open to everyone unless `security` is given. */
+export async function startQuorate(security?: Security, options = DEFAULTS, sdk?: string): Promise<System> {
+  if (security === undefined) return await QuorateSystem.start(options, sdk);
+  const { ca, node, client, password } = security;
+  const flags = ["--client-tls-cert", node.cert, "--client-tls-key", node.key, "--client-tls-ca", ca];
+  const tls = { ca: readFileSync(ca), cert: readFileSync(client.cert), key: readFileSync(client.key) };
+  const system = await QuorateSystem.start({ ...options, flags, tls }, sdk);
+  try {
+    if (password !== undefined) await enableAuth(system.cluster, password);
+  } catch (error) {
+    await system[Symbol.asyncDispose]();
+    throw error;
+  }
+  return system;
+}
+
+async function enableAuth(cluster: LocalCluster, password: string): Promise<void> {
+  await using anonymous = await cluster.connect({ session: false });
+  const { user, token } = await anonymous.auth.enable();
+  cluster.statusToken = token;
+  await using root = await cluster.connect({ session: false, token });
+  await root.auth.setPassword(user, password);
 }
 
 /** A three-node Quorate cluster, by default built from this checkout. */

@@ -29,9 +29,19 @@ export interface System extends AsyncDisposable {
 
 export type SystemName = "quorate" | "etcd" | "zookeeper";
 
+/** The files for mTLS on the client ports. */
+export interface Security {
+  readonly ca: string;
+  readonly node: { readonly cert: string; readonly key: string };
+  readonly client: { readonly cert: string; readonly key: string };
+  /** If set, authentication is on, and this is the password of the user root. */
+  readonly password: string | undefined;
+}
+
 /** A system installed on this machine. */
 export interface Installed extends Pick<System, "name" | "title"> {
   /** The version of a baseline. */
   readonly version?: string | undefined;
-  readonly start: () => Promise<System>;
+  /** ZooKeeper ignores `security`. */
+  readonly start: (security?: Security) => Promise<System>;
 }

@@ -12,7 +12,7 @@ import { LIFE_MS_MAX, LineProcess } from "../systems/line-process.js";
 export class LoadProcess extends LineProcess {
   /** Starts one of the programs in `load/`. */
   static start(
-    name: "sessions" | "fleet" | "flood" | "idle",
+    name: "sessions" | "fleet" | "flood" | "idle" | "holders",
     size: number,
     endpoints: readonly string[],
     ...others: readonly (string | undefined)[]

@@ -1,6 +1,15 @@
 import type { Figures, Outcome } from "../comparison/outcome.js";
 import type { Installed } from "../systems/system.js";
 
+/** The options of the `storm-` trials. */
+export interface StormOptions {
+  readonly clients?: number | undefined;
+  /** The CPU limit of each node. By default there is none. */
+  readonly nodeCores?: number | undefined;
+  readonly hasOneAddress?: boolean;
+  readonly hasPasswords?: boolean;
+}
+
 /** A benchmark other than a steady load, such as a failover. It starts its own clusters. */
 export interface Trial {
   readonly title: string;
@@ -12,5 +21,9 @@ export interface Trial {
    * Runs the trial and returns the outcomes in the order of `systems`, always including Quorate's. Failures
    * are reported in the outcomes instead of being thrown.
    */
-  readonly run: (systems: readonly Installed[], quick: boolean) => Promise<Outcome<Figures>[]>;
+  readonly run: (
+    systems: readonly Installed[],
+    quick: boolean,
+    storm?: StormOptions,
+  ) => Promise<Outcome<Figures>[]>;
 }

@@ -8,6 +8,7 @@ import { largeValues } from "./large-values.js";
 import { overload } from "./overload.js";
 import { resumedWatches } from "./resumed-watches.js";
 import { sessions } from "./sessions.js";
+import { storm } from "./storms.js";
 import type { Trial } from "./trial.js";
 
 /** All trials, in run order. Each starts its own clusters. */
@@ -20,6 +21,8 @@ export const trials = {
   connections,
   "fleet-kill": fleet("SIGKILL"),
   "fleet-freeze": fleet("SIGSTOP"),
+  "storm-restart": storm("restart"),
+  "storm-kill": storm("kill"),
   sessions,
   "idle-clients": idleClients,
   overload: overload(2_000),
