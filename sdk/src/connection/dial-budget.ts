@@ -55,9 +55,8 @@ export class DialBudget {
         each.closed.aborted && !each.isEstablished && this.#pool.mayBeBalancer(each.endpoint) === isBalancer,
     );
     const latest = failed.findLast((each) => each.endpoint === endpoint);
-    const endpoints = new Set(failed.map((each) => each.endpoint));
-    return (
-      latest !== undefined && elapsedMs(latest.dial.startedAtMs) < endpoints.size * bounds.dialIntervalMs
-    );
+    const sockets = new Map(failed.map(({ endpoint, dial }) => [endpoint, Math.max(1, dial.sockets)]));
+    const addresses = [...sockets.values()].reduce((sum, count) => sum + count, 0);
+    return latest !== undefined && elapsedMs(latest.dial.startedAtMs) < addresses * bounds.dialIntervalMs;
   }
 }

@@ -25,6 +25,8 @@ export class Dial implements Handshake {
   /** Undefined until the endpoint has been looked up. */
   channel: Client | undefined;
   address = "";
+  /** How many addresses have been tried. */
+  sockets = 0;
   isAnswered = false;
   roundTripMs = 0;
   onDistant: (() => void) | undefined;
@@ -67,6 +69,7 @@ export class Dial implements Handshake {
       this.channel?.close();
       ranking.dialled(address);
       this.address = address;
+      this.sockets += 1;
       this.isAnswered = false;
       this.channel = openChannel(this.#endpoint, address, security, this);
       const error = await channelReady(this.channel, this.#endpoint, bounds.handshakeTimeoutMs);
