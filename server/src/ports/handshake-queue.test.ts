@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
+import { PassThrough } from "node:stream";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { eventually } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import { HandshakeQueue } from "./handshake-queue.js";
 import { local } from "./revoked.test-support.js";
@@ -76,4 +78,22 @@ it("closes waiting callers with the port", async () => {
   const [accepted] = await once(server, "connection");
   queue.close();
   expect(accepted.destroyed).toBe(true);
+});
+
+it("serves the newest callers first once the oldest has given up", async () => {
+  vi.spyOn(bounds, "handshakeBurstMs", "get").mockReturnValue(0);
+  const queue = new HandshakeQueue();
+  const begun = [];
+  const callers = [0, 1, 2].map((index) => {
+    const socket = new PassThrough();
+    queue.add(socket, () => begun.push(index));
+    process.nextTick(() => socket.write("hello"));
+    return socket;
+  });
+  await Promise.all(callers.map((socket) => once(socket, "data")));
+  await new Promise((resolve) => setImmediate(resolve));
+  await once(callers[0].end(), "close");
+  vi.restoreAllMocks();
+  await eventually(() => begun.length === 2);
+  expect(begun).toEqual([2, 1]);
 });

@@ -17,17 +17,27 @@ export class HandshakeQueue {
   #budgetMs: number = bounds.handshakeBurstMs;
   #refilledAt = performance.eventLoopUtilization();
   #isScheduled = false;
+  /**
+   * Set once the queue is longer than its callers wait, until it is empty. The oldest callers are then about
+   * to leave, and serving them first would complete no handshake.
+   */
+  #servesNewest = false;
 
   /** Calls `begin` at the caller's turn, with its bytes unread. `ConnectionBounds` limits the callers. */
   add(socket: Socket, begin: () => void): void {
     if (socket.destroyed) return;
-    const drop = (): void => void socket.destroy();
+    const drop = (): void => {
+      const [oldest] = this.#queue.keys();
+      if (socket === oldest) this.#servesNewest = true;
+      socket.destroy();
+    };
     const silent = setTimeout(drop, bounds.tlsHandshakeMs);
     let hello = Buffer.alloc(0);
     const forget = (): void => {
       clearTimeout(silent);
       this.#callers.delete(socket);
       this.#queue.delete(socket);
+      if (this.#queue.size === 0) this.#servesNewest = false;
     };
     const pass = (): void => {
       forget();
@@ -69,7 +79,7 @@ export class HandshakeQueue {
 
   async #turn(): Promise<void> {
     this.#refill();
-    for (const pass of this.#queue.values()) {
+    for (const pass of this.#servesNewest ? [...this.#queue.values()].reverse() : this.#queue.values()) {
       if (this.#budgetMs <= 0) break;
       const beganMs = performance.now();
       pass();
