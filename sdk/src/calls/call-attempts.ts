@@ -59,7 +59,9 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   readonly send?: typeof sendUnary<Request, Response>;
 }
 
-/** How a keepalive differs from a read. Each of its attempts runs to the end, since a late response counts. */
+/**
+ * How a keepalive differs from a read. Each of its attempts runs to the end, since a late response counts.
+ */
 export interface RenewalTraits {
   /** The longest wait before another node is tried. A short TTL cannot wait for the health check. */
   readonly hedgeDelayMs: number;

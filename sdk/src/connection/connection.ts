@@ -31,6 +31,8 @@ export class Connection {
   respondedAtMs: number | undefined;
   /** Whether a request has had a response. A proxy completes handshakes for a stopped node too. */
   hasResponded = false;
+  /** Whether a request has succeeded. */
+  hasServed = false;
   /** When the last user left. */
   releasedAtMs = performance.now();
   readonly #pool: EndpointPool;
@@ -40,7 +42,6 @@ export class Connection {
   readonly #users = new Map<Traffic, number>();
   #isRetired = false;
   #isRejecting = false;
-  #hasServed = false;
   /** Since when a check has had no response. */
   #unansweredSinceMs: number | undefined;
   #congestedAtMs = NEVER;
@@ -112,7 +113,7 @@ export class Connection {
   /** Whether a node has spent a handshake on this connection, and the client has gained nothing so far. */
   get isFruitless(): boolean {
     if (!this.isEstablished) return this.closed.aborted ? this.dial.hasCost : this.dial.isAnswered;
-    return this.isDoubted || (!this.#hasServed && (this.isUsed || this.closed.aborted));
+    return this.isDoubted || (!this.hasServed && (this.isUsed || this.closed.aborted));
   }
 
   get closed(): AbortSignal {
@@ -138,7 +139,7 @@ export class Connection {
   /** Records a response that its user wanted. `showsQuorum`: a node that is cut off could not send it. */
   served(showsQuorum: boolean): void {
     this.responded();
-    this.#hasServed = true;
+    this.hasServed = true;
     if (showsQuorum) this.#isRejecting = false;
   }
 

@@ -63,6 +63,20 @@ describe("dials", () => {
     expect(network.dials.length).toBeLessThanOrEqual(max);
   });
 
+  it("starts each incident without the backoff of the last", async () => {
+    const { get } = owner([BALANCER]);
+    for (let incident = 0; incident < 10; incident++) {
+      const rejected = get(BALANCER);
+      await run(150);
+      rejected.rejected(new NoQuorum("no leader"));
+      const next = get(BALANCER);
+      expect(next).not.toBe(rejected);
+      await run(5);
+      next.served(true);
+      next.retire();
+    }
+  });
+
   it("replaces connections that have served as often as a proxy closes them", async () => {
     const { get } = owner([BALANCER]);
     for (let count = 0; count < 100; count++) {

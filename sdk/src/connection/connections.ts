@@ -39,7 +39,9 @@ export class Connections {
   /** Oldest first. Includes the retired connections that still have users. */
   readonly #open = new Set<Connection>();
   readonly #histories = new Map<string, DialHistory>();
-  /** The connection of the latest call. Between calls it has no user, but the next one should find it free. */
+  /**
+   * The connection of the latest call. Between calls it has no user, but the next one should find it free.
+   */
   #ofCalls: Connection | undefined;
   #isClosed = false;
 
@@ -139,7 +141,9 @@ export class Connections {
     return [pending, newest].find((each) => each !== undefined && !attempts.has(each));
   }
 
-  /** Whether a dial could achieve more than the `trusted` connections, on all of which something is pending. */
+  /**
+   * Whether a dial could achieve more than the `trusted` connections, on all of which something is pending.
+   */
   #needsDial(
     endpoint: string,
     all: readonly Connection[],

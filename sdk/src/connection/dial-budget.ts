@@ -22,7 +22,7 @@ export class DialBudget {
 
   /** `isRepeat`: the endpoint already has a connection that the user could take. Such dials have no burst. */
   allows(endpoint: string, isRepeat: boolean): boolean {
-    this.#recent = this.#recent.filter(({ dial }) => elapsedMs(dial.startedAtMs) < bounds.handshakeTimeoutMs);
+    this.#forgetPast();
     if (this.#hasJustFailed(endpoint)) return false;
     const counted = this.#recent.filter(
       (each) => each.isFruitless || (each.endpoint === endpoint && each.isUsable && !each.isEstablished),
@@ -42,6 +42,16 @@ export class DialBudget {
     );
     this.#recent.push(connection);
     this.#jitter = jitteredMs(1);
+  }
+
+  /** A connection that serves ends an incident, so that the next one starts without a delay. */
+  #forgetPast(): void {
+    const servingAt = this.#recent.findLastIndex((each) => each.hasServed && !each.isDoubted);
+    this.#recent = this.#recent.filter(
+      (each, at) =>
+        elapsedMs(each.dial.startedAtMs) < bounds.handshakeTimeoutMs &&
+        (at >= servingAt || !each.isEstablished),
+    );
   }
 
   /**

@@ -6,7 +6,9 @@ import { immediately } from "../process/immediate.js";
 
 const NEW_SOCKETS = "net.client.socket";
 
-/** Returns credentials for one channel that call `dialled` with its socket, while that is still connecting. */
+/**
+ * Returns credentials for one channel that call `dialled` with its socket, while that is still connecting.
+ */
 export function observingDials(
   credentials: ChannelCredentials,
   dialled: (socket: Socket) => void,

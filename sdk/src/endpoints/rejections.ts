@@ -21,14 +21,21 @@ export function mayBeForeign({ code }: QuorateError): boolean {
   return code === "HISTORY_CHANGED" || code === "UNAUTHENTICATED";
 }
 
+/** An endpoint's consecutive errors with the same code. */
+interface Streak {
+  readonly error: QuorateError;
+  readonly repeats: number;
+  readonly sinceMs: number;
+  /** How many connections have shown them, and when the latest was established. */
+  readonly connections: number;
+  readonly connectedAtMs: number;
+}
+
 /** The last error of each endpoint during one search for a node. */
 export class Rejections {
   readonly #known: KnownEndpoints;
   readonly #isLasting: () => boolean;
-  readonly #last = new Map<
-    string,
-    { readonly error: QuorateError; readonly repeats: number; readonly sinceMs: number }
-  >();
+  readonly #last = new Map<string, Streak>();
 
   /** `isLasting`: whether a final rejection would end a session, a lease or a watch that has been working. */
   constructor(known: KnownEndpoints, isLasting = (): boolean => false) {
@@ -38,8 +45,15 @@ export class Rejections {
 
   add(endpoint: string, error: QuorateError): void {
     const last = this.#last.get(endpoint);
-    const { repeats = 0, sinceMs = performance.now() } = last?.error.code === error.code ? last : {};
-    this.#last.set(endpoint, { error, repeats: repeats + 1, sinceMs });
+    const streak = last?.error.code === error.code ? last : undefined;
+    const { connectedAtMs } = this.#known;
+    this.#last.set(endpoint, {
+      error,
+      repeats: (streak?.repeats ?? 0) + 1,
+      sinceMs: streak?.sinceMs ?? performance.now(),
+      connections: (streak?.connections ?? 0) + Number(streak?.connectedAtMs !== connectedAtMs),
+      connectedAtMs,
+    });
   }
 
   clear(): void {
@@ -63,7 +77,9 @@ export class Rejections {
       if (last?.error.code !== error.code) return false;
       // A client's only address may lead to another cluster for a moment, as a Kubernetes Service can.
       // Only a new connection shows where it leads now.
-      const isRecent = this.#known.connectedAtMs - last.sinceMs < bounds.historyRecheckMs;
+      const isRecent =
+        last.connectedAtMs - last.sinceMs < bounds.historyRecheckMs ||
+        last.connections < bounds.foreignResponsesMin;
       if (isRecent && this.#known.endpoints.length === 1 && this.#isLasting()) return false;
       responses += last.repeats;
     }

@@ -13,7 +13,7 @@ const PROGRESS_MS = 6_500;
  * Derives the health of a watch stream from its requests and replies.
  *
  * If somebody waits for events, the node's heartbeats are the evidence. Lock holders request none, and rely
- * on progress notifications: a node sends those for only two election timeouts after it has lost its leader.
+ * on progress notifications: a node sends those only shortly after a successful linearizable read.
  */
 export class WatchHealth extends ConnectionHealth {
   /** The IDs of all watches, and of those for which the node owes heartbeats. */
