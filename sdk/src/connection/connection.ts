@@ -13,6 +13,14 @@ import { conflicts, FEW_REQUESTS, type Traffic, traffic } from "./traffic.js";
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
+/** The pings of a check that has had no response. */
+interface Check {
+  readonly result: Promise<QuorateError | undefined>;
+  readonly resolve: (error: QuorateError | undefined) => void;
+  readonly stop: AbortController;
+  sentAtMs: number;
+}
+
 /**
  * One socket to one address, from its dial to its close. A broken connection is replaced, not reconnected.
  *
@@ -33,6 +41,8 @@ export class Connection {
   hasResponded = false;
   /** Whether a request has succeeded. */
   hasServed = false;
+  /** When a ping last overtook an earlier one. A proxy has then sent streams to a node that hangs. */
+  overtakenAtMs = NEVER;
   /** When the last user left. */
   releasedAtMs = performance.now();
   readonly #pool: EndpointPool;
@@ -45,7 +55,7 @@ export class Connection {
   /** Since when a check has had no response. */
   #unansweredSinceMs: number | undefined;
   #congestedAtMs = NEVER;
-  #check: { readonly result: Promise<QuorateError | undefined>; readonly stop: AbortController } | undefined;
+  #check: Check | undefined;
 
   constructor(pool: EndpointPool, endpoint: string, ranking: AddressRanking, onUnused: () => void) {
     this.endpoint = endpoint;
@@ -164,17 +174,24 @@ export class Connection {
     this.#congestedAtMs = performance.now();
   }
 
-  /** Sends a ping, unless one is pending. Resolves with an error unless a node responds. */
+  /**
+   * Sends a ping, unless a recent one is pending. Resolves with an error unless a node responds to any of
+   * them: behind a proxy, one stream can hang while the next works.
+   */
   check(): Promise<QuorateError | undefined> {
-    if (this.#check !== undefined) return this.#check.result;
-    const stop = new LightAbortController();
-    this.#unansweredSinceMs ??= performance.now();
-    const result = pingFailure(this, this.#pool, false, stop.signal).then((failure) => {
-      if (this.#check?.stop === stop) this.#check = undefined;
-      return failure?.fromServer === false ? failure.error : undefined;
+    const isRepeat = this.#check !== undefined;
+    const check = this.#check ?? newCheck();
+    this.#check = check;
+    if (elapsedMs(check.sentAtMs) < this.#pool.pacing.redialMs) return check.result;
+    check.sentAtMs = performance.now();
+    this.#unansweredSinceMs ??= check.sentAtMs;
+    void pingFailure(this, this.#pool, false, check.stop.signal).then((failure) => {
+      check.resolve(failure?.fromServer === false ? failure.error : undefined);
+      if (this.#check !== check) return;
+      if (isRepeat && failure === undefined) this.overtakenAtMs = performance.now();
+      this.cancelCheck();
     });
-    this.#check = { result, stop };
-    return result;
+    return check.result;
   }
 
   cancelCheck(): void {
@@ -211,4 +228,12 @@ export class Connection {
     const graceMs = this.isUsed ? bounds.closeTimeoutMs : bounds.silenceTimeoutMs;
     if (this.dial.channel !== undefined) closeChannel(this.dial.channel, this.isEstablished ? graceMs : 0);
   }
+}
+
+function newCheck(): Check {
+  let resolve: Check["resolve"] = () => undefined;
+  const result = new Promise<QuorateError | undefined>((settle) => {
+    resolve = settle;
+  });
+  return { result, resolve, stop: new LightAbortController(), sentAtMs: NEVER };
 }

@@ -153,10 +153,29 @@ export class Dialler {
     const nowMs = performance.now();
     for (const attempt of this.#attempts.values()) {
       const isDue = nowMs - attempt.checkedAtMs >= this.#connections.pool.pacing.redialMs;
+      if (!attempt.connection.isEstablished || this.#connected.includes(attempt)) continue;
+      if (attempt.step === "connection") void attempt.connection.check();
       if (attempt.step === "connection" || !isDue) continue;
       attempt.checkedAtMs = nowMs;
-      void attempt.connection.check();
+      void attempt.connection.check().then((error) => error ?? this.#repeatIfLost(attempt));
     }
+  }
+
+  /** A proxy may hold a request at a hung node while the connection works. Another stream needs no dial. */
+  #repeatIfLost(attempt: Attempt): void {
+    const { connection, sinceMs, checkedAtMs } = attempt;
+    const { pool } = this.#connections;
+    const mayReachOtherNode =
+      pool.mayBeBalancer(connection.endpoint) && checkedAtMs - sinceMs >= pool.pacing.redialMs;
+    if (!this.#isCurrent(attempt) || !(mayReachOtherNode || connection.overtakenAtMs > sinceMs)) return;
+    const repeated = { ...attempt };
+    this.#attempts.set(connection, repeated);
+    this.#queue(repeated);
+  }
+
+  #queue(attempt: Attempt): void {
+    this.#connected.push(attempt);
+    if (!this.#turn?.isRequest) this.#advance();
   }
 
   #begin(connection: Connection): void {
@@ -188,8 +207,7 @@ export class Dialler {
     }
     if (!this.#isCurrent(attempt)) return;
     if (error === undefined) {
-      this.#connected.push(attempt);
-      if (!this.#turn?.isRequest) this.#advance();
+      this.#queue(attempt);
       return;
     }
     // A dial that has timed out has waited long enough, so it ends the pause between two rounds.
