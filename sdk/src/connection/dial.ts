@@ -72,8 +72,14 @@ export class Dial implements Handshake {
       this.sockets += 1;
       this.isAnswered = false;
       this.channel = openChannel(this.#endpoint, address, security, this);
+      const openedAtMs = performance.now();
       const error = await channelReady(this.channel, this.#endpoint, bounds.handshakeTimeoutMs);
-      if (error === undefined) return undefined;
+      if (error === undefined) {
+        // TCP's handshake may include a retransmission. The rest of the dial takes a round trip too.
+        if (this.roundTripMs >= bounds.redialMs / 2)
+          this.roundTripMs = Math.min(this.roundTripMs, elapsedMs(openedAtMs) - this.roundTripMs);
+        return undefined;
+      }
       // The error of an address that has answered says more than a refusal.
       if (reported === undefined || this.isAnswered) reported = error;
       this.hasCost = receivedBytes(this.channel) > 0;
