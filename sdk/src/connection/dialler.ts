@@ -193,7 +193,9 @@ export class Dialler {
   }
 
   #needsCheck(connection: Connection): boolean {
-    return connection.needsCheck || (this.#plan.isUnrepeatable === true && !connection.hasResponded);
+    const { hasResponded, respondedAtMs = 0 } = connection;
+    const isProven = hasResponded && respondedAtMs >= this.#connections.pool.failedAtMs;
+    return connection.needsCheck || (this.#plan.isUnrepeatable === true && !isProven);
   }
 
   async #awaitConnection(attempt: Attempt): Promise<void> {

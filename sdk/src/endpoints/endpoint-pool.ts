@@ -65,6 +65,8 @@ export class EndpointPool {
   leader = "";
   /** When the latest connection was established. */
   connectedAtMs = Number.NEGATIVE_INFINITY;
+  /** When an endpoint last failed. */
+  failedAtMs = Number.NEGATIVE_INFINITY;
   /** The known endpoints, and until when each is tried after the others because it has failed. */
   readonly #demotedUntilMs = new Map<string, number>();
   /** The endpoints that the application configured. They are never removed. */
@@ -222,6 +224,7 @@ export class EndpointPool {
   /** Reports that a connection to the endpoint broke or could not be opened. */
   failed(endpoint: string, nowMs: number): void {
     if (this.#demotedUntilMs.has(endpoint)) this.#demotedUntilMs.set(endpoint, nowMs + bounds.moveRetryMs);
+    this.failedAtMs = nowMs;
     // A survey's dials would compete with those of the recovering fleet.
     this.proximity.failed(endpoint, nowMs + this.pacing.surveySpreadMs);
   }
