@@ -102,7 +102,7 @@ export class ScriptedNetwork {
         ) => this.#unary(endpoint, request, rest.at(-1) as (error: null) => void),
         close: () => this.open.delete(channel),
       } as unknown as Client;
-      handshake.isAnswered = !["dark", "down"].includes(this.healthOf(endpoint));
+      handshake.isAccepted = !["dark", "down"].includes(this.healthOf(endpoint));
       handshake.roundTripMs = this.roundTripMs;
       if (this.healthOf(endpoint) === "dark") setTimeout(() => handshake.onDistant?.(), 10);
       this.dials.push(endpoint);

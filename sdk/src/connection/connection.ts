@@ -27,7 +27,7 @@ interface Check {
  * Its users report what they see. A connection is *doubted* while it is silent or rejecting. That is a reason
  * to dial another, but it stays available until then.
  *
- * Invariant: a connection that a node has answered closes only with its client, or once it is retired and has
+ * Invariant: a connection that a node has accepted closes only with its client, or once it is retired and has
  * no user.
  */
 export class Connection {
@@ -53,7 +53,7 @@ export class Connection {
   #isRetired = false;
   #isRejecting = false;
   /** Since when a check has had no response. */
-  #unansweredSinceMs: number | undefined;
+  #checkedSinceMs: number | undefined;
   #congestedAtMs = NEVER;
   #check: Check | undefined;
 
@@ -102,9 +102,9 @@ export class Connection {
 
   /** Whether a NAT may have forgotten the connection. */
   get isSilent(): boolean {
-    if (this.#unansweredSinceMs === undefined) return false;
+    if (this.#checkedSinceMs === undefined) return false;
     const limitMs = bounds.silenceTimeoutMs + this.#pool.pacing.reconnectWindowMs + 2 * this.roundTripMs;
-    return elapsedMs(this.#unansweredSinceMs) >= limitMs;
+    return elapsedMs(this.#checkedSinceMs) >= limitMs;
   }
 
   get isDoubted(): boolean {
@@ -113,7 +113,7 @@ export class Connection {
 
   /** Whether a request should wait for `check`. A zone or a NAT fails several connections together. */
   get needsCheck(): boolean {
-    return this.#unansweredSinceMs !== undefined || this.#pool.isSuspect(this);
+    return this.#checkedSinceMs !== undefined || this.#pool.isSuspect(this);
   }
 
   get isCongested(): boolean {
@@ -122,7 +122,7 @@ export class Connection {
 
   /** Whether a node has spent a handshake on this connection, and the client has gained nothing so far. */
   get isFruitless(): boolean {
-    if (!this.isEstablished) return this.closed.aborted ? this.dial.hasCost : this.dial.isAnswered;
+    if (!this.isEstablished) return this.closed.aborted ? this.dial.hasCost : this.dial.isAccepted;
     return this.isDoubted || (!this.hasServed && (this.isUsed || this.closed.aborted));
   }
 
@@ -141,7 +141,7 @@ export class Connection {
 
   /** Records any response of a node. */
   responded(): void {
-    this.#unansweredSinceMs = undefined;
+    this.#checkedSinceMs = undefined;
     this.hasResponded = true;
     this.respondedAtMs = performance.now();
   }
@@ -166,7 +166,7 @@ export class Connection {
   }
 
   markSilent(): void {
-    this.#unansweredSinceMs = NEVER;
+    this.#checkedSinceMs = NEVER;
   }
 
   /** Records that a response is overdue while other data arrives. */
@@ -184,7 +184,7 @@ export class Connection {
     this.#check = check;
     if (elapsedMs(check.sentAtMs) < this.#pool.pacing.redialMs) return check.result;
     check.sentAtMs = performance.now();
-    this.#unansweredSinceMs ??= check.sentAtMs;
+    this.#checkedSinceMs ??= check.sentAtMs;
     void pingFailure(this, this.#pool, false, check.stop.signal).then((failure) => {
       check.resolve(failure?.fromServer === false ? failure.error : undefined);
       if (this.#check !== check) return;

@@ -39,15 +39,15 @@ describe("dials", () => {
     expect([network.dials, get(NODE).isReady]).toEqual([[NODE], true]);
   });
 
-  it("finishes a handshake that nobody waits for, but drops an unanswered TCP connection", async () => {
+  it("finishes a handshake that nobody waits for, but drops an unaccepted TCP connection", async () => {
     const { network, connections, get } = owner();
     network.dialMs = 5_000;
     network.healthOf = (endpoint) => (endpoint === NODE ? "healthy" : "dark");
-    const [answered, unanswered] = MEMBERS.map((each) => get(each));
-    connections.dropUnanswered([answered, unanswered]);
-    expect(unanswered.closed.aborted).toBe(true);
+    const [accepted, unaccepted] = MEMBERS.map((each) => get(each));
+    connections.dropUnaccepted([accepted, unaccepted]);
+    expect(unaccepted.closed.aborted).toBe(true);
     await run(6_000);
-    expect(answered.isReady).toBe(true);
+    expect(accepted.isReady).toBe(true);
   });
 
   it.each([

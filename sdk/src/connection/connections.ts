@@ -108,11 +108,11 @@ export class Connections {
   }
 
   /**
-   * Gives up the TCP connections that no node has answered and nobody waits for. Unlike a handshake, they
+   * Gives up the TCP connections that no node has accepted and nobody waits for. Unlike a handshake, they
    * keep the process alive.
    */
-  dropUnanswered(connections: Iterable<Connection>): void {
-    for (const each of connections) if (isUnanswered(each) && !each.isUsed) each.close();
+  dropUnaccepted(connections: Iterable<Connection>): void {
+    for (const each of connections) if (isUnaccepted(each) && !each.isUsed) each.close();
   }
 
   /** Also closes the connections in use, or a hung node would keep a closed client's process alive. */
@@ -163,16 +163,16 @@ export class Connections {
     if (pool.isOneNode(endpoint)) {
       if (trusted.some((each) => each.isEstablished)) return false;
       if (dials.length === 0) return true;
-      return hasOtherAddress && dials.every(isUnanswered) && haveWaited(dials, bounds.dialHeadStartMs);
+      return hasOtherAddress && dials.every(isUnaccepted) && haveWaited(dials, bounds.dialHeadStartMs);
     }
     // If several endpoints are slow, the cause is more likely load than a hung node behind this one.
     const slowEndpoints = new Set([
       endpoint,
-      ...[...attempts.keys()].filter((each) => !isUnanswered(each)).map((each) => each.endpoint),
+      ...[...attempts.keys()].filter((each) => !isUnaccepted(each)).map((each) => each.endpoint),
     ]);
     const mayReachOtherNode = hasOtherAddress || pool.mayBeBalancer(endpoint);
-    const patienceMs = mayReachOtherNode ? pool.pacing.headStartMs() : pool.pacing.redialMs;
-    return haveWaited(trusted, slowEndpoints.size * patienceMs);
+    const waitMs = mayReachOtherNode ? pool.pacing.headStartMs() : pool.pacing.redialMs;
+    return haveWaited(trusted, slowEndpoints.size * waitMs);
   }
 
   #dial(endpoint: string): Connection {
@@ -206,7 +206,7 @@ export class Connections {
   #dialSpare(endpoint: string, used: Connection): void {
     const spare = this.#dial(endpoint);
     const deadline = new Deadline(bounds.dialHeadStartMs + 2 * used.roundTripMs, () => {
-      if (isUnanswered(spare) && this.#isIdle) this.#failed(spare);
+      if (isUnaccepted(spare) && this.#isIdle) this.#failed(spare);
     }).unref();
     void spare.dialled.then((error) => {
       deadline.cancel();
@@ -239,6 +239,6 @@ export class Connections {
   }
 }
 
-function isUnanswered({ isEstablished, dial }: Connection): boolean {
-  return !isEstablished && !dial.isAnswered;
+function isUnaccepted({ isEstablished, dial }: Connection): boolean {
+  return !isEstablished && !dial.isAccepted;
 }

@@ -27,7 +27,7 @@ export class Dial implements Handshake {
   address = "";
   /** How many addresses have been tried. */
   sockets = 0;
-  isAnswered = false;
+  isAccepted = false;
   roundTripMs = 0;
   onDistant: (() => void) | undefined;
   /** Whether a node has worked on a handshake that then failed. */
@@ -70,7 +70,7 @@ export class Dial implements Handshake {
       ranking.dialled(address);
       this.address = address;
       this.sockets += 1;
-      this.isAnswered = false;
+      this.isAccepted = false;
       this.channel = openChannel(this.#endpoint, address, security, this);
       const openedAtMs = performance.now();
       const error = await channelReady(this.channel, this.#endpoint, bounds.handshakeTimeoutMs);
@@ -80,8 +80,8 @@ export class Dial implements Handshake {
           this.roundTripMs = Math.min(this.roundTripMs, elapsedMs(openedAtMs) - this.roundTripMs);
         return undefined;
       }
-      // The error of an address that has answered says more than a refusal.
-      if (reported === undefined || this.isAnswered) reported = error;
+      // The error of an address that has accepted says more than a refusal.
+      if (reported === undefined || this.isAccepted) reported = error;
       this.hasCost = receivedBytes(this.channel) > 0;
       // After a slow failure, the search has already dialled the next address.
       if (closed.aborted || this.hasCost || elapsedMs(resolvedAtMs) >= bounds.redialMs) break;

@@ -88,14 +88,14 @@ export class Dialler {
     if (this.#turn === undefined) this.#advance();
   }
 
-  /** `keepsDials`: whether even unanswered dials continue, because they may help the user's next search. */
+  /** `keepsDials`: whether even unaccepted dials continue, because they may help the user's next search. */
   stop(keepsDials = false): void {
     this.#timer?.cancel();
     this.#turn = undefined;
     this.#connected.length = 0;
     const pending = [...this.#attempts.keys()];
     for (const attempt of this.#attempts.values()) this.#end(attempt);
-    if (!keepsDials) this.#connections.dropUnanswered(pending);
+    if (!keepsDials) this.#connections.dropUnaccepted(pending);
   }
 
   /** Reports the attempts that have been pending for `minMs`, as having no response within `limitMs`. */
@@ -194,7 +194,8 @@ export class Dialler {
 
   #needsCheck(connection: Connection): boolean {
     const { hasResponded, respondedAtMs = 0 } = connection;
-    const isProven = hasResponded && respondedAtMs >= this.#connections.pool.failedAtMs;
+    // Without the margin, a check would use up a short timeout, and that failure would cause the next check.
+    const isProven = hasResponded && respondedAtMs >= this.#connections.pool.failedAtMs - bounds.redialMs;
     return connection.needsCheck || (this.#plan.isUnrepeatable === true && !isProven);
   }
 

@@ -106,3 +106,10 @@ describe("a name with several addresses", () => {
     });
   });
 });
+
+it("mutations succeed with a timeout of less than two round trips, once their connection has been checked", async () => {
+  const link = await FakeLink.to(await startNode(), 200);
+  const client = await open(link.endpoint, { session: false, followLeader: false, requestTimeoutMs: 700 });
+  for (let count = 0; count < 3; count++) await client.put("/a", "1").catch(() => undefined);
+  await expect(client.put("/a", "1")).resolves.toHaveProperty("revision");
+});

@@ -22,7 +22,7 @@ export async function survey(connections: Connections, used: Connection, signal:
   const visit = async (endpoint: string): Promise<void> => {
     const connection = connections.get(endpoint, traffic.background);
     if (!(connection instanceof Connection)) return;
-    const forget = onceAborted(signal, () => connections.dropUnanswered([connection]));
+    const forget = onceAborted(signal, () => connections.dropUnaccepted([connection]));
     if ((await connection.dialled) === undefined && (await measure(pool, connection, signal)))
       pool.succeeded(endpoint);
     else proximity.forget(endpoint);

@@ -36,7 +36,7 @@ const tlsSources = new WeakMap<Client, TlsSource>();
 /** Receives the timing of a channel's TCP handshake. */
 export interface Handshake {
   /** Whether it has completed. From then on, a node may be working on the connection. */
-  isAnswered: boolean;
+  isAccepted: boolean;
   roundTripMs: number;
   /** Called if it takes longer than a near node's would. */
   readonly onDistant: (() => void) | undefined;
@@ -49,7 +49,7 @@ function timeHandshake(socket: Socket, handshake: Handshake): void {
   socket.once("close", () => deadline.cancel());
   socket.once("connect", () => {
     const elapsedMs = performance.now() - startedAtMs;
-    handshake.isAnswered = true;
+    handshake.isAccepted = true;
     handshake.roundTripMs = deadline.passed ? elapsedMs : Math.min(elapsedMs, bounds.nearMs);
     deadline.cancel();
   });
@@ -62,7 +62,7 @@ export function receivedBytes(channel: Client): number {
 
 /**
  * Opens a channel with one socket to `address`, which is one of the endpoint's. TLS verifies the endpoint's
- * name. Only calls and an unanswered TCP connection keep the process alive.
+ * name. Only calls and an unaccepted TCP connection keep the process alive.
  */
 export function openChannel(
   endpoint: string,
