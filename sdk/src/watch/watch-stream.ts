@@ -227,8 +227,12 @@ export class WatchStream {
     const preferred = typeof session === "object" ? session.endpoint : undefined;
     const isAvoided = (endpoint: string): boolean =>
       endpoint === this.endpoint || this.#avoided.has(endpoint);
+    // The avoided endpoints take turns, or the cheapest would get every attempt.
+    const turns = [...this.#avoided, this.endpoint];
     return this.#rejections.sorted(
-      this.#connections.candidates(this.#traffic, { first: this.#leader, preferred, isAvoided }),
+      this.#connections
+        .candidates(this.#traffic, { first: this.#leader, preferred, isAvoided })
+        .sort((a, b) => turns.lastIndexOf(a) - turns.lastIndexOf(b)),
     );
   }
 
@@ -336,6 +340,7 @@ export class WatchStream {
     const { endpoint, connection, letIn, openedAtMs } = this.#current;
     connection.rejected(reason);
     this.#connections.disturbed();
+    this.#avoided.delete(endpoint);
     this.#avoided.add(endpoint);
     this.end();
     this.#user.lost(reason);
