@@ -14,7 +14,7 @@ import {
 import { bounds } from "../bounds.js";
 import type { WatcherOptions } from "./watch-event.js";
 
-type InternalOption = "onTurn" | "onServed" | "onEnd" | "isOfLock" | "mayMove";
+type InternalOption = "onTurn" | "onServed" | "onEnd" | "isOfLock" | "isOfQueue" | "mayMove";
 
 export const watchOptions = optionsOf<Omit<WatcherOptions, InternalOption>>({
   recursive: flag,

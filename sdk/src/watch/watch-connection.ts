@@ -64,7 +64,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
   }
 
   get mayFlood(): boolean {
-    for (const watcher of this.#wanted) if (!watcher.isOfLock) return true;
+    for (const watcher of this.#wanted) if (watcher.mayFlood) return true;
     return false;
   }
 
@@ -124,11 +124,11 @@ export class WatchConnection implements WatchFeed, StreamUser {
     clearTimeout(this.#idle);
     // The error is stale, since no connection was attempted after the last watch ended.
     if (this.#wanted.size === 0) this.#lastError = undefined;
-    const couldFlood = !watcher.isOfLock && this.mayFlood;
+    const isFirstToFlood = watcher.mayFlood && !this.mayFlood;
     this.#wanted.add(watcher);
     watcher.unserved(this.#lastError);
     if (watcher.awaitsTurn) this.#stream.followLeader();
-    if (!watcher.isOfLock && !couldFlood) this.#stream.leaveSharedConnection();
+    if (isFirstToFlood) this.#stream.leaveSharedConnection();
     if (this.#stream.isOpen) this.#start(watcher);
     else this.#stream.update();
   }

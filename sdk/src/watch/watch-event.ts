@@ -121,6 +121,8 @@ export interface RecipeWatchOptions extends WatchOptions {
   readonly onTurn?: ((revision: number | undefined) => void) | undefined;
   /** Whether the watch is on a lock contender's own queue entry. */
   readonly isOfLock?: boolean;
+  /** Whether a contender watches other entries of its queue. */
+  readonly isOfQueue?: boolean;
   /** Whether the watch belongs to a reader or a registration, which may move to a new history. */
   readonly mayMove?: boolean;
   /** Called whenever a node starts to serve the watch, with an object that identifies the stream. */

@@ -88,7 +88,8 @@ async function follow(
   const before = new Set(known);
   const end = client.standBy?.();
   try {
-    for await (const event of client.watch(key, { recursive: true, fromRevision: revision + 1, signal })) {
+    const options = { recursive: true, fromRevision: revision + 1, signal, isOfQueue: true };
+    for await (const event of client.watch(key, options)) {
       // A new holder's put precedes the delete of its waiter, so the count is never too low.
       if (event.kind === "delete") before.delete(event.path);
       else if (isQueued(holdersOf(key), event.entry)) before.add(event.path);

@@ -282,7 +282,7 @@ async function waitForDelete(
   options: WatchOptions,
 ): Promise<number | undefined> {
   try {
-    for await (const event of client.watch(path, options)) {
+    for await (const event of client.watch(path, { ...options, isOfQueue: true })) {
       if (event.kind === "delete") return event.revision;
     }
   } catch (error) {
