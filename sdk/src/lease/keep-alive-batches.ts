@@ -1,10 +1,10 @@
 /** After a keepalive is sent, further ones on the same path are batched for this many milliseconds. */
 const GATHER_MS = 10;
 /** Maximum leases renewed by one request. Servers accept several times as many. */
-const LEASES_MAX = 10_000;
+export const LEASES_MAX = 10_000;
 
 /**
- * Batches the keepalives of one stream or connection, since one request per lease would overwhelm a client
+ * Batches keepalives, since one request per lease would overwhelm a client
  * with thousands of leases. An isolated keepalive is sent immediately, and none waits longer than
  * `GATHER_MS`.
  */

@@ -5,36 +5,42 @@ import {
   LeaseService,
 } from "@quorate/proto";
 import { type AttemptParts, CallAttempts, type RenewalTraits } from "../calls/call-attempts.js";
-import { sendUnary, type UnaryAttempt, type UnaryRequest } from "../calls/unary-attempt.js";
-import type { Connection } from "../connection/connection.js";
+import { sendUnary } from "../calls/unary-attempt.js";
 import type { Connections } from "../connection/connections.js";
-import { traffic } from "../connection/traffic.js";
-import { closedError } from "../endpoints/channel.js";
+import { FEW_REQUESTS, traffic } from "../connection/traffic.js";
+import type { QuorateError } from "../errors/quorate-error.js";
 import type { BackoffOptions } from "../process/backoff.js";
-import { KeepAliveBatches } from "./keep-alive-batches.js";
+import { LightAbortController } from "../process/light-abort-controller.js";
+import { KeepAliveBatches, LEASES_MAX } from "./keep-alive-batches.js";
 import type { Renewal } from "./renewer.js";
 
 const { keepAlive: method } = grpcServiceDefinition(LeaseService);
 
-/** One lease's attempt on one connection. */
-interface Attempt {
-  readonly unary: UnaryRequest<KeepAliveRequest, KeepAliveResponse>;
-  readonly resolve: (result: UnaryAttempt<KeepAliveResponse>) => void;
-  isCancelled: boolean;
-  /** Set once the attempt has been sent. */
-  onCancel?: () => void;
+/** The renewal of one lease by a call. */
+export interface CalledRenewal extends RenewalTraits {
+  /** Called when a node has responded for the lease, or all nodes have rejected the client. */
+  readonly onResult: (result: Renewal | QuorateError) => void;
+}
+
+interface Member {
+  readonly id: bigint;
+  readonly renewal: CalledRenewal;
+  /** Removes the lease from where it waits. */
+  leave: () => void;
 }
 
 /**
- * Renews leases by unary calls. Each renewal searches for a node like any other call, and the attempts on one
- * connection are sent together.
+ * Renews leases by unary calls. A batch of leases is one call, which searches for a node like any other.
+ *
+ * Invariant: at most `FEW_REQUESTS` calls run, so an outage costs no more with thousands of leases. Further
+ * leases are sent together as soon as one of the calls has ended.
  */
 export class KeepAliveCalls {
   readonly #parts: AttemptParts;
   readonly #sessionSecret: string | undefined;
-  readonly #batches = new WeakMap<Connection, KeepAliveBatches<Attempt>>();
-  /** When the request of each response was sent. */
-  readonly #sentAtMs = new WeakMap<KeepAliveResponse, number>();
+  readonly #waiting = new Set<Member>();
+  readonly #batches = new KeepAliveBatches<Member>(() => this.#startCalls());
+  #running = 0;
 
   constructor(connections: Connections, backoff: BackoffOptions, sessionSecret: string | undefined) {
     let preferred: string | undefined;
@@ -45,71 +51,83 @@ export class KeepAliveCalls {
     this.#sessionSecret = sessionSecret;
   }
 
-  /** Tries until a node renews the lease, all nodes reject the client, or `signal` is aborted. */
-  async renew(id: bigint, renewal: RenewalTraits, signal: AbortSignal): Promise<Renewal> {
-    const startedAtMs = performance.now();
+  /** Tries until there is a result, or the returned function is called. */
+  renew(id: bigint, renewal: CalledRenewal): () => void {
+    const member: Member = { id, renewal, leave: () => this.#waiting.delete(member) };
+    this.#waiting.add(member);
+    this.#batches.add(member);
+    return () => member.leave();
+  }
+
+  #startCalls(): void {
+    while (this.#running < FEW_REQUESTS && this.#waiting.size > 0) {
+      const batch = [...this.#waiting].slice(0, LEASES_MAX);
+      for (const member of batch) member.leave();
+      this.#running += 1;
+      void this.#call(new Set(batch)).then(() => {
+        const wasFull = this.#running-- === FEW_REQUESTS;
+        if (wasFull) this.#startCalls();
+      });
+    }
+  }
+
+  async #call(members: Set<Member>): Promise<void> {
+    const abort = new LightAbortController();
+    for (const member of members) {
+      member.leave = () => {
+        members.delete(member);
+        if (members.size === 0) abort.abort();
+      };
+    }
+    const requests = new Map<KeepAliveResponse, { readonly sent: Member[]; readonly sentAtMs: number }>();
+    // Each attempt renews only the leases that are still wanted.
+    const send: typeof sendUnary<KeepAliveRequest, KeepAliveResponse> = async (connection, unary) => {
+      const sent = [...members];
+      const request = requestFor(sent);
+      const sentAtMs = performance.now();
+      const attempt = await sendUnary(connection, {
+        ...unary,
+        request,
+        bytes: method.requestSerialize(request),
+      });
+      if (attempt.kind === "answered") requests.set(attempt.response, { sent, sentAtMs });
+      return attempt;
+    };
     const call = {
       method,
-      request: requestFor([id]),
+      request: requestFor([]),
       mutation: false,
       sessionSecret: this.#sessionSecret,
       traffic: traffic.renewals,
-      renewal,
-      send: this.#add,
+      renewal: traitsOf(members),
+      send,
     };
-    const options = { signal, timeoutMs: Number.POSITIVE_INFINITY };
-    const response = await new CallAttempts(this.#parts, call, options, undefined).run();
-    return { ttlMs: Number(response.ttlsMs[0] ?? 0), sentAtMs: this.#sentAtMs.get(response) ?? startedAtMs };
-  }
-
-  readonly #add: typeof sendUnary<KeepAliveRequest, KeepAliveResponse> = (connection, unary) =>
-    new Promise((resolve) => {
-      const attempt: Attempt = { unary, resolve, isCancelled: false };
-      unary.onStart?.(() => {
-        attempt.isCancelled = true;
-        attempt.onCancel?.();
-        resolve(unsent(connection));
-      });
-      const batches =
-        this.#batches.get(connection) ?? new KeepAliveBatches((all) => void this.#send(connection, all));
-      this.#batches.set(connection, batches);
-      batches.add(attempt);
-    });
-
-  async #send(connection: Connection, gathered: readonly Attempt[]): Promise<void> {
-    const batch = gathered.filter(({ isCancelled }) => !isCancelled);
-    const last = batch.at(-1);
-    if (last === undefined) return;
-    const request = requestFor(batch.flatMap(({ unary }) => unary.request.leaseIds));
-    // The request is cancelled with the last of its attempts.
-    const onStart = (cancel: () => void): void => {
-      let wanted = batch.length;
-      for (const attempt of batch) attempt.onCancel = () => --wanted === 0 && cancel();
-    };
-    const unary = {
-      ...last.unary,
-      request,
-      bytes: method.requestSerialize(request),
-      signal: undefined,
-      onStart,
-    };
-    const sentAtMs = performance.now();
-    const result = connection.isReady ? await sendUnary(connection, unary) : unsent(connection);
-    for (const [at, { resolve }] of batch.entries()) {
-      if (result.kind === "failed") resolve(result);
-      else {
-        const response = { ...result.response, ttlsMs: result.response.ttlsMs.slice(at, at + 1) };
-        this.#sentAtMs.set(response, sentAtMs);
-        resolve({ ...result, response });
-      }
-    }
+    const options = { signal: abort.signal, timeoutMs: Number.POSITIVE_INFINITY };
+    await new CallAttempts(this.#parts, call, options, undefined).run().then(
+      (response) => {
+        const { sent = [], sentAtMs = 0 } = requests.get(response) ?? {};
+        for (const [at, { renewal }] of sent.entries())
+          renewal.onResult({ ttlMs: Number(response.ttlsMs[at] ?? 0), sentAtMs });
+      },
+      (error: QuorateError) => {
+        for (const { renewal } of members) renewal.onResult(error);
+      },
+    );
   }
 }
 
-function requestFor(leaseIds: bigint[]): KeepAliveRequest {
-  return { $typeName: "quorate.v1.KeepAliveRequest", leaseIds };
+function requestFor(members: readonly Member[]): KeepAliveRequest {
+  return { $typeName: "quorate.v1.KeepAliveRequest", leaseIds: members.map(({ id }) => id) };
 }
 
-function unsent({ endpoint }: Connection): UnaryAttempt<KeepAliveResponse> {
-  return { kind: "failed", failure: { error: closedError(endpoint), fromServer: false } };
+/** A batch is as urgent as its most urgent lease. */
+function traitsOf(members: ReadonlySet<Member>): RenewalTraits {
+  const renewals = [...members].map(({ renewal }) => renewal);
+  return {
+    hedgeDelayMs: Math.min(...renewals.map(({ hedgeDelayMs }) => hedgeDelayMs)),
+    isLasting: renewals.some(({ isLasting }) => isLasting),
+    onError: (error) => {
+      for (const { renewal } of members) renewal.onError(error);
+    },
+  };
 }

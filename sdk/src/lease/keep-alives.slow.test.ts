@@ -113,6 +113,22 @@ describe("a keepalive", () => {
     expect(node.keepAlives.length).toBeLessThanOrEqual(3);
   });
 
+  it("runs only a few calls while its node is slow, however many leases are due", async () => {
+    const node = await startNode();
+    node.onOperation = () => ({ kind: "ignore" });
+    const sent = keepAlives([node.endpoint]);
+    const renewals = [];
+    for (let count = 0; count < 30; count++) {
+      renewals.push(
+        sent.renew(Number(node.store.createSession(9_000n)), { timeoutMs: 60_000, hedgeDelayMs: 2_000 }),
+      );
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    }
+    expect(node.keepAlives.length).toBeLessThanOrEqual(8);
+    node.onOperation = () => ({ kind: "serve" });
+    expect((await Promise.all(renewals)).map(({ ttlMs }) => ttlMs)).toEqual(Array(30).fill(9_000));
+  });
+
   it("a keepalive finds the only working node among hung, rejecting and unreachable ones", async () => {
     const store = new FakeStore();
     const [refusing, serving, gone] = [

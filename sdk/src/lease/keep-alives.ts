@@ -68,7 +68,7 @@ export class KeepAlives implements Renewer {
         pacing: this.#pool.pacing,
         backoff: this.#backoff,
         onStream: this.#stream && (() => new Promise((done) => this.#batches.add({ id, resolve: done }))),
-        byCall: (traits, signal) => this.#calls.renew(id, traits, signal),
+        byCall: (renewal) => this.#calls.renew(id, renewal),
         settled: (result) => {
           this.#underWay.delete(renewing);
           if (result instanceof Error) reject(result);

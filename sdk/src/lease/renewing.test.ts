@@ -18,7 +18,10 @@ async function renewingSession() {
         pacing: new FleetPacing(),
         backoff: { baseMs: 20, maxMs: 1_000 },
         onStream: () => new Promise((fail) => attempts.push({ endpoint: session.endpoint, fail })),
-        byCall: () => new Promise((_, fail) => attempts.push({ endpoint: "any node", fail })),
+        byCall: ({ onResult }) => {
+          attempts.push({ endpoint: "any node", fail: onResult });
+          return () => undefined;
+        },
         settled: (result) => (result instanceof Error ? reject(result) : resolve(result)),
       });
       session.resume = () => renewing.resume();

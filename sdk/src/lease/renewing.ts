@@ -1,4 +1,3 @@
-import type { RenewalTraits } from "../calls/call-attempts.js";
 import type { FleetPacing } from "../endpoints/fleet-pacing.js";
 import { mayBeForeign } from "../endpoints/rejections.js";
 import { duration } from "../errors/duration.js";
@@ -8,7 +7,7 @@ import { Cancelled, HistoryChanged, type QuorateError } from "../errors/quorate-
 import { onceAborted } from "../process/abort-listeners.js";
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import { Deadline } from "../process/deadline.js";
-import { LightAbortController } from "../process/light-abort-controller.js";
+import type { CalledRenewal } from "./keep-alive-calls.js";
 import type { Renewal, RenewOptions } from "./renewer.js";
 
 /** Errors that every node of the lease's cluster would return. */
@@ -23,7 +22,8 @@ interface RenewingOptions {
   readonly backoff: BackoffOptions;
   /** Undefined for a client without a session. */
   readonly onStream: (() => Promise<StreamRenewal>) | undefined;
-  readonly byCall: (traits: RenewalTraits, signal: AbortSignal) => Promise<Renewal>;
+  /** Returns a function that cancels the call. */
+  readonly byCall: (renewal: CalledRenewal) => () => void;
   /** Called once, when the renewal succeeds or fails. */
   readonly settled: (result: Renewal | QuorateError) => void;
 }
@@ -41,7 +41,7 @@ export class Renewing {
   /** Starts the call. */
   #hedge: NodeJS.Timeout | undefined;
   /** Defined once the call has started. */
-  #callAbort: AbortController | undefined;
+  #cancelCall: (() => void) | undefined;
   /** The next attempt on the session's stream. */
   #retry: NodeJS.Timeout | undefined;
   #streamAttempts = 0;
@@ -106,17 +106,18 @@ export class Renewing {
   }
 
   #call(): void {
-    if (this.#callAbort !== undefined) return;
-    this.#callAbort = new LightAbortController();
     const { hedgeDelayMs, isLasting = false } = this.#limits;
-    const traits = { hedgeDelayMs, isLasting, onError: (error: QuorateError) => this.#failed(error) };
-    this.#options.byCall(traits, this.#callAbort.signal).then(
-      (renewal) => this.settle(renewal),
-      (error: QuorateError) =>
+    this.#cancelCall ??= this.#options.byCall({
+      hedgeDelayMs,
+      isLasting,
+      onError: (error) => this.#failed(error),
+      onResult: (result) =>
         this.settle(
-          error instanceof HistoryChanged ? { ttlMs: 0, sentAtMs: performance.now(), changed: error } : error,
+          result instanceof HistoryChanged
+            ? { ttlMs: 0, sentAtMs: performance.now(), changed: result }
+            : result,
         ),
-    );
+    });
   }
 
   #failed(error: QuorateError): void {
@@ -133,7 +134,7 @@ export class Renewing {
     clearTimeout(this.#hedge);
     clearTimeout(this.#retry);
     this.#deadline.cancel();
-    this.#callAbort?.abort();
+    this.#cancelCall?.();
     this.#forget?.();
     this.#options.settled(result);
   }
