@@ -9,6 +9,7 @@ import {
   Right as WireRight,
 } from "@quorate/proto";
 import type { UnaryRunner } from "../calls/unary-runner.js";
+import { traffic } from "../connection/traffic.js";
 import { Internal } from "../errors/quorate-error.js";
 import { wirePath } from "../kv/request.js";
 import type { CallOptions } from "../process/call-options.js";
@@ -37,7 +38,10 @@ export class AuthClient implements Auth {
 
   async whoAmI(...given: Parameters<Auth["whoAmI"]>): Promise<Identity> {
     const [options] = authCalls.whoAmI(...given);
-    const response = await this.#query(service.whoAmI, { $typeName: "quorate.v1.WhoAmIRequest" }, options);
+    const request = { $typeName: "quorate.v1.WhoAmIRequest" } as const;
+    // The SDK asks by itself when a watch has moved, which must not cost a handshake.
+    const call = { method: service.whoAmI, request, mutation: false, traffic: traffic.background };
+    const response = await this.#unary.call(call, options);
     const { enabled, user, roles, administrator } = response;
     return { enabled, user, roles, administrator };
   }

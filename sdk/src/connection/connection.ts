@@ -9,7 +9,7 @@ import { LightAbortController } from "../process/light-abort-controller.js";
 import type { AddressRanking } from "./address-ranking.js";
 import { Dial } from "./dial.js";
 import { pingFailure } from "./ping.js";
-import { conflicts, FEW_REQUESTS, type Traffic, traffic } from "./traffic.js";
+import { conflicts, FEW_REQUESTS, mayFlood, type Traffic, traffic } from "./traffic.js";
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
@@ -19,6 +19,8 @@ interface Check {
   readonly resolve: (error: QuorateError | undefined) => void;
   readonly stop: AbortController;
   sentAtMs: number;
+  /** Cancels a check that nobody waits for. */
+  timer?: NodeJS.Timeout;
 }
 
 /**
@@ -102,9 +104,13 @@ export class Connection {
 
   /** Whether a NAT may have forgotten the connection. */
   get isSilent(): boolean {
-    if (this.#checkedSinceMs === undefined) return false;
+    return this.#untilSilentMs <= 0;
+  }
+
+  get #untilSilentMs(): number {
+    if (this.#checkedSinceMs === undefined) return Number.POSITIVE_INFINITY;
     const limitMs = bounds.silenceTimeoutMs + this.#pool.pacing.reconnectWindowMs + 2 * this.roundTripMs;
-    return elapsedMs(this.#checkedSinceMs) >= limitMs;
+    return limitMs - elapsedMs(this.#checkedSinceMs);
   }
 
   get isDoubted(): boolean {
@@ -118,6 +124,11 @@ export class Connection {
 
   get isCongested(): boolean {
     return elapsedMs(this.#congestedAtMs) < bounds.redialMs;
+  }
+
+  /** Whether the connection is congested while it carries the application's watches. */
+  get isFlooded(): boolean {
+    return this.isCongested && [...this.#users.keys()].some(mayFlood);
   }
 
   /** Whether a node has spent a handshake on this connection, and the client has gained nothing so far. */
@@ -189,12 +200,22 @@ export class Connection {
       check.resolve(failure?.fromServer === false ? failure.error : undefined);
       if (this.#check !== check) return;
       if (isRepeat && failure === undefined) this.overtakenAtMs = performance.now();
-      this.cancelCheck();
+      this.#cancelCheck();
     });
     return check.result;
   }
 
-  cancelCheck(): void {
+  /** A ping keeps the process alive, so an unwanted one runs only until it has shown a silence. */
+  limitCheck(): void {
+    const check = this.#check;
+    if (check === undefined) return;
+    const leftMs = this.#checkedSinceMs === undefined ? 0 : Math.max(0, this.#untilSilentMs);
+    clearTimeout(check.timer);
+    check.timer = setTimeout(() => this.isUsed || this.#cancelCheck(), leftMs);
+  }
+
+  #cancelCheck(): void {
+    clearTimeout(this.#check?.timer);
     this.#check?.stop.abort();
     this.#check = undefined;
   }

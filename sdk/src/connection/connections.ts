@@ -7,7 +7,7 @@ import { AddressRanking } from "./address-ranking.js";
 import { Connection } from "./connection.js";
 import { DialBudget } from "./dial-budget.js";
 import { Spare } from "./spare.js";
-import type { Traffic } from "./traffic.js";
+import { mayFlood, type Traffic } from "./traffic.js";
 
 /** What a search for a node has tried already. */
 export interface Tried {
@@ -76,8 +76,7 @@ export class Connections {
 
   /** Whether `traffic` may use the connection. */
   admits(connection: Connection, traffic: Traffic): boolean {
-    const displacesCalls =
-      connection === this.#ofCalls && traffic.kind === "watches" && traffic.delays("calls");
+    const displacesCalls = connection === this.#ofCalls && this.isQuiet && mayFlood(traffic);
     return !displacesCalls && connection.admits(traffic);
   }
 
@@ -177,7 +176,7 @@ export class Connections {
 
   #dial(endpoint: string): Connection {
     const history = this.#historyOf(endpoint);
-    const connection = new Connection(this.pool, endpoint, history.ranking, () => this.#cancelChecksIfIdle());
+    const connection = new Connection(this.pool, endpoint, history.ranking, () => this.#limitChecksIfIdle());
     this.#open.add(connection);
     this.#budget.dialled(connection);
     connection.closed.addEventListener("abort", () => this.#open.delete(connection));
@@ -220,8 +219,8 @@ export class Connections {
     return true;
   }
 
-  #cancelChecksIfIdle(): void {
-    if (this.#isIdle) for (const each of this.#open) each.cancelCheck();
+  #limitChecksIfIdle(): void {
+    if (this.#isIdle) for (const each of this.#open) each.limitCheck();
   }
 
   #retireBroken(): void {

@@ -44,7 +44,7 @@ it("a failover needs no handshake, whichever node fails", async () => {
 });
 
 it.each([false, true])(
-  "a flood of events on a slow link costs no lock (after a failure: %s)",
+  "a flood of events on a slow link costs no lock or call (after a failure: %s)",
   async (hasFailed) => {
     const node = await startNode();
     const link = await FakeLink.to(node);
@@ -61,7 +61,7 @@ it.each([false, true])(
     }
     link.downloadBytesPerMs = 150;
     for (let count = 0; count < 20; count++) await writer.put("/data", Buffer.alloc(100_000));
-    if (!hasFailed) await client.get("/a", { timeoutMs: 2_000 });
+    await client.put("/a", "1", { timeoutMs: hasFailed ? 5_000 : 2_000 });
     await pause(8_000);
     expect(lock.signal.aborted).toBe(false);
   },
@@ -112,4 +112,26 @@ it("mutations succeed with a timeout of less than two round trips, once their co
   const client = await open(link.endpoint, { session: false, followLeader: false, requestTimeoutMs: 700 });
   for (let count = 0; count < 3; count++) await client.put("/a", "1").catch(() => undefined);
   await expect(client.put("/a", "1")).resolves.toHaveProperty("revision");
+});
+
+it("a call that times out during its check leaves a healthy connection in use", async () => {
+  const link = await FakeLink.to(await startNode(), 100);
+  const client = await open(link.endpoint, { session: false, followLeader: false });
+  for (let count = 0; count < 3; count++) {
+    await client.put("/a", "1", { timeoutMs: 100 }).catch(() => undefined);
+    await pause(1_500);
+  }
+  expect(link.connections).toBe(1);
+});
+
+it("a small call does not wait behind a session's download", async () => {
+  const node = await startNode();
+  await (await open(node)).put("/large", Buffer.alloc(900_000));
+  const link = await FakeLink.to(node);
+  const client = await open(link.endpoint, { followLeader: false });
+  link.downloadBytesPerMs = 150;
+  const download = client.get("/large", { timeoutMs: 60_000 });
+  await pause(200);
+  await client.members({ timeoutMs: 2_000 });
+  await download;
 });

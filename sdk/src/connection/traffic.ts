@@ -29,3 +29,8 @@ export function conflicts(a: Traffic, b: Traffic, isCongested: boolean): boolean
   if (a.kind === b.kind || a.kind === "background" || b.kind === "background") return false;
   return isCongested || a.delays(b.kind) || b.delays(a.kind);
 }
+
+/** Whether the traffic includes the application's watches, which never share a connection with calls. */
+export function mayFlood(user: Traffic): boolean {
+  return user.kind === "watches" && user.delays("calls");
+}

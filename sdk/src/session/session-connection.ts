@@ -52,7 +52,8 @@ export const reconnecting = new Set<SessionConnection>();
  * - `opening`: the session has never had a stream.
  * - `disconnected`: its stream has ended. A node's sessions lose their streams together, so the search starts
  *   after a random delay that grows with their number, unless the session is closing.
- * - `failing`: the stream fails its health check, a renewal is overdue, or the node is stopping.
+ * - `failing`: the stream fails its health check, a renewal is overdue, the node is stopping, or watches
+ *   flood the connection.
  * - `stalled`: the node has a quorum, but completes none of the stream's operations.
  * - `better`: another node is much nearer, or is the leader and about as near.
  *
@@ -74,7 +75,7 @@ export class SessionConnection {
   readonly #dialler: Dialler;
   readonly #rejections: Rejections;
   readonly #placement: SessionPlacement;
-  readonly #unsubscribe: () => void;
+  readonly #subscriptions: readonly (() => void)[];
   /** The latest stream, which may have ended. */
   #stream: SessionStream | undefined;
   #state: "open" | "closing" | "ended" = "open";
@@ -83,7 +84,7 @@ export class SessionConnection {
   #helloAbort = new LightAbortController();
   #pendingHellos = 0;
   #renewedAtMs = Number.NEGATIVE_INFINITY;
-  /** When the session leaves its node for lack of a renewal, and when because the node stops. */
+  /** When the session leaves its node for lack of a renewal, and when because of a stop or a flood. */
   #renewByMs = NEVER;
   #leaveByMs = NEVER;
   /** The earliest time for the next move to a better node. */
@@ -97,7 +98,10 @@ export class SessionConnection {
     this.#connections = connections;
     this.#rejections = new Rejections(pool, () => this.#reason !== "opening");
     this.#placement = new SessionPlacement(connections, followLeader);
-    this.#unsubscribe = pool.on("survey", () => this.update());
+    this.#subscriptions = [
+      pool.on("survey", () => this.update()),
+      pool.on("sharing", () => this.#leaveIfFlooded()),
+    ];
     this.#dialler = new Dialler(connections, {
       traffic: traffic.hellos,
       leaving: () => (this.#isConnected ? this.#stream?.connection : undefined),
@@ -190,7 +194,7 @@ export class SessionConnection {
   end(error?: QuorateError): void {
     this.#state = "ended";
     this.#timer?.cancel();
-    this.#unsubscribe();
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
     this.#stopSearch();
     if (error !== undefined) this.#owner.fail(error);
   }
@@ -203,6 +207,15 @@ export class SessionConnection {
     if (this.#rejections.isPersistentlyForeign) return error;
     const isStray = error.code === "HISTORY_CHANGED" && !this.#isHistoryLost(error);
     return isStray ? new Unavailable(error.message, { cause: error }) : error;
+  }
+
+  /** The events that the node has already sent would delay the session even after the watches have left. */
+  #leaveIfFlooded(): void {
+    const connection = this.#stream?.connection;
+    if (!this.#isConnected || !connection?.isFlooded) return;
+    connection.retire();
+    this.#leaveByMs = performance.now();
+    this.update();
   }
 
   #reasonAt(nowMs: number): SearchReason | undefined {

@@ -15,7 +15,7 @@ import { isSerializable } from "../calls/operation.js";
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
 import type { Connections } from "../connection/connections.js";
-import type { Traffic } from "../connection/traffic.js";
+import type { Traffic, TrafficKind } from "../connection/traffic.js";
 import { pageProgress } from "../endpoints/transfer-progress.js";
 import { duration } from "../errors/duration.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
@@ -106,12 +106,7 @@ export class SessionStream {
   /** Whether this stream creates the session rather than resumes it. */
   readonly #isNew: boolean;
   readonly #keepAlives = new StreamKeepAlives();
-  /** A renewal becomes a call only when this stream is busy or slow, so it needs another connection. */
-  readonly #traffic: Traffic = {
-    kind: "session",
-    delays: (other) =>
-      this.#settleHello === undefined && (other === "renewals" || this.#handlers.hasBacklog(this)),
-  };
+  readonly #traffic: Traffic = { kind: "session", delays: (other) => this.#delays(other) };
 
   private constructor(
     connection: Connection,
@@ -310,6 +305,15 @@ export class SessionStream {
   /** Ends the stream at once. */
   destroy(reason: QuorateError): void {
     this.#finish({ error: reason, fromServer: false });
+  }
+
+  #delays(other: TrafficKind): boolean {
+    if (this.#settleHello !== undefined) return false;
+    // A renewal becomes a call only when this stream is busy or slow.
+    if (other === "renewals") return true;
+    // Any response may be large, and unlike a watch, a call cannot move once that has become clear.
+    if (other === "calls") return this.#inFlight > this.#keepAlives.size;
+    return this.#handlers.hasBacklog(this);
   }
 
   #write(request: SessionRequest): void {

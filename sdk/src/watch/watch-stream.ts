@@ -101,10 +101,16 @@ export class WatchStream {
   #isDelayed = false;
   /** Cancels the pings of the current search. */
   #pingAbort = new LightAbortController();
-  /** During a failover, even the application's watches share a connection, so that they need no dial. */
+  /** Whether its connection has been congested since the client was last quiet. */
+  #hasFlooded = false;
+  /**
+   * During a failover, even the application's watches share a connection with the session, which can leave it
+   * if they flood. A mutation without a session could not.
+   */
   readonly #traffic: Traffic = {
     kind: "watches",
-    delays: () => this.#connections.isQuiet && this.#user.mayFlood,
+    delays: (other) =>
+      (other === "calls" || this.#connections.isQuiet || this.#hasFlooded) && this.#user.mayFlood,
   };
   /** Where the session was connected when this stream last tried to move to the leader. */
   #followed: SessionPlace;
@@ -132,6 +138,8 @@ export class WatchStream {
     pool.on("session", () => this.followLeader());
     pool.on("sharing", () => {
       const current = this.#current;
+      if (current?.connection.isCongested) this.#hasFlooded = true;
+      else if (connections.isQuiet) this.#hasFlooded = false;
       if (current === undefined || connections.admits(current.connection, this.#traffic)) return;
       // A session's brief backlog is no reason to move the watches of locks.
       if (!current.connection.isCongested && !user.mayFlood) return;
