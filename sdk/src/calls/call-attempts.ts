@@ -80,6 +80,8 @@ export interface BoundCallOptions extends CallOptions {
 export interface AttemptParts {
   readonly connections: Connections;
   readonly backoff: BackoffOptions;
+  /** Whether the caller has been closed. Its connections may stay open to end a session. */
+  readonly isClosed?: () => boolean;
   readonly order: () => EndpointOrder;
   /** Called with the endpoint that responded. */
   readonly served: (endpoint: string) => void;
@@ -187,7 +189,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   #isWanted(): boolean {
     if (this.#isOver || this.#isSending) return false;
     const { signal, timeoutMs } = this.#options;
-    if (this.#parts.connections.isClosed) this.#fail(new Closed("the client is closed"));
+    if (this.#parts.connections.isClosed || this.#parts.isClosed?.())
+      this.#fail(new Closed("the client is closed"));
     else if (signal?.aborted) this.#fail(new Cancelled(`${this.#name}: aborted`, { cause: signal.reason }));
     else if (this.#deadline.passed) {
       this.#dialler.reportSlow(0, Math.min(timeoutMs, bounds.redialMs));

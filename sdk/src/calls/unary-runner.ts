@@ -36,6 +36,7 @@ export class UnaryRunner implements OperationRunner {
   readonly #parts: AttemptParts;
   readonly #options: ClientOptions;
   readonly #streams = new Set<{ cancel(error: QuorateError): void }>();
+  #closed = false;
   /** The endpoint that responded last. */
   #preferred: string | undefined;
 
@@ -44,6 +45,7 @@ export class UnaryRunner implements OperationRunner {
     this.#parts = {
       connections,
       backoff: options.backoff,
+      isClosed: () => this.#closed,
       order: () => this.#order(),
       served: (endpoint) => {
         this.#preferred = endpoint;
@@ -63,8 +65,9 @@ export class UnaryRunner implements OperationRunner {
     };
   }
 
-  /** Ends the streaming calls. The others end with the client's connections. */
+  /** Rejects new calls, and ends the streaming ones. The others end with the client's connections. */
   close(): void {
+    this.#closed = true;
     for (const stream of this.#streams) stream.cancel(new Closed("the client is closed"));
   }
 

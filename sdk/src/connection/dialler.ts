@@ -1,4 +1,5 @@
 import { bounds } from "../bounds.js";
+import { downloadProgress } from "../endpoints/transfer-progress.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 import { Deadline } from "../process/deadline.js";
 import { after, type LongTimer } from "../process/long-timer.js";
@@ -157,7 +158,12 @@ export class Dialler {
       if (attempt.step === "connection") void attempt.connection.check();
       if (attempt.step === "connection" || !isDue) continue;
       attempt.checkedAtMs = nowMs;
-      void attempt.connection.check().then((error) => error ?? this.#repeatIfLost(attempt));
+      const hasProgressed = downloadProgress(attempt.connection.channel);
+      void attempt.connection.check().then((error) => {
+        // A second copy of a large read would only slow the first.
+        const isDownloading = attempt.step === "request" && hasProgressed();
+        if (error === undefined && !isDownloading) this.#repeatIfLost(attempt);
+      });
     }
   }
 

@@ -25,10 +25,10 @@ export type LeaseThreadMessage = "clock" | "ready";
 /** The data passed to the worker thread at startup. */
 export interface LeaseThreadData extends LeaseThreadUpdate, ClockReading {
   readonly memory: SharedArrayBuffer;
-  /** The id of the session. */
   /** The endpoints that the application configured, and whether the client also uses the members'. */
   readonly given: readonly string[];
   readonly learns: boolean;
+  /** The id of the session. */
   readonly leaseId: number;
   readonly secret: string;
   readonly ttlMs: number;
