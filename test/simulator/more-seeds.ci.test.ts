@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { judgeSeeds, simulated } from "./run/judged-seeds.js";
+import { judgeEach, judgeSeeds, simulated } from "./run/judged-seeds.js";
 
 /** Continues after the seeds of `first-seeds.ci.test.ts`. */
 const FIRST = 5;
 const SEEDS = 36;
-/** Three of these seeds have a fleet. */
-const OUTAGES = { first: 19, seeds: 7 };
+/** Two of these seeds have a large fleet, and one has slow handshakes. */
+const OUTAGE_SEEDS = [19, 22, 25, 28, 29, 34, 36, 43];
 const TIMEOUT_MS = 900_000;
 
 it(`${SEEDS} more seeds violate no invariant`, { timeout: TIMEOUT_MS }, async () => {
@@ -14,8 +14,6 @@ it(`${SEEDS} more seeds violate no invariant`, { timeout: TIMEOUT_MS }, async ()
 });
 
 it("clients recover from each kind of outage in the promised time", { timeout: TIMEOUT_MS }, async () => {
-  const judgement = await simulated((pool) =>
-    judgeSeeds(pool, OUTAGES.first, OUTAGES.seeds, { theme: "outages" }),
-  );
-  expect(judgement).toMatchObject({ violations: [], unjudgedOutages: [], runs: OUTAGES.seeds });
+  const judgement = await simulated((pool) => judgeEach(pool, OUTAGE_SEEDS, { theme: "outages" }));
+  expect(judgement).toMatchObject({ violations: [], unjudgedOutages: [], runs: OUTAGE_SEEDS.length });
 });

@@ -2,6 +2,7 @@ import type { StateChange } from "@quorate/sdk";
 import type { HardState, LogEntry, LogPosition, Role } from "../../server/src/raft/index.js";
 import type { Applied, Command, StateMachine } from "../../server/src/state-machine/index.js";
 import type { Addition, ProbePlan } from "./workload/probe-plan.js";
+import type { Dial } from "./world/footprint.js";
 
 /** The members that take part in the consensus, as seen by one node. */
 export interface Membership {
@@ -374,8 +375,14 @@ export type ClientEvent =
       readonly what: "lease" | "watch";
       readonly timeoutMs: number;
     })
-  /** The probe's activities have ended. `dialsMs` are the times of its dials. */
-  | (OfProbe & { readonly kind: "probeStopped"; readonly dialsMs: readonly number[] })
+  /** The probe's activities have ended. */
+  | (OfProbe & { readonly kind: "probeStopped" })
+  /** All dials of a probe, or of a client of the fleet, which has no plan. */
+  | (AtClient & {
+      readonly kind: "dialled";
+      readonly dials: readonly Dial[];
+      readonly plan: ProbePlan | undefined;
+    })
   /** The timers, dials and connections that the probe's client has left `after` its last call or `close`. */
   | (OfProbe & { readonly kind: "probeLeft"; readonly after: string; readonly handles: readonly string[] })
   /** A watch with progress marks was opened. It ends when no node has served it for `unservedMs`. */

@@ -34,6 +34,7 @@ const replacedFiles: ReadonlyMap<string, string> = new Map([
   [join(root, "server/src/api/console/console.ts"), inSimulator("network/console-stub.ts")],
   [join(root, "server/src/api/grpc/direct-writes.ts"), inSimulator("network/grpc/direct-writes.ts")],
   [join(root, "sdk/src/endpoints/name-resolver.ts"), inSimulator("network/client-names.ts")],
+  [join(root, "sdk/src/endpoints/dials.ts"), inSimulator("network/client-socket.ts")],
   version,
 ]);
 

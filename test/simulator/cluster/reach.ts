@@ -1,4 +1,5 @@
 import type { Network } from "../network/network.js";
+import type { Readiness } from "../network/proxy.js";
 import type { SimulationOptions } from "../run/options.js";
 import type { Process } from "../world/process.js";
 import type { World } from "../world/world.js";
@@ -80,6 +81,7 @@ export class Reach {
       (node) =>
         leader !== undefined &&
         node.view?.leader === view?.id &&
+        !this.#network.lagging.has(node.name) &&
         this.#network.isIntact(node.name, leader.name) &&
         this.#network.isUnfiltered(client.host, node.name),
     );
@@ -109,10 +111,11 @@ export class Reach {
     return this.#since(this.#cutOff, client.host, isLost ? client.host : undefined);
   }
 
-  /** Whether the node would pass a health check from this host. */
-  isReady(host: string, node: SimulatedNode): boolean {
+  /** Whether the node would pass a health check from this host, and whether it deserves to. */
+  readiness(host: string, node: SimulatedNode): Readiness {
     const hasLeader = (node.view?.leader ?? 0) !== 0 && this.#mayBeMajority(this.#component([node]));
-    return hasLeader && this.#isHealthy(node) && this.#sees(host, node.name);
+    if (!hasLeader || !this.#isHealthy(node) || !this.#sees(host, node.name)) return "unready";
+    return this.#network.lagging.has(node.name) ? "lagging" : "ready";
   }
 
   #since(known: Map<string, Since>, host: string, key: string | undefined): number | undefined {

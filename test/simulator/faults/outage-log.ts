@@ -8,6 +8,8 @@ export const outageKinds = [
   "frozen",
   "killed",
   "noQuorum",
+  "restart",
+  "laggingFollower",
 ] as const;
 
 export type OutageKind = (typeof outageKinds)[number];

@@ -1,4 +1,6 @@
 import type { SimulatedNode } from "../cluster/simulated-node.js";
+import { stormMs } from "../run/outage-theme.js";
+import { lagFor } from "./lag.js";
 import { between } from "./links.js";
 import type { OutageKind } from "./outage-log.js";
 import { pauseFor } from "./processes.js";
@@ -11,6 +13,8 @@ import type { Scene } from "./scene.js";
 const OUTAGES_MS = [6_000, 16_000] as const;
 /** Milliseconds between outages, in which the nodes catch up and the sessions return to the leader. */
 const REST_MS = 4_000;
+/** Where handshakes are slow, this share of outages is a restart, after which every client needs one. */
+const STORM_RESTART_SHARE = 0.4;
 
 /** When the next outage of each run may begin. */
 const freeAtMs = new WeakMap<object, number>();
@@ -50,10 +54,16 @@ const outages: Readonly<Record<OutageKind, (outage: Outage) => void>> = {
   noQuorum: (outage) => {
     for (const [i, node] of allOf(outage).entries()) separate(outage, [node], allOf(outage).slice(0, i));
   },
+  restart: ({ scene: { cluster }, durationMs }) => {
+    for (const node of cluster.live) cluster.killForAWhile(node, false, durationMs);
+  },
+  laggingFollower: ({ scene, zone, durationMs }) => {
+    for (const { name } of zone) lagFor(scene, name, durationMs);
+  },
 };
 
 /** The outages in which no client can be served. The promised time starts when they end. */
-const total: ReadonlySet<string> = new Set<OutageKind>(["darkCluster", "noQuorum"]);
+const total: ReadonlySet<string> = new Set<OutageKind>(["darkCluster", "noQuorum", "restart"]);
 
 /** Starts a fault that lasts for several seconds and usually hits the leader, unless one is active. */
 export function outage(scene: Scene): boolean {
@@ -62,13 +72,15 @@ export function outage(scene: Scene): boolean {
   if (leader === undefined || world.nowMs < (freeAtMs.get(network) ?? REST_MS)) return false;
   const durationMs = random.pick(OUTAGES_MS);
   const followers = random.shuffled(live.filter((node) => node !== leader));
-  const nodes = random.chance(0.7) ? [leader, ...followers] : [...followers, leader];
+  const isStorm = stormMs(scene.options) > 0 && random.chance(STORM_RESTART_SHARE);
+  const [name, start] = isStorm ? ["restart", outages.restart] : random.pick(Object.entries(outages));
+  const nodes =
+    name !== "laggingFollower" && random.chance(0.7) ? [leader, ...followers] : [...followers, leader];
   const size = random.integer(1, Math.max(1, Math.floor((nodes.length - 1) / 2)));
-  const [name, start] = random.pick(Object.entries(outages));
   const zone = nodes.slice(0, size);
   world.trace.note(world.nowMs, "nemesis", "outage", () => `${name} ${namesOf(zone)} ${durationMs} ms`);
   const hit = total.has(name) || name === "forgetfulNat" ? nodes : zone;
-  const untilMs = world.nowMs + durationMs + (total.has(name) ? REST_MS : 0);
+  const untilMs = world.nowMs + durationMs + (total.has(name) ? REST_MS + stormMs(scene.options) : 0);
   freeAtMs.set(network, untilMs + REST_MS);
   scene.outageLog.began({ kind: name, nodes: namesOf(hit), hitsLeader: hit.includes(leader), untilMs });
   const clients = scene.clients().map(({ host }) => host);

@@ -61,7 +61,8 @@ export class HistoryRun {
     this.#random = new Random(options.seed);
     this.#mixed = this.#random.chance(0.3);
     const { latencyMs, jitterMs, encoding } = options;
-    this.#network = new Network(this.#world, this.#random.fork(1), { baseMs: latencyMs, jitterMs, encoding });
+    const links = { baseMs: latencyMs, jitterMs, encoding, handshakeMs: options.handshakeMs };
+    this.#network = new Network(this.#world, this.#random.fork(1), links);
     setCurrentWorld(this.#world);
     setCurrentNetwork(this.#network);
     this.#cluster = this.#form(1);
@@ -114,12 +115,12 @@ export class HistoryRun {
     return process.footprint;
   }
 
-  #checkDials({ dialsMs }: Footprint): void {
+  #checkDials(footprint: Footprint): void {
     this.#hasAccidents = false;
     this.#runFor(IDLE_DIALS.afterMs);
-    const before = dialsMs.length;
+    const before = footprint.dials.length;
     this.#runFor(IDLE_DIALS.windowMs);
-    const dials = dialsMs.length - before;
+    const dials = footprint.dials.length - before;
     const dialsMax = this.#options.nodes * (1 + IDLE_DIALS.windowMs / IDLE_DIALS.intervalMs);
     if (dials > dialsMax)
       violated("CLIENT", "an idle client of a replaced cluster dials too often", { dials, dialsMax });

@@ -34,13 +34,13 @@ it.each(["lease", "watch"])("rejects the timeout of a %s only if its client coul
   expect([lostAt(3_000), lostAt(8_000)]).toEqual([undefined, "CLIENT"]);
 });
 
-it("limits the rate of dials, and allows no leftovers", () => {
-  const dialling = (everyMs) =>
-    started({ session: false }).tell({
-      kind: "probeStopped",
-      dialsMs: Array.from({ length: 200 }, (_, i) => i * everyMs),
-    });
-  expect([dialling(50), dialling(25)]).toEqual([undefined, "CLIENT"]);
+it("judges a lease from the fault, even if the proxy has not reacted", () => {
+  const { tell, poll } = started({ path: "balancer" });
+  tell({ kind: "probeTimedOut", what: "lease", timeoutMs: 10_000 });
+  expect(violationOf(() => poll(8_000, { ledSinceMs: 1_000 }))).toBe("CLIENT");
+});
+
+it("allows no leftovers", () => {
   expect(started().tell({ kind: "probeLeft", after: "close", handles: ["timer"] })).toBe("CLIENT");
 });
 

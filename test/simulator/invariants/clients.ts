@@ -1,11 +1,10 @@
 import { hasSharedAddress } from "../network/paths.js";
 import type { ClientEvent } from "../observation.js";
 import { type Activity, additionOf, type ProbePlan } from "../workload/probe-plan.js";
+import { checkDials } from "./dials.js";
 import { type ClientStatus, hostOf, type ProgressBounds, servableSinceMs } from "./progress.js";
 import { violated } from "./violation.js";
 
-/** The promise in docs/guarantees.md for each kind of a client's traffic: a burst, and then a rate. */
-const DIALS = { burst: 8, perSecond: 20, windowMs: 2_000 };
 /** The share of its TTL within which a lease is renewed once its client can be served. */
 const RENEWAL_SHARE = 0.6;
 
@@ -25,7 +24,7 @@ export function pairCounter(path: string, activity: string): string {
 
 /**
  * CLIENT: a session that cannot have been renewed for its TTL is not reported as connected. No lease or watch
- * times out while its client can be served. A client dials at a limited rate. Without a session, it does not
+ * times out while its client can be served. Without a session, a client does not
  * keep its process alive after its last call; once it is closed, it has no timer, dial or connection.
  */
 export class ClientPromises {
@@ -53,7 +52,9 @@ export class ClientPromises {
         return;
       case "probeStopped":
         this.#probes.delete(event.probe);
-        if (probe !== undefined) checkDials(probe.plan, event.dialsMs);
+        return;
+      case "dialled":
+        checkDials(event);
         return;
       case "probeLeft":
         if (event.handles.length > 0)
@@ -83,13 +84,16 @@ export class ClientPromises {
       const isBalanced = hasSharedAddress(plan.path);
       const servableMs = nowMs - (servableSinceMs(status, isBalanced) ?? nowMs);
       for (const { what, timeoutMs } of timeouts.splice(0)) {
-        const withinMs =
-          what === "lease" ? RENEWAL_SHARE * timeoutMs : this.#bounds.waitMs(status, { isBalanced });
-        if (withinMs < Math.min(servableMs, timeoutMs))
+        // A lease cannot wait for a proxy's health checks, so its time counts from the fault.
+        const [withinMs, hadMs] =
+          what === "lease"
+            ? [RENEWAL_SHARE * timeoutMs + this.#bounds.stormMs, nowMs - (status.ledSinceMs ?? nowMs)]
+            : [this.#bounds.waitMs(status, { isBalanced }), servableMs];
+        if (withinMs < Math.min(hadMs, timeoutMs))
           violated("CLIENT", `a ${what} times out although its client can be served`, {
             id,
             plan,
-            servableMs,
+            hadMs,
           });
       }
       if (probe.startedMs >= status.faultMs) continue;
@@ -99,19 +103,4 @@ export class ClientPromises {
     }
     return judged;
   }
-}
-
-function checkDials(plan: ProbePlan, dialsMs: readonly number[]): void {
-  const has = (...wanted: Activity[]): boolean => wanted.some((each) => plan.activities.includes(each));
-  // Calls, keepalives, the session and watches have separate connections.
-  const kinds = [true, plan.session || has("lease"), plan.session, has("watch", "heldLock", "waitingLock")];
-  const dialsMax = kinds.filter(Boolean).length * (DIALS.burst + (DIALS.perSecond * DIALS.windowMs) / 1_000);
-  const excess = dialsMs.find(
-    (atMs, i) => atMs - (dialsMs[i - dialsMax - 1] ?? -DIALS.windowMs) < DIALS.windowMs,
-  );
-  if (excess !== undefined)
-    violated("CLIENT", `a client dials more than ${dialsMax} times in ${DIALS.windowMs} ms`, {
-      plan,
-      excess,
-    });
 }

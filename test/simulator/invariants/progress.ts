@@ -44,12 +44,20 @@ export interface Clocks {
   /** One-way latency of a link, and mean of the random delay added to it. */
   readonly latencyMs: number;
   readonly jitterMs: number;
+  /** The time that nodes with slow handshakes need to accept all clients again. */
+  readonly stormMs?: number;
 }
 
 /**
  * Upper bounds on recovery times after the cause of a delay is removed, in milliseconds of simulation time.
  */
-export function progressBounds({ electionTimeoutMs, clockDriftMax, latencyMs, jitterMs }: Clocks) {
+export function progressBounds({
+  electionTimeoutMs,
+  clockDriftMax,
+  latencyMs,
+  jitterMs,
+  stormMs = 0,
+}: Clocks) {
   const slowest = 1 / (1 - clockDriftMax);
   // An old leader steps down within two timeouts, and the others elect the next.
   const electedMs = (2 + SPLITS * LONGEST_TIMEOUT) * electionTimeoutMs * slowest + PEER_REDIAL_MS;
@@ -64,17 +72,18 @@ export function progressBounds({ electionTimeoutMs, clockDriftMax, latencyMs, ji
     waitMs(status: ClientStatus, { isBalanced, addition }: Omit<WaitTerms, "sinceMs"> = {}): number {
       const addedMs = (isBalanced ? ADDED_MS.balanced : 0) + (addition ? ADDED_MS[addition] : 0);
       const sessions = addition === "holder" || addition === "move" ? status.fleetSessions : status.sessions;
-      return (PROMISED_MS + addedMs) * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs;
+      return (PROMISED_MS + addedMs) * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs + stormMs;
     },
     /** Time until a client reports that a session without renewals may have expired. */
     lapsedMs: (ttlMs: number): number => ttlMs * slowest + DELIVERY_MS,
+    stormMs,
     deliveryMs: DELIVERY_MS + linksMs,
     /** Time until a workload that can reach a majority gets a response, including an election. */
-    progressMs: electedMs + GIVE_UP_MS * slowest,
+    progressMs: electedMs + GIVE_UP_MS * slowest + stormMs,
     /** Time until a node that cannot reach a majority cancels its watches. */
     watchesEndMs: noticedMs,
     /** Time until a watch receives an event or progress mark, if its client can reach a majority. */
-    heardMs: electedMs + (PROMISED_MS + MARK_MS) * slowest,
+    heardMs: electedMs + (PROMISED_MS + MARK_MS) * slowest + stormMs,
     /** Time until a watch fails if no node can serve it, given its configured timeout `unservedMs`. */
     endedMs: (unservedMs: number): number => noticedMs + unservedMs * slowest,
   };

@@ -1,5 +1,18 @@
-// Replaces the SDK's name resolver: the simulated network resolves names itself.
+import { currentProcess } from "../world/world.js";
+import { currentNetwork } from "./ambient.js";
+import { NAME_OF_ALL_NODES } from "./paths.js";
 
-export const targetOf = (endpoint: string): string => endpoint;
-export const isUnresolved = (): boolean => false;
+// Replaces the SDK's name resolver. The simulated network routes by host name, so those serve as addresses.
+
+export function resolveEndpoint(
+  endpoint: string,
+  listener: (addresses: readonly string[]) => void,
+): () => void {
+  const proxy =
+    endpoint === NAME_OF_ALL_NODES ? currentNetwork().proxyOf?.(currentProcess().host) : undefined;
+  listener(proxy?.nodes ?? [endpoint]);
+  return () => undefined;
+}
+
+export const targetOf = (address: string): string => address;
 export function prefetchNames(): void {}

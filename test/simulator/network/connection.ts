@@ -26,9 +26,11 @@ interface Segment {
 interface Side {
   readonly process: Process;
   /** Undefined for a side that sends no HTTP/2 pings. */
-  readonly keepalive: Keepalive | undefined;
+  keepalive: Keepalive | undefined;
   handler: ConnectionHandler | undefined;
   open: boolean;
+  /** The number of segments that have arrived. */
+  received: number;
   /** When transmission of all queued bytes completes. */
   sentMs: number;
   /** Arrival time of the last segment sent: later ones must not overtake it. */
@@ -68,6 +70,7 @@ export class Connection {
       keepalive,
       handler: undefined,
       open: true,
+      received: 0,
       sentMs: 0,
       lastArrivalMs: 0,
       held: [],
@@ -111,6 +114,18 @@ export class Connection {
 
   handle(process: Process, handler: ConnectionHandler): void {
     this.#sideOf(process).handler = handler;
+  }
+
+  receivedBy(process: Process): number {
+    return this.#sideOf(process).received;
+  }
+
+  /** Starts the pings of a side that has completed its handshake. */
+  startPings(process: Process, keepalive: Keepalive): void {
+    const side = this.#sideOf(process);
+    side.keepalive = keepalive;
+    this.#stallCheck = false;
+    if (this.#silent(side)) this.stalled();
   }
 
   #sideOf(process: Process): Side {
@@ -212,7 +227,9 @@ export class Connection {
   #arrive(side: Side, segment: Segment, atMs: number): void {
     const to = this.#otherOf(side.process);
     const deliver = (): void => {
-      if (to.open) segment.deliver();
+      if (!to.open) return;
+      to.received += 1;
+      segment.deliver();
     };
     this.#network.world.at(atMs, to.process, segment.label, deliver, segment.detail, this);
   }

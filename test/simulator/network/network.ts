@@ -3,6 +3,7 @@ import type { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
 import type { World } from "../world/world.js";
 import { Connection, type Keepalive } from "./connection.js";
+import { Handshakes } from "./handshakes.js";
 import { Names } from "./names.js";
 import type { ClientProxy } from "./proxy.js";
 import { Replays } from "./replays.js";
@@ -54,12 +55,11 @@ export type Direction = "there" | "back";
 /** One direction of all present and future connections that one host dials to another. */
 export type Lane = readonly [dialer: string, acceptor: string, direction: Direction];
 
-type Route = (
-  client: Process,
-  address: string,
-  keepalive: Keepalive,
-  done: (connection: Connection | undefined, problem: string) => void,
-) => void;
+/** Receives a new connection, or the reason why there is none. */
+export type Dialled = (connection: Connection | undefined, problem: string) => void;
+
+/** Calls `accepted` before `done` if a proxy completes the TCP handshake before it has reached a node. */
+type Route = (client: Process, address: string, done: Dialled, accepted: () => void) => void;
 
 /** Timeout for dialing an unresponsive host. Matches gRPC's. */
 const CONNECT_TIMEOUT_MS = 20_000;
@@ -116,8 +116,11 @@ export class Network {
   proxyOf: ((host: string) => ClientProxy) | undefined;
   /** For the clients that have one, the function that opens their gRPC connections in place of `dial`. */
   readonly routes = new WeakMap<Process, Route>();
+  readonly handshakes: Handshakes;
   readonly replays: Replays;
   readonly slowReaders = new SlowReaders();
+  /** The nodes that learn of no new commits. */
+  readonly lagging = new Set<string>();
   messages = 0;
   framesRead = 0;
   lost = 0;
@@ -131,6 +134,7 @@ export class Network {
       readonly baseMs: number;
       readonly jitterMs: number;
       readonly encoding: boolean;
+      readonly handshakeMs?: number;
       readonly largeEntryMs?: number;
       readonly grpcOnlyProxy?: boolean;
       readonly staleNamesMs?: number;
@@ -138,6 +142,7 @@ export class Network {
   ) {
     this.world = world;
     this.random = random;
+    this.handshakes = new Handshakes(options.handshakeMs ?? 0);
     this.replays = new Replays(world, this);
     this.names = options.staleNamesMs ? new Names(world, random, options.staleNamesMs) : undefined;
     this.#baseMs = options.baseMs;
@@ -339,6 +344,7 @@ export class Network {
   heal(): void {
     this.messageFaults = noFaults;
     this.slowReaders.heal();
+    this.lagging.clear();
     this.names?.heal();
     this.widen();
     const links = [...this.#links.values()].flatMap((row) => [...row.values()]);
@@ -374,12 +380,7 @@ export class Network {
    * Opens a connection. `done` runs in the client's process, and receives no connection if the attempt is
    * refused or times out.
    */
-  dial(
-    client: Process,
-    target: string,
-    keepalive: Keepalive | undefined,
-    done: (connection: Connection | undefined, problem: string) => void,
-  ): void {
+  dial(client: Process, target: string, keepalive: Keepalive | undefined, done: Dialled): void {
     const { world } = this;
     const address = this.names?.route(target) ?? target;
     const host = hostOf(address);

@@ -1,31 +1,50 @@
 import { status as grpcStatus, Metadata } from "@grpc/grpc-js";
 import { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
-import { currentProcess } from "../world/world.js";
-import { Connection, type Keepalive } from "./connection.js";
+import { Connection } from "./connection.js";
 import type { RemoteClientCall, RemoteServerCall } from "./grpc/frames.js";
 import { acceptCall, acceptCallsOn } from "./grpc/server.js";
-import type { Network } from "./network.js";
-import { type Path, SHARED_ADDRESS } from "./paths.js";
+import type { Dialled, Network } from "./network.js";
+import { type Path, SHARED_ADDRESSES } from "./paths.js";
 
-/** HAProxy's health checks: their interval in milliseconds, and how many in a row change a node's status. */
-const CHECKS = { intervalMs: 1_000, fall: 3, rise: 2 };
+/**
+ * The health checks: their interval in milliseconds, and how many in a row change a node's status. A proxy
+ * drops a node as fast as HAProxy, or as slowly as the chart's readiness probe.
+ */
+const CHECKS = { intervalMs: 1_000, falls: [3, 8], rise: 2 };
+/**
+ * How a client is sent to failed nodes that the proxy has not dropped yet: often, since they have the fewest
+ * connections, but no more times in a row than round robin over five nodes would.
+ */
+const MISSES = { chance: 0.7, inRowMax: 2 };
+/** Milliseconds in which the proxy accepts or refuses a TCP connection. */
+const ACCEPT_MS = 0.2;
 
-type Dialled = (connection: Connection | undefined, problem: string) => void;
+/** A node that lags passes its health checks, but cannot serve. */
+export type Readiness = "ready" | "lagging" | "unready";
 
 /** The proxy of one client host. It runs on that host, so the host's network faults affect it too. */
 export class ClientProxy {
   readonly #network: Network;
   readonly #process: Process;
-  /** Returns the client address of each node, and whether the node would pass a health check now. */
-  readonly #readiness: () => ReadonlyMap<string, boolean>;
+  /** Returns the client address of each node, and its current state. */
+  readonly #readiness: () => ReadonlyMap<string, Readiness>;
+  readonly #fall: number;
   /** For each node, whether it gets new traffic, and how many checks in a row have contradicted that. */
   readonly #statuses = new Map<string, { isUp: boolean; contradictions: number }>();
+  /** How many times in a row each client was sent to a failed node. */
+  readonly #misses = new WeakMap<Process, number>();
   #correctSinceMs: number | undefined;
 
-  constructor(network: Network, host: string, random: Random, readiness: () => ReadonlyMap<string, boolean>) {
+  constructor(
+    network: Network,
+    host: string,
+    random: Random,
+    readiness: () => ReadonlyMap<string, Readiness>,
+  ) {
     this.#network = network;
     this.#readiness = readiness;
+    this.#fall = random.pick(CHECKS.falls);
     this.#process = new Process(host, random, network.world.nowMs, (error) => {
       throw error;
     });
@@ -36,55 +55,66 @@ export class ClientProxy {
   correctSinceMs(): number | undefined {
     const readiness = this.#readiness();
     const chosen = this.#choices;
-    const isCorrect = chosen.length > 0 && chosen.every((address) => readiness.get(address));
+    const isCorrect = chosen.length > 0 && chosen.every((address) => readiness.get(address) === "ready");
     this.#correctSinceMs = isCorrect ? (this.#correctSinceMs ?? this.#network.world.nowMs) : undefined;
     return this.#correctSinceMs;
   }
 
-  /** Opens a client's HTTP/2 connection. `done` runs in its process once the peer's settings have arrived. */
-  dial(path: Path, client: Process, address: string, keepalive: Keepalive, done: Dialled): void {
+  /** The client addresses of all nodes. */
+  get nodes(): string[] {
+    return [...this.#statuses.keys()];
+  }
+
+  /** Opens a client's TCP connection. `done` and `accepted` run in its process. */
+  dial(path: Path, client: Process, address: string, done: Dialled, accepted: () => void): void {
     const network = this.#network;
-    const greet: Dialled = (connection, problem) => {
-      if (connection === undefined) return done(undefined, problem);
-      connection.handle(client, { broken: (reason) => done(undefined, reason) });
-      connection.send(client, "preface", () =>
-        connection.send(currentProcess(), "settings", () => done(connection, "")),
-      );
-    };
-    const isShared = address === SHARED_ADDRESS;
-    const choose = (): string | undefined => (isShared ? this.#choose() : address);
+    const answer = (label: string, run: () => void): void =>
+      void network.world.after(ACCEPT_MS, client, label, run);
+    const isShared = SHARED_ADDRESSES.includes(address);
+    const choose = (): string | undefined => (isShared ? this.#choose(client) : address);
     if (path === "proxyPorts" || (path === "proxy" && isShared)) {
-      greet(this.#terminate(client, keepalive, choose), "");
+      answer("connected", () => done(this.#terminate(client, choose), ""));
       return;
     }
+    if (path === "twoBalancers" && isShared) answer("connected", accepted);
     const target = choose();
-    if (target !== undefined) network.dial(client, target, keepalive, greet);
-    else network.world.after(1, client, "connection refused", () => done(undefined, "connection refused"));
+    if (target !== undefined) network.dial(client, target, undefined, done);
+    else answer("connection refused", () => done(undefined, "connection refused"));
   }
 
   get #choices(): string[] {
     return [...this.#statuses].flatMap(([address, { isUp }]) => (isUp ? [address] : []));
   }
 
-  #choose(): string | undefined {
+  #choose(client: Process): string | undefined {
+    const { random } = this.#process;
     const choices = this.#choices;
-    return choices.length === 0 ? undefined : this.#process.random.pick(choices);
+    if (choices.length === 0) return undefined;
+    const readiness = this.#readiness();
+    const fails = (address: string): boolean => readiness.get(address) !== "ready";
+    const misses = this.#misses.get(client) ?? 0;
+    const isMiss = misses < MISSES.inRowMax && random.chance(MISSES.chance);
+    const preferred = choices.filter((address) => fails(address) === isMiss);
+    const chosen = random.pick(preferred.length > 0 ? preferred : choices);
+    this.#misses.set(client, fails(chosen) ? misses + 1 : 0);
+    return chosen;
   }
 
   #check(): void {
-    for (const [address, isReady] of this.#readiness()) {
+    for (const [address, readiness] of this.#readiness()) {
+      const isReady = readiness !== "unready";
       const status = this.#statuses.get(address) ?? { isUp: true, contradictions: 0 };
       this.#statuses.set(address, status);
       status.contradictions = isReady === status.isUp ? 0 : status.contradictions + 1;
-      if (status.contradictions < (status.isUp ? CHECKS.fall : CHECKS.rise)) continue;
+      if (status.contradictions < (status.isUp ? this.#fall : CHECKS.rise)) continue;
       status.isUp = isReady;
       status.contradictions = 0;
     }
     this.#network.world.after(CHECKS.intervalMs, undefined, "health checks", () => this.#check());
   }
 
-  #terminate(client: Process, keepalive: Keepalive, choose: () => string | undefined): Connection {
-    const connection = new Connection(this.#network, client, this.#process, keepalive, undefined);
+  #terminate(client: Process, choose: () => string | undefined): Connection {
+    const connection = new Connection(this.#network, client, this.#process, undefined, undefined);
     const streams = new Set<() => void>();
     connection.handle(this.#process, {
       broken: () => {

@@ -23,10 +23,10 @@ const UNDECIDED_PART_MAX = 0.005;
 /** Minimum number of seeds for meaningful averages; with fewer, nothing is checked. */
 export const SEEDS_MIN = 50;
 
-/** Lists the kinds of outage that the recovery check never judged when they hit the leader. */
+/** Lists the kinds of outage that the recovery check never judged when they hit the leader, if they can. */
 export function unjudgedOutages(summary: Summary): string[] {
   return outageKinds
-    .map((kind) => judgedCounter(kind, true))
+    .map((kind) => judgedCounter(kind, kind !== "laggingFollower"))
     .filter((counter) => summary.count(counter) === 0)
     .map((counter) => `no ${counter} in ${summary.runs} seeds`);
 }

@@ -36,17 +36,26 @@ export interface Judgement {
 }
 
 /** Runs `count` seeds starting at `first` and prints a summary. */
-export async function judgeSeeds(
+export function judgeSeeds(
   pool: Pool,
   first: number,
   count: number,
   overrides: Overrides = {},
 ): Promise<Judgement> {
+  return judgeEach(pool, seedsFrom(first, count), overrides);
+}
+
+/** Runs the given seeds and prints a summary. */
+export async function judgeEach(
+  pool: Pool,
+  seeds: Iterable<number>,
+  overrides: Overrides,
+): Promise<Judgement> {
   const summary = new Summary();
   const themes = new ThemeFloors();
   const violations: string[] = [];
   const traces = new Map<number, string>();
-  await pool.run(seedsFrom(first, count), overrides, (result) => {
+  await pool.run(seeds, overrides, (result) => {
     summary.add(result);
     themes.add(result);
     traces.set(result.seed, result.traceHash);

@@ -31,6 +31,8 @@ export interface SimulationOptions {
    * Milliseconds for which a large log entry occupies a connection between servers; 0 for no large entries.
    */
   readonly largeEntryMs: number;
+  /** Milliseconds that a node needs for the handshake of an SDK client. It does one at a time. */
+  readonly handshakeMs: number;
   /** Values of `--peer-frames`, assigned to the nodes round-robin. */
   readonly peerFrames: readonly ("on" | "off")[];
   /** Whether framed peer connections are refused, so that nodes fall back to gRPC. */
@@ -153,6 +155,7 @@ const NARROW_SALT = 22;
 const CONTAINERS_SALT = 30;
 const OUTAGES_SALT = 40;
 const COPY_SALT = 13;
+const HANDSHAKE_SALT = 14;
 
 /** Share of runs that focus on users and permissions, replacing the drawn theme. */
 const RIGHTS_SHARE = 0.05;
@@ -211,6 +214,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
     latencyMs: random.pick([0.3, 1, 5]),
     jitterMs: random.pick([0.1, 1, 10]),
     largeEntryMs: 0,
+    handshakeMs: random.fork(HANDSHAKE_SALT).pick([0.5, 2]),
     peerFrames: frames.pick(framings),
     grpcOnlyProxy: frames.chance(0.08),
     lossRate: messy ? random.pick([0, 0.01, 0.1]) : 0,

@@ -1,19 +1,39 @@
+import { PROBES, quietProbes } from "../workload/probe-plan.js";
 import type { Random } from "../world/random.js";
 import { productionClientBounds } from "./client-bounds.js";
 import type { SimulationOptions } from "./options.js";
 import { productionBounds } from "./server-bounds.js";
 import { allNewest } from "./versions.js";
 
+/** The cost of a handshake, in milliseconds, up to which the promised recovery time includes it. */
+const PROMISED_HANDSHAKE_MS = 2;
+/** The clients beside the fleet: the probes, their partner and the other workload. */
+const OTHER_CLIENTS = PROBES.withProxies + quietProbes.length + 2;
+/** The handshakes for each client that a node may have to do before all are served again. */
+const HANDSHAKES_PER_CLIENT = 2;
+
+/**
+ * Returns the milliseconds that slow handshakes add to the recovery time. They follow from the number of
+ * clients, never from what these have dialled, so a storm cannot excuse itself.
+ */
+export function stormMs({ handshakeMs, fleetSessions }: SimulationOptions): number {
+  if (handshakeMs <= PROMISED_HANDSHAKE_MS) return 0;
+  return HANDSHAKES_PER_CLIENT * (fleetSessions + OTHER_CLIENTS) * handshakeMs;
+}
+
 /**
  * One lasting fault at a time, under the conditions of the promised recovery time: default options, and round
- * trips of up to 10 ms. A quarter of the runs have a fleet of a few hundred sessions.
+ * trips of up to 10 ms. A quarter of the runs have a fleet of a few hundred sessions. A fifth have a
+ * small fleet, and nodes that need seconds for one handshake with each client.
  */
 export function outages(random: Random): Partial<SimulationOptions> {
   const fleetSessions = random.chance(0.25) ? random.pick([200, 320]) : 0;
+  const isStorm = fleetSessions === 0 && random.chance(0.27);
   return {
     nodes: random.chance(0.5) ? 3 : 5,
     clients: 1,
     fleetSessions,
+    ...(isStorm ? { fleetSessions: 30, handshakeMs: random.pick([50, 100, 100]) } : {}),
     safetyMs: fleetSessions > 0 ? 20_000 : 36_000,
     electionTimeoutMs: 1_000,
     latencyMs: random.pick([0.3, 1, 3]),

@@ -16,7 +16,7 @@ import { createObserver, InvariantViolated } from "../invariants/index.js";
 import { setCurrentNetwork } from "../network/ambient.js";
 import { EXCHANGE } from "../network/frames/frame-stream.js";
 import { Network } from "../network/network.js";
-import { ClientProxy } from "../network/proxy.js";
+import { ClientProxy, type Readiness } from "../network/proxy.js";
 import { WatchDeliveries } from "../network/wire-taps.js";
 import type { Process } from "../world/process.js";
 import { Random } from "../world/random.js";
@@ -27,6 +27,7 @@ import { Clients } from "./clients.js";
 import { Convergence, WATCHES_SETTLE_MS } from "./convergence.js";
 import { NotLive } from "./not-live.js";
 import type { SimulationOptions } from "./options.js";
+import { stormMs } from "./outage-theme.js";
 import type { SeedResult } from "./result.js";
 import type { RunParts } from "./run-parts.js";
 import { keepsLeases } from "./themes.js";
@@ -73,9 +74,8 @@ export class Simulation {
   constructor(options: SimulationOptions) {
     this.#options = options;
     this.#random = new Random(options.seed);
-    const { latencyMs, jitterMs, encoding, largeEntryMs, grpcOnlyProxy, staleNamesMs } = options;
-    const links = { baseMs: latencyMs, jitterMs, encoding, largeEntryMs, grpcOnlyProxy, staleNamesMs };
-    this.#network = new Network(this.#world, this.#random.fork(1), links);
+    const { latencyMs, jitterMs, largeEntryMs } = options;
+    this.#network = new Network(this.#world, this.#random.fork(1), { ...options, baseMs: latencyMs });
     setCurrentWorld(this.#world);
     setCurrentNetwork(this.#network);
     this.#observer = createObserver({
@@ -83,6 +83,7 @@ export class Simulation {
       electionTimeoutMs: options.electionTimeoutMs,
       latencyMs: latencyMs + largeEntryMs,
       jitterMs,
+      stormMs: stormMs(options),
       turnDelayMs: options.turnDelayMs,
       syncMs: options.syncMs,
       appendsAtOnce: options.bounds.appendInFlightMax,
@@ -163,11 +164,11 @@ export class Simulation {
   }
 
   #proxyOf(host: string): ClientProxy {
-    const readiness = (): Map<string, boolean> =>
+    const readiness = (): Map<string, Readiness> =>
       new Map(
         [...this.#cluster.nodes.values()].map((node) => [
           clientAddress(node.name),
-          this.#reach.isReady(host, node),
+          this.#reach.readiness(host, node),
         ]),
       );
     const proxy =
@@ -354,6 +355,7 @@ export class Simulation {
         leadersRotated: this.#convergence.leadersRotated,
         nodesUnheard: this.#cluster.hearing.unheard,
         nodesStalled: this.#replication.stalled,
+        handshakes: this.#network.handshakes.begun,
         framesRead: this.#network.framesRead,
         membersReplaced: this.#cluster.decisions.replaced,
         decisionsJudged: this.#cluster.decisions.judged,

@@ -1,7 +1,10 @@
+import { isMessage } from "@bufbuild/protobuf";
+import { KeepAliveRequestSchema, type KeepAliveResponse } from "@quorate/proto";
 import { connect, type Quorate, type StateChange } from "@quorate/sdk";
 import type { OperationRunner } from "../../../sdk/src/calls/operation.js";
-import { KeepAlives } from "../../../sdk/src/lease/keep-alives.js";
 import { Session } from "../../../sdk/src/session/session.js";
+import { SessionStream } from "../../../sdk/src/session/session-stream.js";
+import { Client } from "../network/grpc/client.js";
 import type { ClientEvent } from "../observation.js";
 import type { LastingKind, WorkloadKind } from "../run/options.js";
 import type { Random } from "../world/random.js";
@@ -224,29 +227,36 @@ export function sessionRunner(): OperationRunner | undefined {
   return runners.get(currentProcess());
 }
 
+/** Returns a function that reports the response to a keepalive that is sent now. */
+function keepaliveSent(ids: readonly bigint[]): (ttlsMs: readonly number[]) => void {
+  const recorder = keepaliveObservers.get(currentProcess());
+  const sentMs = currentWorld().nowMs;
+  return (ttlsMs) => {
+    for (const [at, id] of ids.entries()) {
+      const ttlMs = ttlsMs[at] ?? 0;
+      recorder?.tell({ kind: "keepaliveAnswered", lease: Number(id), sentMs, ttlMs, leases: ids.length });
+    }
+  };
+}
+
 /** The SDK sends keepalives internally, so their responses are observed by wrapping its code. */
 function observeKeepalives(): void {
   if (observing) return;
   observing = true;
-  const { send } = KeepAlives.prototype;
-  KeepAlives.prototype.send = async function (this: KeepAlives, ...call) {
-    const recorder = keepaliveObservers.get(currentProcess());
-    const sentMs = currentWorld().nowMs;
-    const answer = await send.apply(this, call);
-    if ("ttlsMs" in answer) {
-      const [, ids] = call;
-      for (const [at, id] of ids.entries()) {
-        const ttlMs = answer.ttlsMs[at] ?? 0;
-        recorder?.tell({
-          kind: "keepaliveAnswered",
-          lease: Number(id),
-          sentMs,
-          ttlMs,
-          leases: ids.length,
-        });
-      }
-    }
+  const { keepAlive } = SessionStream.prototype;
+  SessionStream.prototype.keepAlive = async function (this: SessionStream, ids, lowestPending) {
+    const answered = keepaliveSent(ids);
+    const answer = await keepAlive.call(this, ids, lowestPending);
+    if (!("error" in answer)) answered(answer);
     return answer;
+  };
+  const { makeUnaryRequest } = Client.prototype;
+  Client.prototype.makeUnaryRequest = function (this: Client, ...given) {
+    const call = makeUnaryRequest.apply(this, given);
+    const [, , , request] = given;
+    if (!isMessage(request, KeepAliveRequestSchema)) return call;
+    const answered = keepaliveSent(request.leaseIds);
+    return call.on("data", ({ ttlsMs }: KeepAliveResponse) => answered(ttlsMs.map(Number)));
   };
   const { run } = Session.prototype;
   Session.prototype.run = function (this: Session, request, convert, options) {

@@ -40,6 +40,34 @@ export interface ProbePlan {
   readonly lifetimeMs: number;
 }
 
+/** How many probes with any plan run at a time, in runs with proxies and in others. */
+export const PROBES = { withProxies: 8, without: 4 };
+
+const staying = { followLeader: false, lifetimeMs: 60_000 };
+const holder = {
+  ...staying,
+  session: true,
+  path: "direct",
+  sessionTtlMs: 60_000,
+  activities: ["heldLock"],
+} as const;
+const lessee = { ...staying, session: false, path: "balancer", activities: ["lease"] } as const;
+const writer = { ...staying, session: true, path: "twoBalancers", activities: ["writes"] } as const;
+/**
+ * What is fixed in the plans of further probes, in runs with proxies. Each depends on a single stream to
+ * whichever node it has met, which few drawn plans do.
+ */
+export const quietProbes: readonly Partial<ProbePlan>[] = [
+  holder,
+  holder,
+  holder,
+  lessee,
+  lessee,
+  lessee,
+  writer,
+  writer,
+];
+
 export function drawProbe(random: Random, hasProxy: boolean): ProbePlan {
   const path = hasProxy ? random.pick(paths) : "direct";
   const session = random.chance(0.6);

@@ -85,6 +85,18 @@ export class ProbeWaits {
   /** Reports a failed call. */
   readonly failed = (error: unknown): undefined => void this.#recorder.failed("probe", error);
 
+  /** Reports the dials of a client that has a process of its own, and is about to be closed. */
+  reportDials(): void {
+    const dials = currentProcess().footprint?.dials.splice(0);
+    if (dials !== undefined) this.#recorder.tell({ kind: "dialled", dials, plan: this.#terms.plan });
+  }
+
+  /** A `connect` that fails closes its client, so later dials are another client's. */
+  readonly connectFailed = (error: unknown): never => {
+    this.reportDials();
+    throw error;
+  };
+
   /** Repeats a call until a node serves it. Resolves with undefined if it is rejected or the client stops. */
   async retried<Result>(call: () => Promise<Result>): Promise<Result | undefined> {
     while (!this.stopped.aborted) {

@@ -1,7 +1,7 @@
 import { connect, type Quorate, QuorateError, type StateChange } from "@quorate/sdk";
 import { isTransient } from "../../../sdk/src/errors/classification.js";
 import { SessionStream } from "../../../sdk/src/session/session-stream.js";
-import { hasSharedAddress, SHARED_ADDRESS } from "../network/paths.js";
+import { endpointsOn, hasSharedAddress } from "../network/paths.js";
 import { currentProcess } from "../world/world.js";
 import { onAbort } from "./abort-signal.js";
 import type { LastingSurroundings } from "./lasting-client.js";
@@ -59,14 +59,17 @@ export class Probe {
   /** Resolves with the client, which is still open, once the probe's lifetime is over. */
   async run(): Promise<Quorate | undefined> {
     const { path, session, followLeader, sessionTtlMs, activities } = this.#plan;
-    const endpoints = hasSharedAddress(path) ? SHARED_ADDRESS : this.#surroundings.endpoints;
+    const endpoints = endpointsOn(path, this.#surroundings.endpoints);
     const onStateChange = (state: StateChange): void => this.#stateChanged(state);
     const client = await this.#waits.served("a connect", () =>
-      connect(endpoints, { session, followLeader, sessionTtlMs, onStateChange }),
+      connect(endpoints, { session, followLeader, sessionTtlMs, onStateChange }).catch(
+        this.#waits.connectFailed,
+      ),
     );
     if (client !== undefined) await Promise.all(activities.map((each) => this.#perform(each, client)));
     await this.#waits.until();
     this.#endSuspension?.();
+    this.#waits.reportDials();
     return client;
   }
 

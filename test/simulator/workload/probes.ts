@@ -1,4 +1,5 @@
 import { connect, type Quorate } from "@quorate/sdk";
+import { EndpointPool } from "../../../sdk/src/endpoints/endpoint-pool.js";
 import { Proximity } from "../../../sdk/src/endpoints/proximity.js";
 import { currentNetwork } from "../network/ambient.js";
 import { Footprint } from "../world/footprint.js";
@@ -7,13 +8,13 @@ import { currentProcess, currentWorld } from "../world/world.js";
 import type { LastingSurroundings } from "./lasting-client.js";
 import { inProcess } from "./other-process.js";
 import { type Partner, Probe } from "./probe.js";
-import { drawProbe } from "./probe-plan.js";
+import { drawProbe, PROBES, type ProbePlan, quietProbes } from "./probe-plan.js";
 import { ProbeWaits } from "./probe-waits.js";
 
-/** How many probes run at a time, in runs with proxies and in others. */
-const PROBES = { withProxies: 8, without: 4 };
 /** Mean milliseconds between the writes of one session of a fleet. */
 const FLEET_THINK_MS = 4_000;
+/** Mean milliseconds until a session of a fleet connects. */
+const FLEET_START_MS = 1_000;
 const FLEET_TTLS_MS = [10_000, 60_000] as const;
 /** Milliseconds after its last call in which a client may still list the members. */
 const FINISH_MS = 1_250;
@@ -34,32 +35,49 @@ Proximity.prototype.claimSurvey = function (this: Proximity, ...call) {
   return starts;
 };
 
+const { learnMembers } = EndpointPool.prototype;
+EndpointPool.prototype.learnMembers = function (this: EndpointPool, endpoints) {
+  const { footprint } = currentProcess();
+  if (footprint !== undefined && endpoints.length > 0) footprint.knowsMembers = true;
+  learnMembers.call(this, endpoints);
+};
+
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Runs clients that check the promises about recovery; see the PROGRESS and CLIENT invariants. */
 export async function runProbes(surroundings: LastingSurroundings): Promise<void> {
   const { recorder, endpoints, ending, fleetSessions } = surroundings;
   const process = currentProcess();
-  const waits = new ProbeWaits(recorder, ending);
-  const using = async (sessionTtlMs: number, work: (client: Quorate) => Promise<unknown>): Promise<void> => {
+  const using = async (
+    sessionTtlMs: number,
+    work: (client: Quorate, waits: ProbeWaits) => Promise<unknown>,
+  ): Promise<void> => {
+    const waits = new ProbeWaits(recorder, ending);
     const options = { sessionTtlMs, onStateChange: () => undefined };
-    const client = await waits.served("a connect", () => connect(endpoints, options));
+    const client = await waits.served("a connect", () =>
+      connect(endpoints, options).catch(waits.connectFailed),
+    );
     if (client === undefined) return;
-    await work(client);
+    await work(client, waits);
+    waits.reportDials();
     await client.close();
   };
   const fleet = Array.from({ length: fleetSessions }, async () => {
-    await waits.think(1_000);
-    await using(process.random.pick(FLEET_TTLS_MS), (client) =>
-      waits.repeat(FLEET_THINK_MS, () => waits.served("a write", () => client.put("/probes/fleet", ""))),
+    await sleep(Math.min(process.random.exponential(FLEET_START_MS), 3 * FLEET_START_MS));
+    await inProcess(childProcess(recorder.nextAttempt(), new Footprint()), () =>
+      using(process.random.pick(FLEET_TTLS_MS), (client, waits) =>
+        waits.repeat(FLEET_THINK_MS, () => waits.served("a write", () => client.put("/probes/fleet", ""))),
+      ),
     );
   });
   const probing = using(FLEET_TTLS_MS[0], async (client) => {
     const partner: Partner = (call) => inProcess(process, () => call(client));
-    const count = currentNetwork().proxyOf === undefined ? PROBES.without : PROBES.withProxies;
+    const hasProxies = currentNetwork().proxyOf !== undefined;
+    const drawn = Array.from({ length: hasProxies ? PROBES.withProxies : PROBES.without }, () => ({}));
     const checks: Promise<void>[] = [];
-    const slots = Array.from({ length: count }, async (_, slot) => {
-      while (!ending()) await runOne(surroundings, `/probes/${recorder.client}-${slot}`, partner, checks);
+    const slots = [...drawn, ...(hasProxies ? quietProbes : [])].map(async (fixed, slot) => {
+      while (!ending())
+        await runOne(surroundings, fixed, `/probes/${recorder.client}-${slot}`, partner, checks);
     });
     await Promise.all(slots);
     await Promise.all(checks);
@@ -67,9 +85,20 @@ export async function runProbes(surroundings: LastingSurroundings): Promise<void
   await Promise.all([...fleet, probing]);
 }
 
+/** Starts another process on the current host. */
+function childProcess(id: number, footprint: Footprint): Process {
+  const parent = currentProcess();
+  const { nowMs } = currentWorld();
+  const process = new Process(parent.host, parent.random.fork(id), nowMs, parent.onUncaught);
+  process.footprint = footprint;
+  process.setClockRate(parent.clockRate, nowMs);
+  return process;
+}
+
 /** Runs a probe until it is closed, and adds the check of what it leaves behind to `checks`. */
 async function runOne(
   surroundings: LastingSurroundings,
+  fixed: Partial<ProbePlan>,
   key: string,
   partner: Partner,
   checks: Promise<void>[],
@@ -78,19 +107,17 @@ async function runOne(
   const parent = currentProcess();
   const network = currentNetwork();
   const proxy = network.proxyOf?.(parent.host);
-  const plan = drawProbe(parent.random, proxy !== undefined);
+  const plan = { ...drawProbe(parent.random, proxy !== undefined), ...fixed };
   const probe = recorder.nextAttempt();
   const run = (): Promise<Quorate | undefined> => new Probe(surroundings, plan, probe, key, partner).run();
   if (proxy === undefined) return (await run())?.close();
 
-  const process = new Process(parent.host, parent.random.fork(probe), recorder.trueMs, parent.onUncaught);
   const footprint = new Footprint();
-  process.footprint = footprint;
-  process.setClockRate(parent.clockRate, recorder.trueMs);
+  const process = childProcess(probe, footprint);
   network.routes.set(process, (...dial) => proxy.dial(plan.path, ...dial));
   recorder.tell({ kind: "probeStarted", probe, plan });
   const client = await inProcess(process, run);
-  recorder.tell({ kind: "probeStopped", probe, dialsMs: footprint.dialsMs });
+  recorder.tell({ kind: "probeStopped", probe });
   if (client !== undefined && !plan.session) {
     const failed = (error: unknown): undefined => void recorder.failed("probe", error);
     if (await inProcess(process, () => client.get(key).then(() => true, failed))) {

@@ -3,7 +3,9 @@ import type { Handle } from "../../world/footprint.js";
 import type { Process } from "../../world/process.js";
 import { type Cancellable, currentProcess, currentWorld } from "../../world/world.js";
 import { currentNetwork } from "../ambient.js";
+import { ClientSocket, type ObservedCredentials } from "../client-socket.js";
 import type { Connection } from "../connection.js";
+import type { Dialled } from "../network.js";
 import { ClientCall, type Deserialize, type Serialize } from "./client-call.js";
 
 type Options = { readonly deadline?: number | Date };
@@ -20,6 +22,9 @@ export class Client implements Handle {
   readonly #process: Process = currentProcess();
   readonly #address: string;
   readonly #options: ChannelOptions;
+  /** Set for the channels of the SDK. */
+  readonly #dialled: ObservedCredentials["dialled"];
+  #socket: ClientSocket | undefined;
   #state: number = connectivityState.IDLE;
   #connection: Connection | undefined;
   #backoffMs: number;
@@ -29,8 +34,9 @@ export class Client implements Handle {
   #watchers: { readonly from: number; readonly changed: (error?: Error) => void; deadline: Cancellable }[] =
     [];
 
-  constructor(address: string, _credentials: unknown, options: ChannelOptions = {}) {
+  constructor(address: string, credentials: ObservedCredentials | undefined, options: ChannelOptions = {}) {
     this.#address = address;
+    this.#dialled = credentials?.dialled;
     this.#options = options;
     this.#backoffMs = this.#option("grpc.initial_reconnect_backoff_ms", 1_000);
   }
@@ -40,7 +46,7 @@ export class Client implements Handle {
   }
 
   get keepsAlive(): boolean {
-    return this.#state === connectivityState.CONNECTING || this.#calls.size > 0;
+    return this.#calls.size > 0 || this.#waiting.some(({ over }) => !over);
   }
 
   #option(name: string, otherwise: number): number {
@@ -77,6 +83,10 @@ export class Client implements Handle {
       return;
     }
     const leftMs = Number(deadline) - this.#process.wallMs(currentWorld().nowMs);
+    if (leftMs === Number.POSITIVE_INFINITY) {
+      this.#watchers.push({ from, changed, deadline: { cancelled: false } });
+      return;
+    }
     const watcher = {
       from,
       changed,
@@ -101,6 +111,7 @@ export class Client implements Handle {
   close(): void {
     this.#closed = true;
     this.#connection?.close(this.#process, "the client closed its channel");
+    this.#socket?.destroy();
     this.#connection = undefined;
     for (const call of [...this.#calls, ...this.#waiting.splice(0)]) {
       call.finish({ code: grpcStatus.UNAVAILABLE, details: "Channel closed", metadata: new Metadata() });
@@ -127,17 +138,21 @@ export class Client implements Handle {
       everyMs: this.#option("grpc.keepalive_time_ms", 7_200_000),
       timeoutMs: this.#option("grpc.keepalive_timeout_ms", 20_000),
     };
-    const network = currentNetwork();
-    const dial = network.routes.get(this.#process) ?? network.dial.bind(network);
-    this.#process.footprint?.dialsMs.push(network.world.nowMs);
-    dial(this.#process, this.#address, keepalive, (connection, problem) => {
+    const done: Dialled = (connection, problem) => {
       if (this.#closed) {
         connection?.close(this.#process, "not wanted");
         return;
       }
       if (connection === undefined) this.#failed(problem);
       else this.#connected(connection);
-    });
+    };
+    if (this.#dialled === undefined) {
+      currentNetwork().dial(this.#process, this.#address, keepalive, done);
+      return;
+    }
+    const endpoint = String(this.#options["grpc.default_authority"]);
+    this.#socket = new ClientSocket(endpoint, this.#address, keepalive, done);
+    process.nextTick(this.#dialled, this.#socket);
   }
 
   #failed(problem: string): void {
@@ -155,20 +170,21 @@ export class Client implements Handle {
   #connected(connection: Connection): void {
     this.#connection = connection;
     this.#backoffMs = this.#option("grpc.initial_reconnect_backoff_ms", 1_000);
-    connection.handle(this.#process, {
-      broken: (reason) => {
-        if (this.#connection !== connection) return;
-        this.#connection = undefined;
-        this.#become(connectivityState.IDLE);
-        for (const call of [...this.#calls]) {
-          call.finish({
-            code: grpcStatus.UNAVAILABLE,
-            details: `Connection dropped: ${reason}`,
-            metadata: new Metadata(),
-          });
-        }
-      },
-    });
+    const broken = (reason: string): void => {
+      if (this.#connection !== connection) return;
+      this.#connection = undefined;
+      this.#socket?.lost(reason);
+      this.#become(connectivityState.IDLE);
+      for (const call of [...this.#calls]) {
+        call.finish({
+          code: grpcStatus.UNAVAILABLE,
+          details: `Connection dropped: ${reason}`,
+          metadata: new Metadata(),
+        });
+      }
+    };
+    connection.handle(this.#process, { broken });
+    this.#socket?.once("close", () => broken("the socket was destroyed"));
     this.#become(connectivityState.READY);
     for (const call of this.#waiting.splice(0)) this.#begin(call, connection);
   }
