@@ -74,7 +74,7 @@ export const availabilityMutations: readonly Mutation[] = [
   ),
   tested("retiring-ends-calls", "a health verdict ends the calls on its connection", CONNECTION_TESTS, {
     file: "sdk/src/calls/call-health.ts",
-    find: "connection.retire();",
+    find: "known.delete(connection);",
     replace: "connection.channel.close();",
   }),
   tested("slow-dial-is-abandoned", "a new dial ends the slow one before it", CONNECTION_TESTS, {
@@ -145,26 +145,6 @@ export const availabilityMutations: readonly Mutation[] = [
       file: "sdk/src/session/operation-queue.ts",
       find: "succeeded(queuedMs)",
       replace: "succeeded(nowMs - operation.sentAtMs)",
-    },
-  ),
-  tested(
-    "spare-keepalive-retires-connection",
-    "a distant client dials for each renewal",
-    "sdk/src/lease/keep-alives.slow.test.ts",
-    {
-      file: "sdk/src/lease/keep-alives.ts",
-      find: "isSpare = signal.aborted",
-      replace: "isSpare = this.#isClosed",
-    },
-  ),
-  tested(
-    "waiter-keeps-holders-head-start",
-    "a holder that starts to wait keeps its long head start",
-    "sdk/src/watch/watch-stream.test.ts",
-    {
-      file: "sdk/src/watch/watch-stream.ts",
-      find: "this.#dialler.restartTurn()",
-      replace: "void 0",
     },
   ),
   tested(

@@ -1,6 +1,7 @@
 import type { Edit, Mutation, Promised } from "./mutation.js";
 
 const watchStream = "sdk/src/watch/watch-stream.ts";
+const connections = "sdk/src/connection/connections.ts";
 const callAttempts = "sdk/src/calls/call-attempts.ts";
 
 /** A bug that ordinary runs with outages find. Runs with a fleet find it too, but take much longer. */
@@ -27,20 +28,64 @@ export const connectionMutations: readonly Mutation[] = [
     replace: "if (isSerializable(operation)) this.#serializable.delete(sequence);",
   }),
   {
-    name: "only-address-is-one-node",
-    wrong: "calls at one address stay on a cut-off node",
-    violates: ["CLIENT"],
-    // Too few simulated runs expose it.
-    caughtBy: "unit tests",
-    tests: ["sdk/src/connection/connections.slow.test.ts"],
-    edits: [
+    ...outage(
+      "handshake-is-duplicated",
+      "a slow node is dialled again beside its pending handshake",
+      "CLIENT",
       {
-        file: "sdk/src/endpoints/endpoint-pool.ts",
-        find: "&& !this.isOneNode(endpoint)",
-        replace: "&& this.isBalancer(endpoint)",
+        file: connections,
+        find: "hasOtherAddress && dials.every(isUnaccepted) && ",
+        replace: "",
       },
-    ],
+    ),
+    // It takes a fleet to make handshakes slow.
+    options: {},
   },
+  outage("handshake-is-abandoned", "a search that ends closes the handshakes that it began", "CLIENT", {
+    file: connections,
+    find: "isUnaccepted(each) && !each.isUsed",
+    replace: "!each.isEstablished && !each.isUsed",
+  }),
+  outage("lagging-node-sends-progress", "a holder stays on a follower that is far behind", "PROGRESS", {
+    file: "server/src/api/native/holder-progress.ts",
+    find: "#currentUntilMs = Number.NEGATIVE_INFINITY",
+    replace: "#currentUntilMs = Number.POSITIVE_INFINITY",
+  }),
+  outage(
+    "each-of-several-endpoints-is-one-node",
+    "behind two balancers, a session stays on a cut-off node",
+    "PROGRESS",
+    {
+      file: "sdk/src/endpoints/endpoint-pool.ts",
+      find: "const at = this.#members.indexOf(endpoint);",
+      replace: "if (this.given.length > 1) return true;\nconst at = this.#members.indexOf(endpoint);",
+    },
+  ),
+  outage(
+    "renewal-has-no-health-check",
+    "behind one address, a lease has no spare, and dials again only after a third of the TTL",
+    "CLIENT",
+    {
+      file: callAttempts,
+      find: "calls.set(bypass,",
+      replace: "if (renewal === undefined) calls.set(bypass,",
+    },
+    {
+      file: callAttempts,
+      find: "hedgeDelayMs: () => renewal?.hedgeDelayMs,",
+      replace: "hedgeDelayMs: () => renewal && 2 * renewal.hedgeDelayMs,",
+    },
+    {
+      file: callAttempts,
+      find: "headStartMs: () => ",
+      replace: "headStartMs: () => renewal ? 2 * waitMaxMs : ",
+    },
+    {
+      file: "sdk/src/connection/spare.ts",
+      find: "pool.members.length === 1",
+      replace: "pool.session === undefined",
+    },
+  ),
   outage("open-stream-serves-watch", "behind a proxy, a watch that no node serves never fails", "PROGRESS", {
     file: watchStream,
     find: "else this.#user.unserved(health.failure);",
@@ -52,9 +97,9 @@ export const connectionMutations: readonly Mutation[] = [
     replace: "listener(reason);",
   }),
   outage("losing-dial-continues", "a hung node keeps a finished process alive", "CLIENT", {
-    file: callAttempts,
-    find: "({ isAbandoned }) => isAbandoned",
-    replace: "() => false",
+    file: connections,
+    find: "if (isUnaccepted(each) && !each.isUsed) each.close();",
+    replace: "void each;",
   }),
   {
     name: "each-hello-waits-long",
@@ -77,15 +122,13 @@ export const connectionMutations: readonly Mutation[] = [
     wrong: "a busy client dials without a limit while its cluster has no quorum",
     violates: ["CLIENT"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/connection/connections.slow.test.ts"],
-    edits: [{ file: "sdk/src/connection/connections.ts", find: ", dialAtMs - nowMs", replace: "" }],
-  },
-  {
-    name: "cancelled-dial-keeps-its-turn",
-    wrong: "short-lived watches delay the dials of later watches without a limit",
-    violates: ["PROGRESS"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/connection/connections.slow.test.ts"],
-    edits: [{ file: "sdk/src/connection/connections.ts", find: "-= bounds.dialIntervalMs", replace: "-= 0" }],
+    tests: ["sdk/src/connection/connections.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/connection/dial-budget.ts",
+        find: ">= this.#jitter * delayMs",
+        replace: ">= Math.min(0, this.#jitter * delayMs)",
+      },
+    ],
   },
 ];

@@ -89,14 +89,13 @@ export const historyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/watch/watch-connection.ts",
-        find: "watcher.create(watchId, this.#parts.pool.history.named(watcher.wanted))",
+        find: "watcher.create(watchId, this.#parts.connections.pool.history.named(watcher.wanted))",
         replace: 'watcher.create(watchId, "")',
       },
       {
         file: "sdk/src/watch/watch-connection.ts",
-        find: "const mismatch = this.#parts.pool.history.mismatch(historyId, watcher.named, this.#stream.endpoint);",
-        replace:
-          'const mismatch = this.#parts.pool.history.mismatch("", watcher.named, this.#stream.endpoint);',
+        find: "history.mismatch(\n        historyId,",
+        replace: 'history.mismatch("",',
       },
     ],
   },
@@ -108,14 +107,9 @@ export const historyMutations: readonly Mutation[] = [
     theme: "history",
     edits: [
       {
-        file: "sdk/src/lease/keep-alives.ts",
-        find: "const history = pool.history.id;",
-        replace: 'const history = "";',
-      },
-      {
-        file: "sdk/src/lease/keep-alives.ts",
-        find: "pool.history.mismatch(attempt.history, history, endpoint)",
-        replace: "undefined",
+        file: "sdk/src/lease/keep-alive-calls.ts",
+        find: "mutation: false,",
+        replace: "mutation: false, unbound: true,",
       },
     ],
   },

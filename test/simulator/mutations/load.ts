@@ -88,7 +88,7 @@ export const loadMutations: readonly Mutation[] = [
   }),
   tested("keepalives-dial-in-large-fleet", "each rejected keepalive of a large fleet dials", FLEET_TESTS, {
     file: "sdk/src/lease/renewing.ts",
-    find: "    if (mayBeForeign(error)) {",
-    replace: "    if (error !== undefined) {",
+    find: "if (mayBeForeign(error)) this.#call();",
+    replace: "if (mayBeForeign(error) || attempt > 0) this.#call();",
   }),
 ];

@@ -27,7 +27,7 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: renewing,
-        find: "final.has(response.code)",
+        find: "final.has(error.code)",
         replace: "this.#limits.timeoutMs > 0",
       },
     ],
@@ -41,8 +41,8 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: renewing,
-        find: "await this.#hedge.wait(hedgeDelayMs + Math.min(pool.pacing.reconnectWindowMs, timeoutMs / 4));",
-        replace: "await this.#hedge.wait(timeoutMs);",
+        find: "this.#callAfter(hedgeDelayMs + Math.min(pacing.reconnectWindowMs, timeoutMs / 4));",
+        replace: "this.#callAfter(timeoutMs);",
       },
     ],
   },
