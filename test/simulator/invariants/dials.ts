@@ -11,7 +11,7 @@ const FASTEST = 0.98;
 
 /**
  * CLIENT: a client's dials are limited, and those that cost a handshake much more so. It ends a handshake
- * only after 20 s, or by closing. At an endpoint that it knows to be one member's, it has at most one pending.
+ * only after 20 s, or by closing. It has at most one pending at an endpoint known to be one member's.
  */
 export function checkDials({
   dials,

@@ -18,7 +18,7 @@ export function observingDials(
   return { dialled };
 }
 
-/** The socket of an SDK client's channel: a TCP connection, and then a handshake that the node must work on. */
+/** The socket of an SDK client's channel: a TCP connection, and then a handshake with the node. */
 export class ClientSocket extends EventEmitter implements Handle {
   readonly #process = currentProcess();
   readonly #dial: Dial;

@@ -4,7 +4,7 @@
  * - `direct`.
  * - `name`: one name with the addresses of all nodes, in a fixed order, like a headless service.
  * - `balancer`: one address that chooses a node for each connection, like a Kubernetes Service.
- * - `twoBalancers`: two such addresses, which complete the TCP handshake themselves, like HAProxy in TCP mode.
+ * - `twoBalancers`: two such addresses, which accept connections themselves, like HAProxy in TCP mode.
  * - `proxy`: one address that terminates HTTP/2 and chooses a node for each stream, like HAProxy in HTTP
  *   mode. It answers HTTP/2 pings itself, and keeps a stream open while its node hangs.
  * - `proxyPorts`: the same with a port for each node, which the nodes advertise, like the manual's nginx.
