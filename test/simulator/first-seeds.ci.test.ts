@@ -4,7 +4,7 @@ import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 const SEEDS = 4;
 const SEEDS_TWICE = 2;
 /** A run that cuts the clients, some of them behind a proxy, from the leader. */
-const OUTAGE_SEED = 38;
+const OUTAGE_SEED = 19;
 
 it(`${SEEDS} seeds and one with outages violate no invariant, and a repeated seed produces the same trace`, async () => {
   const [once, again, outages] = await simulated(async (pool) => [

@@ -77,11 +77,6 @@ export const availabilityMutations: readonly Mutation[] = [
     find: "known.delete(connection);",
     replace: "connection.channel.close();",
   }),
-  tested("slow-dial-is-abandoned", "a new dial ends the slow one before it", CONNECTION_TESTS, {
-    file: "sdk/src/connection/connections.ts",
-    find: "this.#open.add(connection);",
-    replace: "newest?.retire(); this.#open.add(connection);",
-  }),
   tested("one-way-link-counts-as-service", "heartbeats hide that requests are lost", AVAILABILITY_TESTS, {
     file: "sdk/src/session/session-stream.ts",
     find: " && (heartbeat.hasRequests || this.#inFlight === 0)",

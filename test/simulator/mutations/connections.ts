@@ -96,11 +96,21 @@ export const connectionMutations: readonly Mutation[] = [
     find: "listener(reason);\n    this.#states.suspended();",
     replace: "listener(reason);",
   }),
-  outage("losing-dial-continues", "a hung node keeps a finished process alive", "CLIENT", {
-    file: connections,
-    find: "if (isUnaccepted(each) && !each.isUsed) each.close();",
-    replace: "void each;",
-  }),
+  {
+    name: "losing-dial-continues",
+    wrong: "a hung node keeps a finished process alive",
+    violates: ["CLIENT"],
+    // Too few simulated runs expose it.
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/connections.test.ts"],
+    edits: [
+      {
+        file: connections,
+        find: "if (isUnaccepted(each) && !each.isUsed) each.close();",
+        replace: "void each;",
+      },
+    ],
+  },
   {
     name: "each-hello-waits-long",
     wrong: "two hung nodes behind a proxy delay a connect",
