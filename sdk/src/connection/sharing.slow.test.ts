@@ -138,7 +138,7 @@ it("a small call does not wait behind a session's download", async () => {
 
 it("rejects a put while close() still needs the connections for a registration's session", async () => {
   const client = await open(await startNode(), { session: false });
-  await client.register("/api", { address: "10.0.0.1:80" });
+  await client.register("/api", "10.0.0.1:80");
   const closed = client.close();
   await expect(client.put("/a", "1")).rejects.toMatchObject({ code: "CLOSED" });
   await closed;
