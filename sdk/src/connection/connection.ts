@@ -41,8 +41,6 @@ export class Connection {
   respondedAtMs: number | undefined;
   /** Whether a request has had a response. A proxy completes handshakes for a stopped node too. */
   hasResponded = false;
-  /** Whether a request has succeeded. */
-  hasServed = false;
   /** When a ping last overtook an earlier one. A proxy has then sent streams to a node that hangs. */
   overtakenAtMs = NEVER;
   /** When the last user left. */
@@ -54,6 +52,8 @@ export class Connection {
   readonly #users = new Map<Traffic, number>();
   #isRetired = false;
   #isRejecting = false;
+  /** What its requests have shown. Only evidence of a quorum outweighs a rejection. */
+  #outcome: "none" | "responses" | "quorum" | "rejection" = "none";
   /** Since when a check has had no response. */
   #checkedSinceMs: number | undefined;
   #congestedAtMs = NEVER;
@@ -134,7 +134,12 @@ export class Connection {
   /** Whether a node has spent a handshake on this connection, and the client has gained nothing so far. */
   get isFruitless(): boolean {
     if (!this.isEstablished) return this.closed.aborted ? this.dial.hasCost : this.dial.isAccepted;
-    return this.isDoubted || (!this.hasServed && (this.isUsed || this.closed.aborted));
+    if (this.#outcome === "none" && (this.isUsed || this.closed.aborted)) return true;
+    return this.#outcome === "rejection" || this.isSilent;
+  }
+
+  get showsQuorum(): boolean {
+    return this.#outcome === "quorum" && !this.isSilent;
   }
 
   get closed(): AbortSignal {
@@ -160,8 +165,10 @@ export class Connection {
   /** Records a response that its user wanted. `showsQuorum`: a node that is cut off could not send it. */
   served(showsQuorum: boolean): void {
     this.responded();
-    this.hasServed = true;
-    if (showsQuorum) this.#isRejecting = false;
+    if (showsQuorum) {
+      this.#outcome = "quorum";
+      this.#isRejecting = false;
+    } else if (this.#outcome === "none") this.#outcome = "responses";
   }
 
   /**
@@ -171,6 +178,7 @@ export class Connection {
   rejected(error: QuorateError): void {
     const isOfIdentity = mayBeForeign(error) || error.code === "PERMISSION_DENIED";
     const isOfNode = error.code === "NO_QUORUM" || error.code === "UNAVAILABLE";
+    if (isOfIdentity || isOfNode) this.#outcome = "rejection";
     if (!isOfIdentity && (!isOfNode || this.#pool.isOneNode(this.endpoint))) return;
     this.#isRejecting = true;
     this.#ranking.judge(this.dial.address, false);
@@ -199,6 +207,8 @@ export class Connection {
     void pingFailure(this, this.#pool, false, check.stop.signal).then((failure) => {
       check.resolve(failure?.fromServer === false ? failure.error : undefined);
       if (this.#check !== check) return;
+      // Even a proxy's error shows that the connection is not lost.
+      if (this.isUsable) this.#checkedSinceMs = undefined;
       if (isRepeat && failure === undefined) this.overtakenAtMs = performance.now();
       this.#cancelCheck();
     });

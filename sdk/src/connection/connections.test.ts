@@ -57,7 +57,11 @@ describe("dials", () => {
     const { network, get } = owner([endpoint]);
     await repeat(60_000, 50, () => {
       const connection = get(endpoint);
-      if (connection.isReady) connection.rejected(new NoQuorum("no leader"));
+      if (!connection.isReady) return;
+      // A node without a quorum still serves some reads, during which another user searches.
+      connection.served(false);
+      get(endpoint, traffic.renewals);
+      connection.rejected(new NoQuorum("no leader"));
     });
     expect(network.dials.length).toBeGreaterThanOrEqual(min);
     expect(network.dials.length).toBeLessThanOrEqual(max);

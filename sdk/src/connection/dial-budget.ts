@@ -44,9 +44,9 @@ export class DialBudget {
     this.#jitter = jitteredMs(1);
   }
 
-  /** A connection that serves ends an incident, so that the next one starts without a delay. */
+  /** A connection with a quorum ends an incident, so that the next one starts without a delay. */
   #forgetPast(): void {
-    const servingAt = this.#recent.findLastIndex((each) => each.hasServed && !each.isDoubted);
+    const servingAt = this.#recent.findLastIndex((each) => each.showsQuorum);
     this.#recent = this.#recent.filter(
       (each, at) =>
         elapsedMs(each.dial.startedAtMs) < bounds.handshakeTimeoutMs &&
