@@ -178,6 +178,8 @@ export class Connection {
   rejected(error: QuorateError): void {
     const isOfIdentity = mayBeForeign(error) || error.code === "PERMISSION_DENIED";
     const isOfNode = error.code === "NO_QUORUM" || error.code === "UNAVAILABLE";
+    // A connection that breaks after it has served was worth its handshake.
+    if (this.#outcome === "quorum" && !this.isReady) return;
     if (isOfIdentity || isOfNode) this.#outcome = "rejection";
     if (!isOfIdentity && (!isOfNode || this.#pool.isOneNode(this.endpoint))) return;
     this.#isRejecting = true;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { NoQuorum } from "../errors/quorate-error.js";
+import { NoQuorum, Unavailable } from "../errors/quorate-error.js";
 import { Connections } from "./connections.js";
 import { traffic } from "./traffic.js";
 
@@ -88,7 +88,8 @@ describe("dials", () => {
       await run(5);
       expect(connection.isReady).toBe(true);
       connection.served(true);
-      connection.retire();
+      vi.spyOn(connection, "isReady", "get").mockReturnValue(false);
+      connection.rejected(new Unavailable("the connection was lost"));
     }
   });
 

@@ -32,15 +32,15 @@ interface Member {
 /**
  * Renews leases by unary calls. A batch of leases is one call, which searches for a node like any other.
  *
- * Invariant: at most `FEW_REQUESTS` calls run, so an outage costs no more with thousands of leases. Further
- * leases are sent together as soon as one of the calls has ended.
+ * Invariant: at most `FEW_REQUESTS` calls of similar urgency run, so an outage costs no more with thousands
+ * of leases. Further leases are sent together as soon as one of the calls has ended.
  */
 export class KeepAliveCalls {
   readonly #parts: AttemptParts;
   readonly #sessionSecret: string | undefined;
   readonly #waiting = new Set<Member>();
   readonly #batches = new KeepAliveBatches<Member>(() => this.#startCalls());
-  #running = 0;
+  readonly #running = new Set<RenewalTraits>();
 
   constructor(connections: Connections, backoff: BackoffOptions, sessionSecret: string | undefined) {
     let preferred: string | undefined;
@@ -60,18 +60,23 @@ export class KeepAliveCalls {
   }
 
   #startCalls(): void {
-    while (this.#running < FEW_REQUESTS && this.#waiting.size > 0) {
-      const batch = [...this.#waiting].slice(0, LEASES_MAX);
-      for (const member of batch) member.leave();
-      this.#running += 1;
-      void this.#call(new Set(batch)).then(() => {
-        const wasFull = this.#running-- === FEW_REQUESTS;
+    while (this.#waiting.size > 0) {
+      const members = new Set([...this.#waiting].slice(0, LEASES_MAX));
+      const traits = traitsOf(members);
+      // A short lease must not wait for calls that leave a hung node much later than it would.
+      const urgent = [...this.#running].filter(({ hedgeDelayMs }) => hedgeDelayMs < 2 * traits.hedgeDelayMs);
+      if (urgent.length >= FEW_REQUESTS) return;
+      for (const member of members) member.leave();
+      this.#running.add(traits);
+      void this.#call(members, traits).then(() => {
+        const wasFull = this.#running.size >= FEW_REQUESTS;
+        this.#running.delete(traits);
         if (wasFull) this.#startCalls();
       });
     }
   }
 
-  async #call(members: Set<Member>): Promise<void> {
+  async #call(members: Set<Member>, traits: RenewalTraits): Promise<void> {
     const abort = new LightAbortController();
     for (const member of members) {
       member.leave = () => {
@@ -99,7 +104,7 @@ export class KeepAliveCalls {
       mutation: false,
       sessionSecret: this.#sessionSecret,
       traffic: traffic.renewals,
-      renewal: traitsOf(members),
+      renewal: traits,
       send,
     };
     const options = { signal: abort.signal, timeoutMs: Number.POSITIVE_INFINITY };

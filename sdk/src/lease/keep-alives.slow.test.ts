@@ -113,7 +113,7 @@ describe("a keepalive", () => {
     expect(node.keepAlives.length).toBeLessThanOrEqual(3);
   });
 
-  it("runs only a few calls while its node is slow, however many leases are due", async () => {
+  it("runs only a few calls while its node is slow, but does not hold back a short lease", async () => {
     const node = await startNode();
     node.onOperation = () => ({ kind: "ignore" });
     const sent = keepAlives([node.endpoint]);
@@ -126,6 +126,7 @@ describe("a keepalive", () => {
     }
     expect(node.keepAlives.length).toBeLessThanOrEqual(8);
     node.onOperation = () => ({ kind: "serve" });
+    await sent.renew(Number(node.store.createSession(1_000n)), { timeoutMs: 600, hedgeDelayMs: 160 });
     expect((await Promise.all(renewals)).map(({ ttlMs }) => ttlMs)).toEqual(Array(30).fill(9_000));
   });
 
