@@ -2,7 +2,7 @@ import { hasSharedAddress, NAME_OF_ALL_NODES, SHARED_ADDRESSES } from "../networ
 import type { ClientEvent } from "../observation.js";
 import { violated } from "./violation.js";
 
-/** The promises in docs/guarantees.md. These do not come from the code under test. */
+/** What the limits in docs/guarantees.md allow in one outage. These do not come from the code under test. */
 const DIALS = { countMax: 8 + 2 * 20, windowMs: 2_000 };
 const HANDSHAKES = { countMax: 20, windowMs: 20_000 };
 const HANDSHAKE_MS = 20_000;
