@@ -65,13 +65,14 @@ class ScriptedCall extends EventEmitter {
  */
 export class ScriptedNetwork {
   healthOf = (_endpoint: string): Health => "healthy";
+  addressesOf = (endpoint: string): string[] => [endpoint];
   /** The durations of a response, a dial and its TCP handshake. */
   latencyMs = 5;
   dialMs = 1;
   roundTripMs = 0;
   sessions = 1;
   ttlMs = 10_000;
-  /** The endpoint of every dial so far. */
+  /** The address of every dial so far. */
   readonly dials: string[] = [];
   readonly open = new Set<Client>();
   /** The open streams whose hello a healthy node has received. */
@@ -79,11 +80,12 @@ export class ScriptedNetwork {
 
   constructor() {
     vi.spyOn(names, "resolveEndpoint").mockImplementation((endpoint, listener) => {
-      listener([endpoint]);
+      listener(this.addressesOf(endpoint));
       return () => undefined;
     });
+    const addresses = new WeakMap<Client, string>();
     const ready = new WeakSet<Client>();
-    vi.spyOn(channels, "openChannel").mockImplementation((endpoint, _address, _security, handshake) => {
+    vi.spyOn(channels, "openChannel").mockImplementation((_name, endpoint, _security, handshake) => {
       const { READY, CONNECTING } = connectivityState;
       const channel = {
         getChannel: () => ({
@@ -105,12 +107,13 @@ export class ScriptedNetwork {
       handshake.isAccepted = !["dark", "down"].includes(this.healthOf(endpoint));
       handshake.roundTripMs = this.roundTripMs;
       if (this.healthOf(endpoint) === "dark") setTimeout(() => handshake.onDistant?.(), 10);
+      addresses.set(channel, endpoint);
       this.dials.push(endpoint);
       this.open.add(channel);
       return channel;
     });
     vi.spyOn(channels, "channelReady").mockImplementation(async (channel, endpoint, timeoutMs) => {
-      const health = this.healthOf(endpoint);
+      const health = this.healthOf(addresses.get(channel) ?? endpoint);
       const delayMs = health === "dark" ? timeoutMs : health === "down" ? 1 : this.dialMs;
       await new Promise((resolve) => setTimeout(resolve, Math.min(delayMs, timeoutMs)));
       if (health === "down" || delayMs >= timeoutMs || !this.open.has(channel))

@@ -3,7 +3,7 @@ import type { GrpcMethod } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import type { Connection } from "../connection/connection.js";
 import type { Connections } from "../connection/connections.js";
-import { Dialler } from "../connection/dialler.js";
+import { Dialler, type Evidence } from "../connection/dialler.js";
 import { BULK_BYTES, type Traffic, traffic } from "../connection/traffic.js";
 import { EndpointErrors } from "../endpoints/endpoint-errors.js";
 import type { EndpointOrder } from "../endpoints/endpoint-pool.js";
@@ -139,7 +139,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#deadline = new Deadline(options.timeoutMs, () => this.#isWanted());
     this.#dialler = new Dialler(connections, {
       traffic: ownTraffic,
-      isUnrepeatable: call.mutation,
+      evidence: () => this.#evidence(),
       isWanted: () => this.#isWanted(),
       targets: () => {
         const all = only ? [only] : connections.candidates(ownTraffic, parts.order());
@@ -185,6 +185,20 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     return callName(this.#call.method.path);
   }
 
+  get #needsQuorum(): boolean {
+    const { mutation, isSerializable, unbound, isBackground } = this.#call;
+    // A node also reports its status and lists the members without a quorum.
+    return mutation || !(isSerializable || unbound || isBackground);
+  }
+
+  /** A mutation can be sent only once, and the recovery time does not allow a read two full waits. */
+  #evidence(): Evidence {
+    if (this.#call.mutation) return "response";
+    if (!this.#hasSeenSilence) return "none";
+    // A node that lags behind cannot confirm a quorum, but it can renew a lease.
+    return this.#needsQuorum && this.#call.renewal === undefined ? "quorum" : "response";
+  }
+
   /** Returns whether the call may start another attempt. Fails the call if it cannot continue. */
   #isWanted(): boolean {
     if (this.#isOver || this.#isSending) return false;
@@ -214,9 +228,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   /** Sends the call. Rejects if it cannot be retried. `next` starts another attempt beside this one. */
   async #attempt(connection: Connection, next: () => void): Promise<void> {
     const { method, request, mutation, expensive, unbound, sessionSecret, send = sendUnary } = this.#call;
-    const { isSerializable, isBackground, renewal, token } = this.#call;
-    // A node also reports its status and lists the members without a quorum.
-    const needsQuorum = mutation || !(isSerializable || unbound || isBackground);
+    const { isBackground, renewal, token } = this.#call;
+    const needsQuorum = this.#needsQuorum;
     const { connections } = this.#parts;
     const { pool } = connections;
     const { endpoint } = connection;
@@ -253,8 +266,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#isSending = renewal === undefined;
     calls.set(bypass, this.#bytes.length);
     if (needsQuorum) quorumCalls.add(bypass);
-    // A proxy accepts connections for hung nodes too, and the recovery time does not allow two full waits.
-    health.expectResponse(this.#hasSeenSilence ? 0 : undefined);
+    health.expectResponse();
     const attempt = await sent;
     calls.delete(bypass);
     quorumCalls.delete(bypass);

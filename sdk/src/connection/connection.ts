@@ -9,19 +9,10 @@ import { LightAbortController } from "../process/light-abort-controller.js";
 import type { AddressRanking } from "./address-ranking.js";
 import { Dial } from "./dial.js";
 import { pingFailure } from "./ping.js";
+import { type PingResult, SharedPing } from "./shared-ping.js";
 import { conflicts, FEW_REQUESTS, mayFlood, type Traffic, traffic } from "./traffic.js";
 
 const NEVER = Number.NEGATIVE_INFINITY;
-
-/** The pings of a check that has had no response. */
-interface Check {
-  readonly result: Promise<QuorateError | undefined>;
-  readonly resolve: (error: QuorateError | undefined) => void;
-  readonly stop: AbortController;
-  sentAtMs: number;
-  /** Cancels a check that nobody waits for. */
-  timer?: NodeJS.Timeout;
-}
 
 /**
  * One socket to one address, from its dial to its close. A broken connection is replaced, not reconnected.
@@ -41,8 +32,6 @@ export class Connection {
   respondedAtMs: number | undefined;
   /** Whether a request has had a response. A proxy completes handshakes for a stopped node too. */
   hasResponded = false;
-  /** When a ping last overtook an earlier one. A proxy has then sent streams to a node that hangs. */
-  overtakenAtMs = NEVER;
   /** When the last user left. */
   releasedAtMs = performance.now();
   readonly #pool: EndpointPool;
@@ -50,14 +39,16 @@ export class Connection {
   readonly #onUnused: () => void;
   readonly #closed = new LightAbortController();
   readonly #users = new Map<Traffic, number>();
+  readonly #check = new SharedPing((signal) => this.#sendCheck(signal));
+  readonly #confirmation = new SharedPing((signal) => pingFailure(this, this.#pool, true, signal));
   #isRetired = false;
+  /** Whether it has had a rejection that another connection to the same endpoint might avoid. */
   #isRejecting = false;
   /** What its requests have shown. Only evidence of a quorum outweighs a rejection. */
   #outcome: "none" | "responses" | "quorum" | "rejection" = "none";
   /** Since when a check has had no response. */
   #checkedSinceMs: number | undefined;
   #congestedAtMs = NEVER;
-  #check: Check | undefined;
 
   constructor(pool: EndpointPool, endpoint: string, ranking: AddressRanking, onUnused: () => void) {
     this.endpoint = endpoint;
@@ -142,6 +133,11 @@ export class Connection {
     return this.#outcome === "quorum" && !this.isSilent;
   }
 
+  /** When a check last overtook an earlier one. */
+  get overtakenAtMs(): number {
+    return this.#check.overtakenAtMs;
+  }
+
   get closed(): AbortSignal {
     return this.#closed.signal;
   }
@@ -150,7 +146,7 @@ export class Connection {
   admits(wanted: Traffic): boolean {
     for (const [user, count] of this.#users) {
       const load = user.kind === "calls" && count > FEW_REQUESTS ? traffic.bulkCalls : user;
-      if (user.kind !== wanted.kind && conflicts(load, wanted, this.isCongested)) return false;
+      if (conflicts(load, wanted, this.isCongested)) return false;
     }
     return true;
   }
@@ -195,41 +191,30 @@ export class Connection {
     this.#congestedAtMs = performance.now();
   }
 
-  /**
-   * Sends a ping, unless a recent one is pending. Resolves with an error unless a node responds to any of
-   * them: behind a proxy, one stream can hang while the next works.
-   */
-  check(): Promise<QuorateError | undefined> {
-    const isRepeat = this.#check !== undefined;
-    const check = this.#check ?? newCheck();
-    this.#check = check;
-    if (elapsedMs(check.sentAtMs) < this.#pool.pacing.redialMs) return check.result;
-    check.sentAtMs = performance.now();
-    this.#checkedSinceMs ??= check.sentAtMs;
-    void pingFailure(this, this.#pool, false, check.stop.signal).then((failure) => {
-      check.resolve(failure?.fromServer === false ? failure.error : undefined);
-      if (this.#check !== check) return;
-      // Even a proxy's error shows that the connection is not lost.
-      if (this.isUsable) this.#checkedSinceMs = undefined;
-      if (isRepeat && failure === undefined) this.overtakenAtMs = performance.now();
-      this.#cancelCheck();
-    });
-    return check.result;
+  /** Resolves with an error unless a node responds. */
+  async check(): Promise<QuorateError | undefined> {
+    const failure = await this.#check.run(this.#pool.pacing.redialMs);
+    return failure?.fromServer === false ? failure.error : undefined;
   }
 
-  /** A ping keeps the process alive, so an unwanted one runs only until it has shown a silence. */
+  /** Resolves with an error unless a node confirms that it can serve a linearizable read. */
+  async confirmQuorum(): Promise<QuorateError | undefined> {
+    const failure = await this.#confirmation.run(this.#pool.pacing.redialMs);
+    return failure?.error;
+  }
+
+  /** A ping keeps the process alive, so an unwanted check runs only until it has shown a silence. */
   limitCheck(): void {
-    const check = this.#check;
-    if (check === undefined) return;
     const leftMs = this.#checkedSinceMs === undefined ? 0 : Math.max(0, this.#untilSilentMs);
-    clearTimeout(check.timer);
-    check.timer = setTimeout(() => this.isUsed || this.#cancelCheck(), leftMs);
+    this.#check.cancelAfter(leftMs, () => this.isUsed);
   }
 
-  #cancelCheck(): void {
-    clearTimeout(this.#check?.timer);
-    this.#check?.stop.abort();
-    this.#check = undefined;
+  async #sendCheck(signal: AbortSignal): Promise<PingResult> {
+    this.#checkedSinceMs ??= performance.now();
+    const failure = await pingFailure(this, this.#pool, false, signal);
+    // Even a proxy's error shows that the connection is not lost.
+    if (!signal.aborted && this.isUsable) this.#checkedSinceMs = undefined;
+    return failure;
   }
 
   /** Keeps the connection open until `release` is called. */
@@ -243,6 +228,7 @@ export class Connection {
     else this.#users.delete(user);
     if (this.isUsed) return;
     this.releasedAtMs = performance.now();
+    this.#confirmation.cancel();
     if (this.#isRetired) this.close();
     this.#onUnused();
   }
@@ -261,12 +247,4 @@ export class Connection {
     const graceMs = this.isUsed ? bounds.closeTimeoutMs : bounds.silenceTimeoutMs;
     if (this.dial.channel !== undefined) closeChannel(this.dial.channel, this.isEstablished ? graceMs : 0);
   }
-}
-
-function newCheck(): Check {
-  let resolve: Check["resolve"] = () => undefined;
-  const result = new Promise<QuorateError | undefined>((settle) => {
-    resolve = settle;
-  });
-  return { result, resolve, stop: new LightAbortController(), sentAtMs: NEVER };
 }

@@ -81,6 +81,40 @@ describe("dials", () => {
     }
   });
 
+  it("forgets the backoff once the client is quiet, even if its connection fails later", async () => {
+    const { connections, get } = owner([BALANCER]);
+    await repeat(10_000, 50, () => {
+      if (get(BALANCER).isReady) get(BALANCER).rejected(new NoQuorum("no leader"));
+    });
+    const recovered = get(BALANCER);
+    recovered.hold(traffic.smallCalls);
+    recovered.served(true);
+    connections.pool.learnMembers([NODE]);
+    await repeat(4_000, 500, () => connections.served(recovered, performance.now()));
+    recovered.markSilent();
+    const first = get(BALANCER);
+    await run(300);
+    first.rejected(new NoQuorum("no leader"));
+    expect([recovered, first]).not.toContain(get(BALANCER));
+  });
+
+  it("counts each address of a name towards the rate of refused dials", async () => {
+    const { network, get } = owner(["nodes:1"]);
+    network.addressesOf = () => MEMBERS;
+    network.healthOf = () => "down";
+    await repeat(3_000, 10, () => get("nodes:1"));
+    expect(network.dials.length).toBeGreaterThan(30);
+    expect(network.dials.length).toBeLessThanOrEqual(60);
+  });
+
+  it("does not take a retransmitted SYN for distance", async () => {
+    const { network, get } = owner();
+    Object.assign(network, { roundTripMs: 1_002, dialMs: 1_005 });
+    const connection = get(NODE);
+    await run(1_010);
+    expect(connection.roundTripMs).toBe(3);
+  });
+
   it("replaces connections that have served as often as a proxy closes them", async () => {
     const { get } = owner([BALANCER]);
     for (let count = 0; count < 100; count++) {

@@ -91,6 +91,17 @@ export class Connections {
     return chosen ?? this.#histories.get(endpoint)?.error;
   }
 
+  /**
+   * Checks all connections that may have failed with another. After a NAT has forgotten them, a search that
+   * checked them in turn would dial too late.
+   */
+  checkSuspects(traffic: Traffic): void {
+    for (const each of this.#open) {
+      const isCandidate = each.isEstablished && each.isUsable && !each.isDoubted && each.admits(traffic);
+      if (isCandidate && each.needsCheck) void each.check();
+    }
+  }
+
   /** Called when a stream or a call has lost its node. */
   disturbed(): void {
     this.#spare.disturbed();
@@ -100,6 +111,7 @@ export class Connections {
   served(connection: Connection, nowMs: number): void {
     if (!this.#spare.endsQuietPeriod(nowMs) || this.#isClosed) return;
     this.#retireBroken();
+    if (connection.showsQuorum) this.#budget.endIncident();
     this.#spare.closeSurplus(this.#open);
     const endpoint = this.#spare.claimDial([...this.#open]);
     if (endpoint !== undefined && this.#budget.allows(endpoint, false)) this.#dialSpare(endpoint, connection);
@@ -153,7 +165,7 @@ export class Connections {
     const dials = all.filter((each) => !each.isEstablished);
     const isWaitingForDns = dials.some(({ dial }) => dial.channel === undefined);
     if (isWaitingForDns) return false;
-    const hasOtherAddress = dials.length > 0 && dials.length < this.#historyOf(endpoint).ranking.size;
+    const hasOtherAddress = trusted.length < this.#historyOf(endpoint).ranking.size;
     const haveWaited = (connections: readonly Connection[], ms: number): boolean =>
       connections.every((each) => {
         const sinceMs = attempts.get(each)?.sinceMs ?? each.dial.startedAtMs;

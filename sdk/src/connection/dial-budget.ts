@@ -44,7 +44,12 @@ export class DialBudget {
     this.#jitter = jitteredMs(1);
   }
 
-  /** A connection with a quorum ends an incident, so that the next one starts without a delay. */
+  /** Called when the client is quiet, so that the next incident starts without a delay. */
+  endIncident(): void {
+    this.#recent = this.#recent.filter((each) => !each.isEstablished);
+  }
+
+  /** A connection with a quorum also cancels the fruitless ones before it. */
   #forgetPast(): void {
     const servingAt = this.#recent.findLastIndex((each) => each.showsQuorum);
     this.#recent = this.#recent.filter(

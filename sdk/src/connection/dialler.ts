@@ -7,11 +7,17 @@ import { Connection } from "./connection.js";
 import type { Connections } from "./connections.js";
 import type { Traffic } from "./traffic.js";
 
+/**
+ * A node shows a `response` or a `quorum` by a ping. Pings race, so a search passes each further failed node
+ * after a head start, and the request is not sent to all of them.
+ */
+export type Evidence = "none" | "response" | "quorum";
+
 /** What a search for a node tries, and how long it waits. Durations are in milliseconds. */
 export interface DialPlan {
   readonly traffic: Traffic;
-  /** Whether the request can be sent only once, and so needs a connection on which a node has responded. */
-  readonly isUnrepeatable?: boolean;
+  /** Returns what a node must show before it gets the request. */
+  evidence(connection: Connection): Evidence;
   /** Returns the connection of the stream that the search replaces, if that is still open. */
   leaving?(): Connection | undefined;
   /** Called before each step. The search goes no further if this returns false. */
@@ -39,7 +45,7 @@ export interface DialPlan {
 interface Attempt {
   readonly connection: Connection;
   /** What it waits for. The connection's health check covers a request that has no hedge delay. */
-  step: "connection" | "hedgedRequest" | "request";
+  step: "connection" | "confirmation" | "hedgedRequest" | "request";
   sinceMs: number;
   checkedAtMs: number;
 }
@@ -65,7 +71,6 @@ export class Dialler {
   /** When the current round started, or the next one starts. */
   #roundAtMs = 0;
   #timer: LongTimer | undefined;
-  #deferralMs: ((lateMs: number) => number) | undefined;
 
   constructor(connections: Connections, plan: DialPlan) {
     this.#connections = connections;
@@ -76,13 +81,8 @@ export class Dialler {
     return this.#attempts.size > 0;
   }
 
-  /**
-   * Starts with the first round after `delayMs`, and then after `deferralMs`, which is told how late that
-   * timer was. Pending attempts continue, and keep their turn.
-   */
-  start(delayMs = 0, deferralMs?: (lateMs: number) => number): void {
-    // Waiting for another attempt does not make the timer late.
-    this.#deferralMs = this.hasAttempts ? undefined : deferralMs;
+  /** Starts with the first round after `delayMs`. Pending attempts continue, and keep their turn. */
+  start(delayMs = 0): void {
     this.#targets = undefined;
     this.#round = 0;
     this.#roundAtMs = performance.now() + delayMs;
@@ -115,7 +115,6 @@ export class Dialler {
     const waitMs = this.#roundAtMs - performance.now();
     if (connected !== undefined) this.#send(connected);
     else if (waitMs >= 1) this.#timer = after(waitMs, () => this.#advance());
-    else if (this.#deferralMs !== undefined) this.start(this.#deferralMs(-waitMs));
     else this.#tryNext();
   }
 
@@ -130,7 +129,7 @@ export class Dialler {
       else void this.#report(endpoint, found);
       return;
     }
-    this.#checkSlowRequests();
+    for (const attempt of this.#attempts.values()) this.#checkSlow(attempt);
     const spentMs = performance.now() - this.#roundAtMs;
     const minMs = this.hasAttempts ? this.#plan.headStartMs() - spentMs : 0;
     const pauseMs = Math.max(1, minMs, this.#plan.pauseMs(this.#round++, spentMs));
@@ -150,21 +149,22 @@ export class Dialler {
   }
 
   /** A check tells a slow node from a lost connection. Only the latter is dialled again. */
-  #checkSlowRequests(): void {
-    const nowMs = performance.now();
-    for (const attempt of this.#attempts.values()) {
-      const isDue = nowMs - attempt.checkedAtMs >= this.#connections.pool.pacing.redialMs;
-      if (!attempt.connection.isEstablished || this.#connected.includes(attempt)) continue;
-      if (attempt.step === "connection") void attempt.connection.check();
-      if (attempt.step === "connection" || !isDue) continue;
-      attempt.checkedAtMs = nowMs;
-      const hasProgressed = downloadProgress(attempt.connection.channel);
-      void attempt.connection.check().then((error) => {
-        // A second copy of a large read would only slow the first.
-        const isDownloading = attempt.step === "request" && hasProgressed();
-        if (error === undefined && !isDownloading) this.#repeatIfLost(attempt);
-      });
+  #checkSlow(attempt: Attempt): void {
+    const { connection, step } = attempt;
+    if (!connection.isEstablished || this.#connected.includes(attempt)) return;
+    if (step === "connection") {
+      void connection.check();
+      return;
     }
+    if (step === "confirmation") void connection.confirmQuorum();
+    if (performance.now() - attempt.checkedAtMs < this.#connections.pool.pacing.redialMs) return;
+    attempt.checkedAtMs = performance.now();
+    const hasProgressed = downloadProgress(connection.channel);
+    void connection.check().then((error) => {
+      // A second copy of a large read would only slow the first.
+      const isDownloading = step === "request" && hasProgressed();
+      if (error === undefined && step !== "confirmation" && !isDownloading) this.#repeatIfLost(attempt);
+    });
   }
 
   /** A proxy may hold a request at a hung node while the connection works. Another stream needs no dial. */
@@ -194,7 +194,8 @@ export class Dialler {
     };
     this.#attempts.set(connection, attempt);
     connection.hold(this.#plan.traffic);
-    if (connection.isEstablished && !this.#needsCheck(connection)) this.#send(attempt);
+    const needsPing = this.#needsCheck(connection) || this.#plan.evidence(connection) === "quorum";
+    if (connection.isEstablished && !needsPing) this.#send(attempt);
     else void this.#awaitConnection(attempt);
   }
 
@@ -202,7 +203,7 @@ export class Dialler {
     const { hasResponded, respondedAtMs = 0 } = connection;
     // Without the margin, a check would use up a short timeout, and that failure would cause the next check.
     const isProven = hasResponded && respondedAtMs >= this.#connections.pool.failedAtMs - bounds.redialMs;
-    return connection.needsCheck || (this.#plan.isUnrepeatable === true && !isProven);
+    return connection.needsCheck || (this.#plan.evidence(connection) === "response" && !isProven);
   }
 
   async #awaitConnection(attempt: Attempt): Promise<void> {
@@ -212,7 +213,13 @@ export class Dialler {
     let error = await connection.dialled;
     if (error === undefined && this.#isCurrent(attempt) && this.#needsCheck(connection)) {
       attempt.sinceMs = performance.now();
+      this.#connections.checkSuspects(this.#plan.traffic);
       error = await connection.check();
+    }
+    if (error === undefined && this.#isCurrent(attempt) && this.#plan.evidence(connection) === "quorum") {
+      attempt.step = "confirmation";
+      attempt.sinceMs = performance.now();
+      error = await connection.confirmQuorum();
     }
     if (!this.#isCurrent(attempt)) return;
     if (error === undefined) {

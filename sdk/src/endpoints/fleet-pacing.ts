@@ -1,5 +1,4 @@
 import { bounds } from "../bounds.js";
-import { PROCESS_PAUSE_MS } from "../process/deadline.js";
 
 /** The session counts that a node reports. */
 export interface Fleet {
@@ -99,15 +98,6 @@ export class FleetPacing {
     const freshness = Math.max(0, (3 * ttlLeftMs) / this.#ttlMs - 2);
     const delayMs = (RANDOM_SHARE * this.#place + (1 - RANDOM_SHARE) * freshness) * this.reconnectWindowMs;
     return delayMs > bounds.tickMs ? delayMs : 0;
-  }
-
-  /**
-   * Returns a further delay if the reconnect timer was `lateMs` late. Dials that share a saturated CPU all
-   * finish together, so the sessions with more than half of their TTL left give way to the others.
-   */
-  deferralMs(ttlLeftMs: number, lateMs: number): number {
-    if (!this.isLarge || lateMs < PROCESS_PAUSE_MS) return 0;
-    return Math.max(0, Math.min(ttlLeftMs - this.#ttlMs / 2, 2 * this.reconnectWindowMs));
   }
 
   /**

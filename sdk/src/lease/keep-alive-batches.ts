@@ -4,9 +4,8 @@ const GATHER_MS = 10;
 export const LEASES_MAX = 10_000;
 
 /**
- * Batches keepalives, since one request per lease would overwhelm a client
- * with thousands of leases. An isolated keepalive is sent immediately, and none waits longer than
- * `GATHER_MS`.
+ * Batches keepalives, since one request per lease would overwhelm a client with thousands of leases. An
+ * isolated keepalive is sent immediately, and none waits longer than `GATHER_MS`.
  */
 export class KeepAliveBatches<KeepAlive> {
   readonly #send: (batch: readonly KeepAlive[]) => void;

@@ -2,7 +2,7 @@ import { clearImmediately, immediately } from "./immediate.js";
 import { after, type LongTimer } from "./long-timer.js";
 
 /** A timer this late indicates a process pause, since even a busy event-loop iteration is shorter. */
-export const PROCESS_PAUSE_MS = 50;
+const PROCESS_PAUSE_MS = 50;
 
 /**
  * The maximum grace period after a process pause. It allows several round trips to a healthy cluster, and

@@ -1,3 +1,5 @@
+import { create } from "@bufbuild/protobuf";
+import { PutRequestSchema } from "@quorate/proto";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
@@ -45,7 +47,6 @@ async function opened(
   const opening = Session.open(connections, options, undefined);
   await run(network.latencyMs + 20);
   const session = await opening;
-  // A session that is left reconnecting would count in the later tests of this process.
   onTestFinished(() => session.abandon(new HistoryChanged("the test has ended")));
   const own = network.current?.endpoint;
   const [other = "", third = ""] = MEMBERS.filter((endpoint) => endpoint !== own);
@@ -222,25 +223,41 @@ it("makes one connection after its node falls silent, while the next node waits 
   expect(network.dials).toEqual([network.current?.endpoint]);
 });
 
-describe("in a large fleet", () => {
-  it.each([
-    [500, 20, false],
-    [4_000, 20, true],
-    [500, 0, true],
-  ])("a session that is %i ms late, beside %i others, dials at once: %s", async (lateMs, others, dials) => {
-    const { network, session, open } = await opened({ sessions: 1_000 });
-    await Promise.all([...Array.from({ length: others }, open), run(50)]);
-    network.dials.length = 0;
-    for (const stream of [...network.streams]) stream.break();
-    await run(1);
-    const offsetMs = performance.now() - Date.now() + lateMs;
-    vi.spyOn(performance, "now").mockImplementation(() => Date.now() + offsetMs);
-    await run(2_100);
-    expect(network.dials).toHaveLength(dials ? others + 1 : 0);
-    await run(3_000);
-    expect([session.state, session.lostSignal.aborted]).toEqual(["connected", false]);
+describe("on a follower that lags, but renews the session", () => {
+  async function waitingForWrite() {
+    const parts = await opened();
+    const { network, session } = parts;
+    const lagging = network.current;
+    const write = lagging.write.bind(lagging);
+    lagging.write = (request) => request.operations[0]?.operation.case === "put" || write(request);
+    const put = { case: "put", value: create(PutRequestSchema, { path: "/a" }) };
+    const settled = vi.fn();
+    session.run(put, () => undefined, {}).then(settled, settled);
+    await run(10);
+    return { ...parts, lagging, settled };
+  }
+
+  it("a keepalive's response does not end the search for another node", async () => {
+    const { network, session, lagging } = await waitingForWrite();
+    network.dialMs = 100;
+    const renewal = session.renew(7, { timeoutMs: 1_000, hedgeDelayMs: 500 });
+    lagging.reply({ heartbeat: { noQuorum: true, nextMs: 500 } });
+    await run(150);
+    await renewal;
+    expect(network.current).not.toBe(lagging);
   });
 
+  it("a session that moves to the leader sends an overdue write again at once", async () => {
+    const { other, lagging, settled } = await waitingForWrite();
+    await run(800);
+    lagging.reply({ heartbeat: { hasRequests: true, nextMs: 500 } });
+    lagging.reply({ leaderEndpoint: other });
+    await run(100);
+    expect(settled).toHaveBeenCalled();
+  });
+});
+
+describe("in a large fleet", () => {
   it.each([{ latencyMs: 3_500 }, { dialMs: 3_500 }])(
     "a session waits for a busy node (%o), and dials no node twice meanwhile",
     async (slowness) => {

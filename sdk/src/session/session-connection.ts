@@ -32,18 +32,12 @@ export interface ConnectionOwner {
 type SearchReason = "opening" | "disconnected" | "failing" | "stalled" | "better";
 
 const NEVER = Number.POSITIVE_INFINITY;
-/**
- * Milliseconds in which a node commits a new session, even if it must first wait for an election. The next
- * node gets less, so that two hung nodes behind a proxy fit into the recovery time.
- */
-const CREATION_MS = { first: 1_400, next: 400 };
+/** Milliseconds in which a node commits a new session, even if it must first wait for an election. */
+const CREATION_MS = 1_400;
 /** A node that has sent nothing for this many milliseconds has missed a heartbeat, even a late one. */
 const SILENT_MS = 1.5 * bounds.silenceTimeoutMs;
 /** The share of a session's remaining TTL that a hello may wait for an election. The others need time too. */
 const ELECTION_SHARE = 1 / 6;
-
-/** The sessions of this process that have lost their streams. */
-export const reconnecting = new Set<SessionConnection>();
 
 /**
  * Decides when a session needs another stream, and opens it. `update` searches for a node while one of these
@@ -104,6 +98,11 @@ export class SessionConnection {
     ];
     this.#dialler = new Dialler(connections, {
       traffic: traffic.hellos,
+      // The recovery time does not allow two nodes the time to create a session.
+      evidence: ({ roundTripMs }) =>
+        this.#reason === "opening" && this.#pendingHellos > 0 && !isVeryDistant(roundTripMs)
+          ? "quorum"
+          : "none",
       leaving: () => (this.#isConnected ? this.#stream?.connection : undefined),
       targets: () => this.#rejections.sorted(this.#targets()),
       headStartMs: () => pool.pacing.headStartMs(this.#ttlLeftMs),
@@ -143,14 +142,8 @@ export class SessionConnection {
     if (this.isFailingOver) this.#connections.disturbed();
     const { pacing } = this.#pool;
     const isPaced = reason === "disconnected" && this.#state === "open";
-    if (isPaced) reconnecting.add(this);
     if (reason === undefined) this.#stopSearch();
-    else if (!isPaced) this.#dialler.start();
-    else
-      this.#dialler.start(pacing.reconnectMs(this.#ttlLeftMs), (lateMs) =>
-        // With few sessions, the application has delayed the timer, and waiting would help nobody.
-        reconnecting.size > bounds.smallFleetSessions ? pacing.deferralMs(this.#ttlLeftMs, lateMs) : 0,
-      );
+    else this.#dialler.start(isPaced ? pacing.reconnectMs(this.#ttlLeftMs) : 0);
   }
 
   /** Reports the slow attempts to the owner without waiting for the end of their round. */
@@ -239,10 +232,8 @@ export class SessionConnection {
   }
 
   #hedgeDelayMs({ roundTripMs }: Connection): number {
-    // Each hello creates a session, so the first node gets time to commit it. A very distant client greets
-    // all nodes, because the leader responds first, which saves it a dial and two long round trips.
-    const creationMs = this.#pendingHellos === 0 ? CREATION_MS.first : CREATION_MS.next;
-    if (this.#stream === undefined) return 2 * roundTripMs > bounds.dialHeadStartMs ? 0 : creationMs;
+    // Each hello creates a session, so a node gets time to commit it.
+    if (this.#stream === undefined) return isVeryDistant(roundTripMs) ? 0 : CREATION_MS;
     // A silent node was often the leader, so the next node holds the hello until the election ends.
     const isSilent = this.#isConnected && performance.now() - this.#stream.receivedAtMs > SILENT_MS;
     const electionMs = isSilent ? bounds.silenceTimeoutMs - bounds.dialHeadStartMs : 0;
@@ -328,7 +319,6 @@ export class SessionConnection {
   }
 
   #stopSearch(): void {
-    reconnecting.delete(this);
     this.#reason = undefined;
     this.#dialler.stop();
     this.#helloAbort.abort();
@@ -344,6 +334,14 @@ export class SessionConnection {
   get #ttlLeftMs(): number {
     return this.#renewedAtMs + this.#pool.pacing.ttlMs - performance.now();
   }
+}
+
+/**
+ * A very distant client greets all nodes, because the leader responds first, which saves it a dial and two
+ * long round trips.
+ */
+function isVeryDistant(roundTripMs: number): boolean {
+  return 2 * roundTripMs > bounds.dialHeadStartMs;
 }
 
 function fleetOf({ sessions, clusterSessions }: SessionReply | SessionWelcome): Fleet {

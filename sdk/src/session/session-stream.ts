@@ -97,6 +97,7 @@ export class SessionStream {
   #isRejected = false;
   /** The operations and close requests without a response. */
   #inFlight = 0;
+  /** Since when no operation has completed, apart from keepalives. */
   #waitingSinceMs = 0;
   /** The sequence numbers of the serializable reads among them. */
   readonly #serializable = new Set<bigint>();
@@ -121,10 +122,7 @@ export class SessionStream {
     this.#isNew = sessionId === 0;
     this.connection = connection;
     this.health = new ConnectionHealth(connection, connections, {
-      isWaiting: () =>
-        !this.#ended &&
-        !this.#call.writableEnded &&
-        (this.#inFlight > 0 || this.#isRejected || (this.#isStandingBy && handlers.isStandingBy())),
+      isWaiting: () => this.#isWaiting,
       // Until a rejection, heartbeats report whether the pending requests lack a quorum.
       needsQuorum: () => this.#isRejected,
       bytesBeforePing: () =>
@@ -214,6 +212,12 @@ export class SessionStream {
   /** Whether the node is a follower that has a quorum, but completes none of the stream's operations. */
   get isStalled(): boolean {
     return this.#isStalled;
+  }
+
+  /** Whether the node completes the pending operations. Heartbeats and keepalives do not show that. */
+  get isCompleting(): boolean {
+    if (this.#isStalled || this.health.isFailing) return false;
+    return performance.now() - this.#waitingSinceMs < bounds.silenceTimeoutMs;
   }
 
   get ended(): boolean {
@@ -307,6 +311,11 @@ export class SessionStream {
     this.#finish({ error: reason, fromServer: false });
   }
 
+  get #isWaiting(): boolean {
+    if (this.#ended || this.#call.writableEnded) return false;
+    return this.#inFlight > 0 || this.#isRejected || (this.#isStandingBy && this.#handlers.isStandingBy());
+  }
+
   #delays(other: TrafficKind): boolean {
     if (this.#settleHello !== undefined) return false;
     // A renewal becomes a call only when this stream is busy or slow.
@@ -350,16 +359,23 @@ export class SessionStream {
     const isBackground = reply.results.every(isKeepAlive);
     const needingQuorum = reply.results.filter(({ sequence }) => !this.#serializable.delete(sequence));
     if (welcome !== undefined || needingQuorum.some(({ result }) => result.case !== "error")) {
-      this.#isRejected = false;
-      this.#setStalled(false);
-      this.health.markServing({ isBackground });
+      this.#served(isBackground);
     } else if (reply.results.some(isUnserved)) {
       this.#isRejected = true;
       this.health.rejectedNoQuorum(this.#waitingSinceMs);
     } else if (reply.results.length > 0) this.health.responded({ isBackground });
-    if (!this.#isRejected && reply.results.length > 0) this.#waitingSinceMs = this.#receivedAtMs;
+    if (!this.#isRejected && !isBackground) this.#waitingSinceMs = this.#receivedAtMs;
     const results = this.#keepAlives.take(reply.results);
     this.#handlers.onReply(this, results === reply.results ? reply : { ...reply, results });
+  }
+
+  #served(isBackground: boolean): void {
+    this.#isRejected = false;
+    // A node that lags behind still renews leases. While the client waits for more, the heartbeats decide.
+    const mayLag = this.#isStalled || this.health.failure?.code === "NO_QUORUM";
+    if (isBackground && mayLag && this.#hasHeartbeats && this.#isWaiting) return;
+    this.#setStalled(false);
+    this.health.markServing({ isBackground });
   }
 
   #setStalled(isStalled: boolean): void {

@@ -9,7 +9,6 @@ import {
 import type { Connection } from "../connection/connection.js";
 import type { Connections } from "../connection/connections.js";
 import { Dialler } from "../connection/dialler.js";
-import { pingFailure } from "../connection/ping.js";
 import type { Traffic } from "../connection/traffic.js";
 import type { EndpointPool, SessionPlace } from "../endpoints/endpoint-pool.js";
 import { Rejections } from "../endpoints/rejections.js";
@@ -18,7 +17,6 @@ import { failureOfStatus } from "../errors/wire-error.js";
 import type { ClientOptions } from "../options/options.js";
 import { backoffMs, jitteredMs } from "../process/backoff.js";
 import { immediately } from "../process/immediate.js";
-import { LightAbortController } from "../process/light-abort-controller.js";
 import { WatchHealth } from "./watch-health.js";
 
 const watchMethod = grpcServiceDefinition(WatchService).watch;
@@ -99,8 +97,6 @@ export class WatchStream {
   #isSearching = false;
   /** Whether the search was started with a lock holder's delay. */
   #isDelayed = false;
-  /** Cancels the pings of the current search. */
-  #pingAbort = new LightAbortController();
   /** Whether its connection has been congested since the client was last quiet. */
   #hasFlooded = false;
   /**
@@ -123,6 +119,7 @@ export class WatchStream {
     this.#rejections = new Rejections(pool, () => this.#hasServed || pool.session !== undefined);
     this.#dialler = new Dialler(connections, {
       traffic: this.#traffic,
+      evidence: () => (this.isOpen ? "quorum" : "none"),
       leaving: () => this.#current?.connection,
       targets: () => this.#targets(),
       headStartMs: () => pool.pacing.headStartMs(),
@@ -188,11 +185,7 @@ export class WatchStream {
     this.#isSearching = needsNode;
     this.#isDelayed = needsNode && !this.#user.isAwaited;
     if (needsNode) this.#dialler.start(delayMs);
-    else {
-      this.#dialler.stop();
-      this.#pingAbort.abort();
-      this.#pingAbort = new LightAbortController();
-    }
+    else this.#dialler.stop();
   }
 
   /** Like `update`, but lock holders let the sessions reconnect first. */
@@ -245,10 +238,9 @@ export class WatchStream {
   }
 
   async #tryNode(connection: Connection): Promise<void> {
-    const { signal } = this.#pingAbort;
     // Without the await, an open connection would start the watches before their caller has returned.
-    const failure = await (this.isOpen ? pingFailure(connection, this.#pool, true, signal) : undefined);
-    if (failure !== undefined || signal.aborted || !connection.isReady) return;
+    await Promise.resolve();
+    if (!this.#isSearching || !connection.isReady) return;
     const left = this.#current;
     if (left)
       this.#user.lost(left.health.failure ?? new Unavailable("the watch is moving to another connection"));

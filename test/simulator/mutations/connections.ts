@@ -117,7 +117,9 @@ export const connectionMutations: readonly Mutation[] = [
     violates: ["PROGRESS"],
     caughtBy: "unit tests",
     tests: ["sdk/src/session/session-connection.slow.test.ts"],
-    edits: [{ file: "sdk/src/session/session-connection.ts", find: "next: 400", replace: "next: 1_400" }],
+    edits: [
+      { file: "sdk/src/session/session-connection.ts", find: "this.#pendingHellos > 0", replace: "false" },
+    ],
   },
   {
     name: "replaced-cluster-is-polled",

@@ -1,5 +1,4 @@
 import { parentPort } from "node:worker_threads";
-import { reconnecting } from "../../../sdk/src/session/session-connection.js";
 import { HistoryRun } from "../history/history-run.js";
 import { setClientBounds } from "./client-bounds.js";
 import { drawOptions, type Overrides } from "./options.js";
@@ -25,8 +24,6 @@ export interface RunRequest {
 export function runSeed({ seed, overrides }: RunRequest): SeedResult {
   const options = drawOptions(seed, overrides);
   setClientBounds(options.clientBounds);
-  // The clients that an earlier run has abandoned must not affect this one.
-  reconnecting.clear();
   return options.theme === "history" ? new HistoryRun(options).run() : new Simulation(options).run();
 }
 

@@ -1,0 +1,108 @@
+import { EventEmitter } from "node:events";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { ScriptedNetwork } from "../../test-support/scripted-network.js";
+import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import * as immediates from "../process/immediate.js";
+import { Connections } from "./connections.js";
+import { Dialler } from "./dialler.js";
+import { traffic } from "./traffic.js";
+
+const run = (ms) => vi.advanceTimersByTimeAsync(ms);
+const NODES = [1, 2, 3, 4, 5].map((n) => `10.0.0.${n}:1`);
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  vi.spyOn(Math, "random").mockReturnValue(0.5);
+  vi.spyOn(immediates, "immediately").mockImplementation((callback) => setImmediate(callback));
+  vi.spyOn(immediates, "clearImmediately").mockImplementation(clearImmediate);
+});
+afterEach(() => void vi.clearAllTimers().useRealTimers());
+
+function client(given = NODES, members = NODES) {
+  const network = new ScriptedNetwork();
+  const pool = new EndpointPool(given, () => 0, false);
+  pool.learnMembers(members);
+  const connections = new Connections(pool);
+  /** Returns the connections that get the request, which has no response. */
+  const search = (evidence, hedgeDelayMs) => {
+    const sent = [];
+    new Dialler(connections, {
+      traffic: traffic.smallCalls,
+      evidence: () => evidence,
+      targets: () => given,
+      headStartMs: () => 200,
+      seeksNearest: () => false,
+      send: (connection) => new Promise(() => sent.push(connection)),
+      hedgeDelayMs: () => hedgeDelayMs,
+      pauseMs: () => 0,
+      onError: () => undefined,
+    }).start();
+    return sent;
+  };
+  const connect = async () => {
+    const kept = given.map((each) => connections.get(each, traffic.smallCalls));
+    await run(10);
+    return kept;
+  };
+  return { network, pool, search, connect };
+}
+
+function dropPackets({ channel }) {
+  return vi
+    .spyOn(channel, "makeUnaryRequest")
+    .mockImplementation(() => Object.assign(new EventEmitter(), { cancel: () => undefined }));
+}
+
+it.each([
+  ["the members", NODES, NODES],
+  ["a name's addresses, before the members are known", ["nodes:1"], []],
+])("passes two nodes without a quorum in half a second, among %s", async (_, given, members) => {
+  const { network, search } = client(given, members);
+  network.addressesOf = (endpoint) => (endpoint === "nodes:1" ? NODES : [endpoint]);
+  network.healthOf = (address) => (NODES.indexOf(address) < 2 ? "partitioned" : "healthy");
+  const sent = search("quorum");
+  await run(500);
+  expect(sent.map(({ dial }) => dial.address)).toEqual([NODES[2]]);
+});
+
+it("sends one ping for all the searches that wait for a node", async () => {
+  const { search, connect } = client();
+  const pings = dropPackets((await connect())[0]);
+  const searches = Array.from({ length: 100 }, () => search("quorum"));
+  await run(300);
+  expect(searches.flat()).toHaveLength(100);
+  expect(pings).toHaveBeenCalledTimes(1);
+});
+
+it("dials soon after one check's time when a NAT has forgotten five connections", async () => {
+  const { pool, search, connect } = client();
+  const kept = await connect();
+  await run(5_000);
+  for (const each of kept) dropPackets(each);
+  pool.suspect(NODES[4], performance.now());
+  const sent = search("none");
+  await run(700);
+  expect(sent).toHaveLength(1);
+  expect(kept).not.toContain(sent[0]);
+});
+
+it("checks a connection before a mutation if a call has failed since its last response", async () => {
+  const { pool, search, connect } = client();
+  const kept = await connect();
+  for (const each of kept) each.responded();
+  await run(5_000);
+  dropPackets(kept[0]);
+  pool.failed(NODES[4], performance.now());
+  const sent = search("response");
+  await run(300);
+  expect(sent).toEqual([kept[1]]);
+});
+
+it.each([
+  ["a balancer", "10.0.0.9:1", 2],
+  ["a node", NODES[0], 1],
+])("sends a slow request to %s (%s) %i times on one connection", async (_, endpoint, count) => {
+  const sent = client([endpoint]).search("none", 200);
+  await run(2_000);
+  expect(sent.filter((each) => each === sent[0])).toHaveLength(count);
+});
