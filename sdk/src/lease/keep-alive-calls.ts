@@ -11,7 +11,7 @@ import { FEW_REQUESTS, traffic } from "../connection/traffic.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 import type { BackoffOptions } from "../process/backoff.js";
 import { LightAbortController } from "../process/light-abort-controller.js";
-import { KeepAliveBatches, LEASES_MAX } from "./keep-alive-batches.js";
+import { Gathering, LEASES_MAX } from "./gathering.js";
 import type { Renewal } from "./renewer.js";
 
 const { keepAlive: method } = grpcServiceDefinition(LeaseService);
@@ -25,8 +25,15 @@ export interface CalledRenewal extends RenewalTraits {
 interface Member {
   readonly id: bigint;
   readonly renewal: CalledRenewal;
-  /** Removes the lease from where it waits. */
-  leave: () => void;
+}
+
+/** The leases of one call. */
+interface Batch {
+  readonly members: Set<Member>;
+  /** A batch is as urgent as its most urgent lease. */
+  hedgeDelayMs: number;
+  /** Aborted once none of the leases is wanted. */
+  readonly abort: AbortController;
 }
 
 /**
@@ -38,9 +45,9 @@ interface Member {
 export class KeepAliveCalls {
   readonly #parts: AttemptParts;
   readonly #sessionSecret: string | undefined;
-  readonly #waiting = new Set<Member>();
-  readonly #batches = new KeepAliveBatches<Member>(() => this.#startCalls());
-  readonly #running = new Set<RenewalTraits>();
+  readonly #waiting = new Set<Batch>();
+  readonly #running = new Set<Batch>();
+  readonly #gathering = new Gathering(() => this.#startCalls());
 
   constructor(connections: Connections, backoff: BackoffOptions, sessionSecret: string | undefined) {
     let preferred: string | undefined;
@@ -53,37 +60,37 @@ export class KeepAliveCalls {
 
   /** Tries until there is a result, or the returned function is called. */
   renew(id: bigint, renewal: CalledRenewal): () => void {
-    const member: Member = { id, renewal, leave: () => this.#waiting.delete(member) };
-    this.#waiting.add(member);
-    this.#batches.add(member);
-    return () => member.leave();
+    const member: Member = { id, renewal };
+    const batch = [...this.#waiting].find(({ members }) => members.size < LEASES_MAX) ?? newBatch();
+    batch.members.add(member);
+    batch.hedgeDelayMs = Math.min(batch.hedgeDelayMs, renewal.hedgeDelayMs);
+    this.#waiting.add(batch);
+    this.#gathering.request();
+    return () => {
+      batch.members.delete(member);
+      if (batch.members.size > 0) return;
+      this.#waiting.delete(batch);
+      batch.abort.abort();
+    };
   }
 
   #startCalls(): void {
-    while (this.#waiting.size > 0) {
-      const members = new Set([...this.#waiting].slice(0, LEASES_MAX));
-      const traits = traitsOf(members);
+    for (const batch of this.#waiting) {
       // A short lease must not wait for calls that leave a hung node much later than it would.
-      const urgent = [...this.#running].filter(({ hedgeDelayMs }) => hedgeDelayMs < 2 * traits.hedgeDelayMs);
-      if (urgent.length >= FEW_REQUESTS) return;
-      for (const member of members) member.leave();
-      this.#running.add(traits);
-      void this.#call(members, traits).then(() => {
+      const urgent = [...this.#running].filter(({ hedgeDelayMs }) => hedgeDelayMs < 2 * batch.hedgeDelayMs);
+      if (urgent.length >= FEW_REQUESTS) continue;
+      this.#waiting.delete(batch);
+      this.#running.add(batch);
+      void this.#call(batch).then(() => {
         const wasFull = this.#running.size >= FEW_REQUESTS;
-        this.#running.delete(traits);
+        this.#running.delete(batch);
         if (wasFull) this.#startCalls();
       });
     }
   }
 
-  async #call(members: Set<Member>, traits: RenewalTraits): Promise<void> {
-    const abort = new LightAbortController();
-    for (const member of members) {
-      member.leave = () => {
-        members.delete(member);
-        if (members.size === 0) abort.abort();
-      };
-    }
+  async #call(batch: Batch): Promise<void> {
+    const { members, abort } = batch;
     const requests = new Map<KeepAliveResponse, { readonly sent: Member[]; readonly sentAtMs: number }>();
     // Each attempt renews only the leases that are still wanted.
     const send: typeof sendUnary<KeepAliveRequest, KeepAliveResponse> = async (connection, unary) => {
@@ -104,7 +111,7 @@ export class KeepAliveCalls {
       mutation: false,
       sessionSecret: this.#sessionSecret,
       traffic: traffic.renewals,
-      renewal: traits,
+      renewal: traitsOf(batch),
       send,
     };
     const options = { signal: abort.signal, timeoutMs: Number.POSITIVE_INFINITY };
@@ -125,12 +132,14 @@ function requestFor(members: readonly Member[]): KeepAliveRequest {
   return { $typeName: "quorate.v1.KeepAliveRequest", leaseIds: members.map(({ id }) => id) };
 }
 
-/** A batch is as urgent as its most urgent lease. */
-function traitsOf(members: ReadonlySet<Member>): RenewalTraits {
-  const renewals = [...members].map(({ renewal }) => renewal);
+function newBatch(): Batch {
+  return { members: new Set(), hedgeDelayMs: Number.POSITIVE_INFINITY, abort: new LightAbortController() };
+}
+
+function traitsOf({ members, hedgeDelayMs }: Batch): RenewalTraits {
   return {
-    hedgeDelayMs: Math.min(...renewals.map(({ hedgeDelayMs }) => hedgeDelayMs)),
-    isLasting: renewals.some(({ isLasting }) => isLasting),
+    hedgeDelayMs,
+    isLasting: [...members].some(({ renewal }) => renewal.isLasting),
     onError: (error) => {
       for (const { renewal } of members) renewal.onError(error);
     },

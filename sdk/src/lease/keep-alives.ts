@@ -5,7 +5,7 @@ import { Closed } from "../errors/quorate-error.js";
 import type { CallFailure } from "../errors/wire-error.js";
 import type { LeaseId } from "../kv/lease-id.js";
 import type { BackoffOptions } from "../process/backoff.js";
-import { KeepAliveBatches } from "./keep-alive-batches.js";
+import { Gathering, LEASES_MAX } from "./gathering.js";
 import { KeepAliveCalls } from "./keep-alive-calls.js";
 import { leaseId } from "./lease-calls.js";
 import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
@@ -44,7 +44,11 @@ export class KeepAlives implements Renewer {
   readonly #backoff: BackoffOptions;
   readonly #stream: RenewingStream | undefined;
   readonly #calls: KeepAliveCalls;
-  readonly #batches = new KeepAliveBatches<Waiting>((batch) => void this.#sendOnStream(batch));
+  /** The keepalives that are about to be sent on the stream. */
+  readonly #waiting: Waiting[] = [];
+  readonly #gathering = new Gathering(() => {
+    while (this.#waiting.length > 0) void this.#sendOnStream(this.#waiting.splice(0, LEASES_MAX));
+  });
   readonly #underWay = new Set<Renewing>();
   #isClosed = false;
 
@@ -67,7 +71,7 @@ export class KeepAlives implements Renewer {
       const renewing = new Renewing(options, {
         pacing: this.#pool.pacing,
         backoff: this.#backoff,
-        onStream: this.#stream && (() => new Promise((done) => this.#batches.add({ id, resolve: done }))),
+        onStream: this.#stream && (() => this.#renewOnStream(id)),
         byCall: (renewal) => this.#calls.renew(id, renewal),
         settled: (result) => {
           this.#underWay.delete(renewing);
@@ -91,6 +95,13 @@ export class KeepAlives implements Renewer {
   close(): void {
     this.#isClosed = true;
     for (const renewing of [...this.#underWay]) renewing.settle(new Closed("the client is closed"));
+  }
+
+  #renewOnStream(id: bigint): Promise<StreamRenewal> {
+    return new Promise((resolve) => {
+      this.#waiting.push({ id, resolve });
+      this.#gathering.request();
+    });
   }
 
   async #sendOnStream(batch: readonly Waiting[]): Promise<void> {
