@@ -40,7 +40,13 @@ export class AuthClient implements Auth {
     const [options] = authCalls.whoAmI(...given);
     const request = { $typeName: "quorate.v1.WhoAmIRequest" } as const;
     // The SDK asks by itself when a watch has moved, which must not cost a handshake.
-    const call = { method: service.whoAmI, request, mutation: false, traffic: traffic.background };
+    const call = {
+      method: service.whoAmI,
+      request,
+      mutation: false,
+      needsQuorum: true,
+      traffic: traffic.background,
+    };
     const response = await this.#unary.call(call, options);
     const { enabled, user, roles, administrator } = response;
     return { enabled, user, roles, administrator };
@@ -199,7 +205,7 @@ export class AuthClient implements Auth {
     request: Request,
     options: CallOptions,
   ): Promise<Response> {
-    return this.#unary.call({ method, request, mutation: false }, options);
+    return this.#unary.call({ method, request, mutation: false, needsQuorum: true }, options);
   }
 
   #change<Request extends Message, Response extends Message>(

@@ -46,8 +46,10 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   readonly expensive?: boolean;
   /** Whether the SDK makes the call by itself, also for an idle application. */
   readonly isBackground?: boolean;
-  /** Whether the call is a serializable read. */
-  readonly isSerializable?: boolean;
+  /**
+   * Whether a node can serve this read only with a quorum. After a failure, other nodes do not even get it.
+   */
+  readonly needsQuorum?: boolean;
   /** Whether the timeout restarts while the response is arriving. */
   readonly isPage?: boolean;
   /** By default, the size of the request decides which connections the call can share. */
@@ -185,18 +187,15 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     return callName(this.#call.method.path);
   }
 
-  get #needsQuorum(): boolean {
-    const { mutation, isSerializable, unbound, isBackground } = this.#call;
-    // A node also reports its status and lists the members without a quorum.
-    return mutation || !(isSerializable || unbound || isBackground);
-  }
-
-  /** A mutation can be sent only once, and the recovery time does not allow a read two full waits. */
+  /**
+   * A mutation can be sent only once. A read that has waited a second for one node would miss the recovery
+   * time if it did so at another.
+   */
   #evidence(): Evidence {
     if (this.#call.mutation) return "response";
     if (!this.#hasSeenSilence) return "none";
     // A node that lags behind cannot confirm a quorum, but it can renew a lease.
-    return this.#needsQuorum && this.#call.renewal === undefined ? "quorum" : "response";
+    return this.#call.needsQuorum && this.#call.renewal === undefined ? "quorum" : "response";
   }
 
   /** Returns whether the call may start another attempt. Fails the call if it cannot continue. */
@@ -229,7 +228,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   async #attempt(connection: Connection, next: () => void): Promise<void> {
     const { method, request, mutation, expensive, unbound, sessionSecret, send = sendUnary } = this.#call;
     const { isBackground, renewal, token } = this.#call;
-    const needsQuorum = this.#needsQuorum;
+    const needsQuorum = mutation || this.#call.needsQuorum === true;
     const { connections } = this.#parts;
     const { pool } = connections;
     const { endpoint } = connection;

@@ -83,7 +83,7 @@ export class UnaryRunner implements OperationRunner {
     checkedBytes(request);
     const traits = {
       mutation: isMutation(request),
-      isSerializable: isSerializable(request),
+      needsQuorum: !isSerializable(request),
       isPage: isPage(request, options),
       traffic: request.case === "list" ? traffic.bulkCalls : undefined,
     };

@@ -188,6 +188,7 @@ export class ClusterClient implements Cluster {
         request: { $typeName: "quorate.v1.RaiseRevisionRequest", revision: BigInt(revision) },
         // Safe to retry like a read, because the call is idempotent.
         mutation: false,
+        needsQuorum: true,
       },
       options,
     );
@@ -196,7 +197,12 @@ export class ClusterClient implements Cluster {
 
   async importBatch(batch: ImportBatch, options: CallOptions): Promise<number> {
     // Safe to retry like a read: the server rejects a batch that it has already applied.
-    const call = { method: service.import, request: importRequest(batch), mutation: false };
+    const call = {
+      method: service.import,
+      request: importRequest(batch),
+      mutation: false,
+      needsQuorum: true,
+    };
     return Number((await this.#unary.call(call, options)).revision);
   }
 

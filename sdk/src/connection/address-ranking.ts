@@ -16,6 +16,10 @@ export class AddressRanking {
     return this.#addresses.size;
   }
 
+  get hasUntried(): boolean {
+    return [...this.#addresses.values()].some(({ order }) => order === 0);
+  }
+
   /** Records the result of a lookup, and returns it with the best address first. */
   ranked(addresses: readonly string[]): string[] {
     const known = this.#addresses;

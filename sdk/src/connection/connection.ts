@@ -175,7 +175,8 @@ export class Connection {
     const isOfIdentity = mayBeForeign(error) || error.code === "PERMISSION_DENIED";
     const isOfNode = error.code === "NO_QUORUM" || error.code === "UNAVAILABLE";
     // A connection that breaks after it has served was worth its handshake.
-    if (this.#outcome === "quorum" && !this.isReady) return;
+    const hasServed = this.#outcome === "quorum" || this.#outcome === "responses";
+    if (hasServed && !this.isReady) return;
     if (isOfIdentity || isOfNode) this.#outcome = "rejection";
     if (!isOfIdentity && (!isOfNode || this.#pool.isOneNode(this.endpoint))) return;
     this.#isRejecting = true;

@@ -115,17 +115,20 @@ describe("dials", () => {
     expect(connection.roundTripMs).toBe(3);
   });
 
-  it("replaces connections that have served as often as a proxy closes them", async () => {
-    const { get } = owner([BALANCER]);
-    for (let count = 0; count < 100; count++) {
-      const connection = get(BALANCER);
-      await run(5);
-      expect(connection.isReady).toBe(true);
-      connection.served(true);
-      vi.spyOn(connection, "isReady", "get").mockReturnValue(false);
-      connection.rejected(new Unavailable("the connection was lost"));
-    }
-  });
+  it.each([true, false])(
+    "replaces served connections as often as a proxy closes them (quorum: %s)",
+    async (showsQuorum) => {
+      const { get } = owner([BALANCER]);
+      for (let count = 0; count < 100; count++) {
+        const connection = get(BALANCER);
+        await run(5);
+        expect(connection.isReady).toBe(true);
+        connection.served(showsQuorum);
+        vi.spyOn(connection, "isReady", "get").mockReturnValue(false);
+        connection.rejected(new Unavailable("the connection was lost"));
+      }
+    },
+  );
 
   it("dials at once after an application's fake timers have set the clock back", async () => {
     const { network, get } = owner();

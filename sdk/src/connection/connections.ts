@@ -165,7 +165,9 @@ export class Connections {
     const dials = all.filter((each) => !each.isEstablished);
     const isWaitingForDns = dials.some(({ dial }) => dial.channel === undefined);
     if (isWaitingForDns) return false;
-    const hasOtherAddress = trusted.length < this.#historyOf(endpoint).ranking.size;
+    const { ranking } = this.#historyOf(endpoint);
+    // An address that refuses again would only pass the dial on to the node that has accepted.
+    const hasOtherAddress = trusted.every(isUnaccepted) ? dials.length < ranking.size : ranking.hasUntried;
     const haveWaited = (connections: readonly Connection[], ms: number): boolean =>
       connections.every((each) => {
         const sinceMs = attempts.get(each)?.sinceMs ?? each.dial.startedAtMs;

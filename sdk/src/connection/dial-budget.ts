@@ -49,7 +49,7 @@ export class DialBudget {
     this.#recent = this.#recent.filter((each) => !each.isEstablished);
   }
 
-  /** A connection with a quorum also cancels the fruitless ones before it. */
+  /** The handshakes before a connection with a quorum stop counting too. */
   #forgetPast(): void {
     const servingAt = this.#recent.findLastIndex((each) => each.showsQuorum);
     this.#recent = this.#recent.filter(

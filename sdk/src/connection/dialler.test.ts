@@ -106,3 +106,16 @@ it.each([
   await run(2_000);
   expect(sent.filter((each) => each === sent[0])).toHaveLength(count);
 });
+
+it.each([1, 5_000])(
+  "does not dial a slow node again because its other address refuses (dial: %i ms)",
+  async (dialMs) => {
+    const { network, search } = client(["node:1"], []);
+    network.dialMs = dialMs;
+    network.addressesOf = () => NODES.slice(0, 2);
+    network.healthOf = (address) => (address === NODES[0] ? "down" : "healthy");
+    search("none", 200);
+    await run(900);
+    expect(network.dials).toEqual(NODES.slice(0, 2));
+  },
+);

@@ -8,7 +8,7 @@ import type { Connections } from "./connections.js";
 import type { Traffic } from "./traffic.js";
 
 /**
- * A node shows a `response` or a `quorum` by a ping. Pings race, so a search passes each further failed node
+ * A node shows a `response` or a `quorum` by a ping. Pings race, so a search skips each further failed node
  * after a head start, and the request is not sent to all of them.
  */
 export type Evidence = "none" | "response" | "quorum";

@@ -143,3 +143,35 @@ it("rejects a put while close() still needs the connections for a registration's
   await expect(client.put("/a", "1")).rejects.toMatchObject({ code: "CLOSED" });
   await closed;
 });
+
+describe("after a silent node", () => {
+  async function clientOfSilentNode(...others) {
+    const link = await FakeLink.to(await startNode());
+    const client = await open(
+      [link, ...others].map(({ endpoint }) => endpoint),
+      { session: false },
+    );
+    await client.get("/a");
+    link.darken();
+    return client;
+  }
+
+  it("a linearizable read is sent only to a node that confirms a quorum", async () => {
+    const others = [await startNode(), await startNode()];
+    const client = await clientOfSilentNode(...others);
+    const onOperation = vi.fn(() => ({ kind: "serve" }));
+    for (const node of others) Object.assign(node, { onOperation, onPing: ErrorCode.NO_QUORUM });
+    const read = client.get("/a");
+    await eventually(() => others.every(({ pings }) => pings.length > 0));
+    expect(onOperation).not.toHaveBeenCalled();
+    others[1].onPing = "serve";
+    await read;
+  });
+
+  it("a node without a quorum still lists the members", async () => {
+    const survivor = await startNode();
+    const client = await clientOfSilentNode(survivor);
+    survivor.onPing = ErrorCode.NO_QUORUM;
+    await expect(client.members()).resolves.toEqual([]);
+  });
+});

@@ -74,6 +74,7 @@ async function readPage(
           limit: BigInt(bounds.listPageNodes),
         },
         mutation: false,
+        needsQuorum: true,
       },
       options,
     );

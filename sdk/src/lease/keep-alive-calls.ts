@@ -11,10 +11,13 @@ import { FEW_REQUESTS, traffic } from "../connection/traffic.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 import type { BackoffOptions } from "../process/backoff.js";
 import { LightAbortController } from "../process/light-abort-controller.js";
-import { Gathering, LEASES_MAX } from "./gathering.js";
+import { BatchTimer } from "./batch-timer.js";
 import type { Renewal } from "./renewer.js";
 
 const { keepAlive: method } = grpcServiceDefinition(LeaseService);
+
+/** Maximum leases renewed by one request. Servers accept several times as many. */
+export const LEASES_MAX = 10_000;
 
 /** The renewal of one lease by a call. */
 export interface CalledRenewal extends RenewalTraits {
@@ -47,7 +50,7 @@ export class KeepAliveCalls {
   readonly #sessionSecret: string | undefined;
   readonly #waiting = new Set<Batch>();
   readonly #running = new Set<Batch>();
-  readonly #gathering = new Gathering(() => this.#startCalls());
+  readonly #batchTimer = new BatchTimer(() => this.#startCalls());
 
   constructor(connections: Connections, backoff: BackoffOptions, sessionSecret: string | undefined) {
     let preferred: string | undefined;
@@ -65,7 +68,7 @@ export class KeepAliveCalls {
     batch.members.add(member);
     batch.hedgeDelayMs = Math.min(batch.hedgeDelayMs, renewal.hedgeDelayMs);
     this.#waiting.add(batch);
-    this.#gathering.request();
+    this.#batchTimer.request();
     return () => {
       batch.members.delete(member);
       if (batch.members.size > 0) return;
@@ -109,6 +112,7 @@ export class KeepAliveCalls {
       method,
       request: requestFor([]),
       mutation: false,
+      needsQuorum: true,
       sessionSecret: this.#sessionSecret,
       traffic: traffic.renewals,
       renewal: traitsOf(batch),

@@ -5,8 +5,8 @@ import { Closed } from "../errors/quorate-error.js";
 import type { CallFailure } from "../errors/wire-error.js";
 import type { LeaseId } from "../kv/lease-id.js";
 import type { BackoffOptions } from "../process/backoff.js";
-import { Gathering, LEASES_MAX } from "./gathering.js";
-import { KeepAliveCalls } from "./keep-alive-calls.js";
+import { BatchTimer } from "./batch-timer.js";
+import { KeepAliveCalls, LEASES_MAX } from "./keep-alive-calls.js";
 import { leaseId } from "./lease-calls.js";
 import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
 import { Renewing, type StreamRenewal } from "./renewing.js";
@@ -46,7 +46,7 @@ export class KeepAlives implements Renewer {
   readonly #calls: KeepAliveCalls;
   /** The keepalives that are about to be sent on the stream. */
   readonly #waiting: Waiting[] = [];
-  readonly #gathering = new Gathering(() => {
+  readonly #batchTimer = new BatchTimer(() => {
     while (this.#waiting.length > 0) void this.#sendOnStream(this.#waiting.splice(0, LEASES_MAX));
   });
   readonly #underWay = new Set<Renewing>();
@@ -100,7 +100,7 @@ export class KeepAlives implements Renewer {
   #renewOnStream(id: bigint): Promise<StreamRenewal> {
     return new Promise((resolve) => {
       this.#waiting.push({ id, resolve });
-      this.#gathering.request();
+      this.#batchTimer.request();
     });
   }
 

@@ -78,7 +78,7 @@ async function* listed(
   for (let after = 0n; ; ) {
     const limit = BigInt(bounds.listPageNodes);
     const request = { $typeName: "quorate.v1.LeasesRequest" as const, after, limit, remaining };
-    const page = await unary.call({ method, request, mutation: false }, options);
+    const page = await unary.call({ method, request, mutation: false, needsQuorum: true }, options);
     yield* page.leases;
     const last = page.leases.at(-1);
     if (!page.more || last === undefined) return;

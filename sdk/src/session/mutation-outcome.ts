@@ -56,7 +56,7 @@ export async function outcomeOf(
     sequence: int64("mutation.sequence", mutation.sequence),
   };
   const response = await unary.call(
-    { method, request, mutation: false, sessionSecret: proof },
+    { method, request, mutation: false, needsQuorum: true, sessionSecret: proof },
     { ...options, history },
   );
   const outcome = outcomeFrom(response);

@@ -231,10 +231,9 @@ describe("on a follower that lags, but renews the session", () => {
     const write = lagging.write.bind(lagging);
     lagging.write = (request) => request.operations[0]?.operation.case === "put" || write(request);
     const put = { case: "put", value: create(PutRequestSchema, { path: "/a" }) };
-    const settled = vi.fn();
-    session.run(put, () => undefined, {}).then(settled, settled);
+    session.run(put, () => undefined, {}).catch(() => undefined);
     await run(10);
-    return { ...parts, lagging, settled };
+    return { ...parts, lagging };
   }
 
   it("a keepalive's response does not end the search for another node", async () => {
@@ -247,13 +246,16 @@ describe("on a follower that lags, but renews the session", () => {
     expect(network.current).not.toBe(lagging);
   });
 
-  it("a session that moves to the leader sends an overdue write again at once", async () => {
-    const { other, lagging, settled } = await waitingForWrite();
+  it("a session moves to the leader only once its slow write has completed", async () => {
+    const { network, other, lagging } = await waitingForWrite();
     await run(800);
     lagging.reply({ heartbeat: { hasRequests: true, nextMs: 500 } });
     lagging.reply({ leaderEndpoint: other });
     await run(100);
-    expect(settled).toHaveBeenCalled();
+    expect(network.current).toBe(lagging);
+    lagging.reply({ results: [{ sequence: 1n, result: { case: "put", value: {} } }] });
+    await run(100);
+    expect(network.current?.endpoint).toBe(other);
   });
 });
 

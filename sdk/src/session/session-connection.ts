@@ -83,6 +83,8 @@ export class SessionConnection {
   #leaveByMs = NEVER;
   /** The earliest time for the next move to a better node. */
   #nextMoveAtMs = 0;
+  /** A move would repeat or delay a slow operation, so an optional one waits for its response. */
+  #isMovePostponed = false;
   #timer: Deadline | undefined;
 
   constructor(connections: Connections, { backoff, followLeader }: ClientOptions, owner: ConnectionOwner) {
@@ -98,7 +100,7 @@ export class SessionConnection {
     ];
     this.#dialler = new Dialler(connections, {
       traffic: traffic.hellos,
-      // The recovery time does not allow two nodes the time to create a session.
+      // A second wait of `CREATION_MS` at a failed node would exceed the recovery time.
       evidence: ({ roundTripMs }) =>
         this.#reason === "opening" && this.#pendingHellos > 0 && !isVeryDistant(roundTripMs)
           ? "quorum"
@@ -136,6 +138,7 @@ export class SessionConnection {
     this.#timer?.cancel();
     if (this.#state === "ended") return;
     this.#timer = new Deadline(Math.ceil(Math.min(...times) - nowMs), () => this.update());
+    this.#isMovePostponed = this.#reason !== "better" && this.#stream?.hasSlowOperation === true;
     const reason = this.#reasonAt(nowMs);
     if (reason === this.#reason) return;
     this.#reason = reason;
@@ -155,7 +158,8 @@ export class SessionConnection {
   received(reply: SessionReply, hasServed: boolean): void {
     if (reply.sessions !== undefined) this.#pool.pacing.resized(fleetOf(reply));
     if (reply.stopping) this.#leaveByMs = performance.now() + this.#pool.pacing.leaveMs;
-    if (this.#placement.received(reply.leaderEndpoint, hasServed) || reply.stopping) this.update();
+    const mayHaveBetterNode = this.#placement.received(reply.leaderEndpoint, hasServed);
+    if (mayHaveBetterNode || reply.stopping || this.#isMovePostponed) this.update();
   }
 
   /**
@@ -217,7 +221,7 @@ export class SessionConnection {
     if (stream.ended) return "disconnected";
     if (stream.health.isFailing || nowMs >= Math.min(this.#renewByMs, this.#leaveByMs)) return "failing";
     if (stream.isStalled) return "stalled";
-    const mayMove = this.#state === "open" && nowMs >= this.#nextMoveAtMs;
+    const mayMove = this.#state === "open" && nowMs >= this.#nextMoveAtMs && !this.#isMovePostponed;
     return mayMove && this.#placement.betterThan(stream.endpoint).length > 0 ? "better" : undefined;
   }
 

@@ -214,10 +214,10 @@ export class SessionStream {
     return this.#isStalled;
   }
 
-  /** Whether the node completes the pending operations. Heartbeats and keepalives do not show that. */
-  get isCompleting(): boolean {
-    if (this.#isStalled || this.health.isFailing) return false;
-    return performance.now() - this.#waitingSinceMs < bounds.silenceTimeoutMs;
+  /** Whether an operation is taking long, as with a large upload or on a node that lags. */
+  get hasSlowOperation(): boolean {
+    const hasOperations = this.#inFlight > this.#keepAlives.size;
+    return hasOperations && performance.now() - this.#waitingSinceMs >= bounds.silenceTimeoutMs;
   }
 
   get ended(): boolean {
@@ -296,9 +296,9 @@ export class SessionStream {
    * Called when another stream replaces this one. Ends it immediately, or after a drain period if responses
    * are pending.
    */
-  replaced(hasInFlight: boolean): void {
+  replaced(shouldDrain: boolean): void {
     const end = (): void => this.destroy(new Unavailable("replaced by another stream"));
-    if (!hasInFlight) {
+    if (!shouldDrain) {
       end();
       return;
     }
@@ -359,7 +359,7 @@ export class SessionStream {
     const isBackground = reply.results.every(isKeepAlive);
     const needingQuorum = reply.results.filter(({ sequence }) => !this.#serializable.delete(sequence));
     if (welcome !== undefined || needingQuorum.some(({ result }) => result.case !== "error")) {
-      this.#served(isBackground);
+      this.#receivedSuccess(isBackground);
     } else if (reply.results.some(isUnserved)) {
       this.#isRejected = true;
       this.health.rejectedNoQuorum(this.#waitingSinceMs);
@@ -369,13 +369,14 @@ export class SessionStream {
     this.#handlers.onReply(this, results === reply.results ? reply : { ...reply, results });
   }
 
-  #served(isBackground: boolean): void {
+  /** Handles a reply that only a node with a quorum can send. */
+  #receivedSuccess(hasOnlyKeepAlives: boolean): void {
     this.#isRejected = false;
     // A node that lags behind still renews leases. While the client waits for more, the heartbeats decide.
     const mayLag = this.#isStalled || this.health.failure?.code === "NO_QUORUM";
-    if (isBackground && mayLag && this.#hasHeartbeats && this.#isWaiting) return;
+    if (hasOnlyKeepAlives && mayLag && this.#hasHeartbeats && this.#isWaiting) return;
     this.#setStalled(false);
-    this.health.markServing({ isBackground });
+    this.health.markServing({ isBackground: hasOnlyKeepAlives });
   }
 
   #setStalled(isStalled: boolean): void {

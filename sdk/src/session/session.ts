@@ -355,7 +355,9 @@ export class Session implements OperationRunner, Renewer {
       isLeader: welcome.leaderEndpoint === stream.endpoint,
     });
     // A failed node's requests are resent at once, however recently they were sent.
-    previous?.replaced(previous.isCompleting && this.#sender.mayRespond(previous));
+    previous?.replaced(
+      !previous.isStalled && !previous.health.isFailing && this.#sender.mayRespond(previous),
+    );
     if (isFirst) this.#states.connected();
     // A welcome renews the session for its full TTL, which has passed if the welcome was very late.
     this.#keeper?.renewed(sentAtMs, Number(welcome.ttlMs));

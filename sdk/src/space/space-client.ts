@@ -46,6 +46,7 @@ export class SpaceClient implements Quotas {
         method: service.getQuota,
         request: { $typeName: "quorate.v1.GetQuotaRequest", path: wirePath(subtree) },
         mutation: false,
+        needsQuorum: true,
       },
       taken,
     );
@@ -59,6 +60,7 @@ export class SpaceClient implements Quotas {
         method: service.listQuotas,
         request: { $typeName: "quorate.v1.ListQuotasRequest" },
         mutation: false,
+        needsQuorum: true,
       },
       taken,
     );
@@ -82,6 +84,7 @@ export async function subtreeStat(
       method: service.stat,
       request: { $typeName: "quorate.v1.StatRequest", path: wirePath(path) },
       mutation: false,
+      needsQuorum: true,
     },
     options,
   );

@@ -1,13 +1,11 @@
 /** After a keepalive is sent, further ones on the same path are batched for this many milliseconds. */
 const GATHER_MS = 10;
-/** Maximum leases renewed by one request. Servers accept several times as many. */
-export const LEASES_MAX = 10_000;
 
 /**
  * Decides when waiting keepalives are sent, since one request per lease would overwhelm a client with
  * thousands of leases. An isolated keepalive is sent immediately, and none waits longer than `GATHER_MS`.
  */
-export class Gathering {
+export class BatchTimer {
   readonly #send: () => void;
   #state: "idle" | "sent" | "requested" = "idle";
 
