@@ -4,9 +4,9 @@ import { Server as GrpcServer, setLogger } from "@grpc/grpc-js";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import type { Logger } from "pino";
 import { exposesKeys } from "./api/console/exposure.js";
-import { isLoopback } from "./api/console/guard.js";
 import type { LogLevelSetting } from "./api/native/cluster/log-level-call.js";
 import type { Reported } from "./api/native/cluster/report-call.js";
+import { Checklist } from "./checklist/checklist.js";
 import { ClientServices } from "./client-services.js";
 import type { NodeInputs } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
@@ -29,7 +29,6 @@ import {
   readRootToken,
 } from "./operations/auth/first-administrator.js";
 import type { Audit, AuditSink } from "./operations/observers/audit.js";
-import type { ListenAddress } from "./options/addresses.js";
 import type { ServerOptions } from "./options/server-options.js";
 import { addPeerServices } from "./peer-services.js";
 import { openPorts, type Ports } from "./ports/ports.js";
@@ -125,6 +124,7 @@ class Server implements RunningServer {
   #frames: FramedService | undefined;
   #clients: ClientServices | undefined;
   #backups: Backups | undefined;
+  #checklist: Checklist | undefined;
   #measured: (Measured & Reported) | undefined;
   #membership: NodeStartup | undefined;
   /** What the server waits for while it has no node. */
@@ -164,15 +164,11 @@ class Server implements RunningServer {
       const node = this.#openNode(identity);
       recordStart(directory, stored, identity);
       if (this.#known === undefined) this.#created = identity;
-      const clients = this.#buildServices(node, identity);
+      const clients = this.#buildServices(node, identity, rootToken !== undefined);
       addInspectionService(this.#peerServer, node.peerCalls.admission, clients.inspect);
       await this.#listenForPeers(node, identity);
       await clients.listen();
-      warnOfOpenPorts(
-        options,
-        logger,
-        clients.operations.state.auth.isOn || (rootToken !== undefined && lacksUsers(node)),
-      );
+      this.#checklist?.start();
       this.#joinCluster(node, identity);
       if (rootToken !== undefined) void this.#enableAuth(node, rootToken);
       regainAdministration(node, options.dataDir, clients.guard.audit, logger);
@@ -190,6 +186,7 @@ class Server implements RunningServer {
   readonly stop = async (): Promise<void> => {
     this.#membership?.stop();
     this.#backups?.stop();
+    this.#checklist?.stop();
     this.#clients?.endHealth();
     if (await this.#node?.handOver()) await this.#clients?.sessions.dismiss();
     await this.#node?.stop();
@@ -252,7 +249,7 @@ class Server implements RunningServer {
     return node;
   }
 
-  #buildServices(node: Node, { clusterId }: Identity): ClientServices {
+  #buildServices(node: Node, { clusterId }: Identity, hasRootToken: boolean): ClientServices {
     const { options, logger, ports, auditSink, issuer, tracer, logLevels, turns, backUp } = this.#parts;
     const identity = {
       clusterId,
@@ -275,6 +272,9 @@ class Server implements RunningServer {
     this.#clients = clients;
     ports.onClientConnection(() => operations.scheduler.connectionAccepted());
     this.#backups = backUp?.(node);
+    // With a root token, a new cluster turns authentication on before it is ready.
+    const isAuthOn = (): boolean => operations.state.auth.isOn || (hasRootToken && lacksUsers(node));
+    this.#checklist = new Checklist({ options, logger, isAuthOn });
     this.#measured = {
       version: VERSION,
       node,
@@ -290,6 +290,7 @@ class Server implements RunningServer {
       auditSink,
       logOutput: this.#parts.logOutput,
       isConsoleExposed: () => exposesKeys(options, operations.state.auth.isOn),
+      checklist: this.#checklist,
       filesOf: (port: string) => ports.filesOf(port),
       streamWatches,
       tracer,
@@ -394,36 +395,5 @@ function openNode(setting: NodeInputs): Node {
       `${setting.directory.path} is damaged: ${problem}. Its node must not be started on it again: see \`quorate runbook damaged-data-directory\``,
       { cause },
     );
-  }
-}
-
-/** Warns at each start about unprotected ports, and about an advertised address that clients cannot use. */
-function warnOfOpenPorts(options: ServerOptions, logger: Logger, isAuthOn: boolean): void {
-  const isOpen = ({ host }: ListenAddress): boolean => !isLoopback(host);
-  const client = `${options.clientListen.host}:${options.clientListen.port}`;
-  if (/^(?:0\.0\.0\.0|\[?::\]?):/.test(options.clientAdvertise)) {
-    logger.warn(
-      `the advertised endpoint ${options.clientAdvertise} is not reachable from other machines: set --client-advertise`,
-    );
-  }
-  if (isOpen(options.clientListen) && options.clientTlsCa === "" && !isAuthOn) {
-    logger.warn(
-      `anyone who can reach ${client} can read and write everything: see --client-tls-ca and \`quorate auth enable\``,
-    );
-  } else if (isOpen(options.clientListen) && options.clientTlsCert === "") {
-    logger.warn(
-      `anyone who can observe the traffic of ${client} can steal the tokens in it: see --client-tls-cert`,
-    );
-  }
-  if (exposesKeys(options, isAuthOn)) {
-    const address = `${options.httpListen.host}:${options.httpListen.port}`;
-    const access = options.console === "on" ? "read and write" : "read";
-    logger.warn(
-      `the console lets anyone who reaches ${address} ${access} all keys: use --console off, --http-tls-ca or \`quorate auth enable\``,
-    );
-  }
-  if (isOpen(options.peerListen) && options.peerTlsCa === "") {
-    const address = `${options.peerListen.host}:${options.peerListen.port}`;
-    logger.warn(`anyone who can reach ${address} can impersonate a cluster member: see --peer-tls-ca`);
   }
 }

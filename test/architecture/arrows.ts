@@ -76,6 +76,7 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
     ["api/grpc", "backup", "operations", "node", "codec", "state-machine", "transport", "options", "bounds"],
   ],
   ["api/console", ["api/native", "operations", "codec", "state-machine", "transport", "bounds"]],
+  ["checklist", ["api/console", "options"]],
   ["options", ["version"]],
   ["bounds", []],
   ["version", []],
@@ -103,7 +104,16 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     [
       ...["terminal", "errors", "signals", "files", "process-terminal", "programs", "output", "arguments"],
       ...["client", "cluster", "command", "command-line", "runbooks-folder", "server-main", "commands"],
-      ...["catalogue", "version", "program", "clock", "chunk-cache", "compile-cache", "main"],
+      ...[
+        "server-launch",
+        "catalogue",
+        "version",
+        "program",
+        "clock",
+        "chunk-cache",
+        "compile-cache",
+        "main",
+      ],
     ],
   ],
   [

@@ -48,6 +48,7 @@ const report: ReportInfo = {
   heartbeatMs: 100,
   electionTimeoutMs: 1_000,
   leaderships: [],
+  configurationWarnings: [],
   logWrites: { boundsMs: [1, 1_000], counts: [100, 0, 0] },
 };
 
@@ -264,6 +265,12 @@ describe("the health checks", () => {
       [],
     ],
     ["a leader that makes none", [{ report: { backups: undefined } }, {}, {}], ["risky backups n1"]],
+    ["a follower that would make none", [{}, { report: { backups: undefined } }, {}], ["note backups n2"]],
+    [
+      "a version that does not report its ports",
+      [{}, { report: { configurationWarnings: undefined } }, {}],
+      ["note configuration"],
+    ],
     ["one that tells nothing", [{}, { report: undefined }, {}], ["note rights"]],
   ])("the health checks detect %s", (_, changes, expected) => {
     expect(found(survey(changes))).toEqual(expected);

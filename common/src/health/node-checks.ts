@@ -1,6 +1,8 @@
 import { bytes, count, span } from "../format.js";
 import { quantileMs } from "../histogram.js";
+import { backupFindings } from "./backup-checks.js";
 import { certificateExpiry, tlsFiles } from "./certificate-checks.js";
+import { configurationFindings } from "./configuration-checks.js";
 import type { Finding, NodeFinding } from "./finding.js";
 import {
   type ClusterSurvey,
@@ -46,7 +48,7 @@ export const exposedConsole: NodeFinding = {
   severity: "risky",
   check: "console",
   problem: "its console exposes all keys on the HTTP port without authentication",
-  advice: "Start the node with --console off or --http-tls-ca, or run `quorate auth enable`.",
+  advice: "Run `quorate auth enable`. --console off or --http-tls-ca protects only the HTTP port.",
 };
 
 /** The finding for a node whose log or state file has disappeared while it runs. */
@@ -82,7 +84,7 @@ export function nodeFindings({ nodes }: ClusterSurvey): Finding[] {
       );
     return problems.map((problem) => ({ ...problem, node: nameOf(node) }));
   });
-  return [...found, ...backups(nodes), ...missingReports(nodes)];
+  return [...found, ...configurationFindings(nodes), ...backupFindings(nodes), ...missingReports(nodes)];
 }
 
 /** Checks the longest iterations of a node's event loop, which delay both clients and peers. */
@@ -276,32 +278,6 @@ function watches({ clientWatches, clientWatchesMax }: ReportInfo): NodeFinding[]
   ];
 }
 
-/** Checks the backup settings of all nodes: the leader takes the backups, and any node may become leader. */
-function backups(nodes: readonly NodeSurvey[]): Finding[] {
-  const leader = nodes.find(isLeader);
-  if (leader?.report === undefined) return [];
-  const about = { check: "backups", node: leader.name } as const;
-  const schedule = leader.report.backups;
-  if (schedule === undefined) {
-    const others = nodes.filter(({ report }) => report?.backups !== undefined);
-    const problem =
-      others.length === 0
-        ? "scheduled backups are not configured"
-        : "it is the leader and has no backups configured, although other nodes do";
-    const severity = others.length === 0 ? "note" : "risky";
-    return [{ ...about, severity, problem, advice: "Set --backup-dir on every node." }];
-  }
-  const { ageMs = 0, everyMs, failing } = schedule;
-  const isOld = ageMs > 2 * everyMs;
-  if (!isOld && !failing) return [];
-  const problem = isOld
-    ? `there has been no backup for ${span(ageMs)}, though one is due every ${span(everyMs)}`
-    : "the last backup failed";
-  const advice =
-    "Search the node's log for `the backup failed` to find the cause. In the meantime, make a backup with `quorate backup create FILE`.";
-  return [{ ...about, severity: isOld ? "wrong" : "risky", problem, advice }];
-}
-
 function missingReports(nodes: readonly NodeSurvey[]): Finding[] {
   const names = nodes.flatMap(({ name, endpoint, status, report }) =>
     status !== undefined && report === undefined ? [name ?? endpoint] : [],
@@ -325,7 +301,7 @@ function missingReports(nodes: readonly NodeSurvey[]): Finding[] {
       severity: "note",
       check: "rights",
       node: null,
-      problem: `${names.join(", ")} returned only public information, so disks, memory, certificates, clocks and backups were not checked`,
+      problem: `${names.join(", ")} returned only public information, so disks, memory, ports, certificates, clocks and backups were not checked`,
       advice:
         "Use an administrator's token (QUORATE_TOKEN, or sign in to the console with it), or upgrade a node that is too old.",
     },

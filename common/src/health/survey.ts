@@ -49,6 +49,10 @@ export interface ReportInfo {
   readonly readsWithoutMemory?: number | undefined;
   readonly logLinesDropped?: number | undefined;
   readonly consoleExposed?: boolean | undefined;
+  /** Undefined if the node is too old to report them. */
+  readonly configurationWarnings?:
+    | readonly { readonly check: string; readonly problem: string; readonly advice: string }[]
+    | undefined;
   readonly certificates: readonly {
     readonly port: string;
     readonly expires: Date;

@@ -81,6 +81,15 @@ export interface NodeReport {
   readonly logLinesDropped?: number;
   /** True if its console serves keys to other machines without authentication; otherwise absent. */
   readonly consoleExposed?: boolean;
+  /**
+   * What the node lacks for production, such as TLS on a port that is open to the network. `check` is a
+   * stable name; the texts may change. Absent from older nodes.
+   */
+  readonly configurationWarnings?: readonly {
+    readonly check: string;
+    readonly problem: string;
+    readonly advice: string;
+  }[];
   /** Its certificates, by port: client, peer or http. */
   readonly certificates: readonly {
     readonly port: string;
@@ -162,6 +171,13 @@ export function nodeReport(response: ReportResponse): NodeReport {
       retainedResultBytesMax: Number(response.retainedResultBytesMax),
     }),
     ...(response.consoleExposed === true ? { consoleExposed: true } : {}),
+    ...(response.configuration && {
+      configurationWarnings: response.configuration.warnings.map(({ check, problem, advice }) => ({
+        check,
+        problem,
+        advice,
+      })),
+    }),
     ...(response.auditRecordsLost === undefined
       ? {}
       : { auditRecordsLost: Number(response.auditRecordsLost) }),

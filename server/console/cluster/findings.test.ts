@@ -21,7 +21,12 @@ function found(...changes: Change[]): string[] {
     };
     const responses = {
       status: { ...healthy, ...status },
-      report: { timeMs: String(NOW_MS), backups: { ageMs: "1", everyMs: "10" }, ...report },
+      report: {
+        timeMs: String(NOW_MS),
+        backups: { ageMs: "1", everyMs: "10" },
+        configuration: {},
+        ...report,
+      },
     };
     const known = { name: `n${at + 1}`, clientEndpoint: `h:${at + 1}`, format: 12, ...member };
     return member.problem === undefined ? { ...known, ...responses } : known;
@@ -52,6 +57,9 @@ it.each<[string, Report]>([
   ],
   ["risky standstill n1", { turns: [{ cause: "apply", cpuUs: "400000" }] }],
   ["risky console n1", { consoleExposed: true }],
+  ["risky console n1", { consoleExposed: true, configuration: { warnings: [{ check: "console" }] } }],
+  ["note peer port n1", { configuration: { warnings: [{ check: "peer port" }] } }],
+  ["note configuration cluster", { configuration: undefined }],
   ["risky certificates n1", { certificates: [{ ...certificate, expiresMs: String(NOW_MS + DAY_MS) }] }],
   ["risky certificates n1", { certificates: [{ ...certificate, filesProblem: "no list" }] }],
   ["wrong backups n1", { backups: { ageMs: "21", everyMs: "10" } }],

@@ -125,6 +125,7 @@ function reportInfo(report: Report): ReportInfo {
       problem,
     })),
     consoleExposed: report.consoleExposed,
+    configurationWarnings: report.configuration && warningsIn(report.configuration),
     certificates: certificates.map(({ port = "", expiresMs, ...files }) => {
       return { ...files, port, expires: new Date(numberOf(expiresMs)) };
     }),
@@ -149,4 +150,10 @@ function reportInfo(report: Report): ReportInfo {
       };
     }),
   };
+}
+
+function warningsIn({
+  warnings = [],
+}: NonNullable<Report["configuration"]>): ReportInfo["configurationWarnings"] {
+  return warnings.map(({ check = "", problem = "", advice = "" }) => ({ check, problem, advice }));
 }

@@ -30,7 +30,7 @@ export const doctor = defineCommand({
   name: "doctor",
   summary: "Diagnose problems and risks, and suggest fixes",
   details:
-    "Checks which nodes respond, the leader, fault tolerance, versions, lag, clocks, timing, disks, memory, space, certificates, leases, elections, backups, and unassigned work. Given a URL or a data directory, it checks only that node. It changes nothing. Exit codes: 0 no problems (there may be notes); 1 a problem or risk; 3 no leader. With authentication on, most checks require an administrator.",
+    "Checks which nodes respond, the leader, fault tolerance, versions, lag, clocks, timing, disks, memory, space, certificates, leases, elections, backups, and unassigned work. Ports that are open to the network without TLS or authentication are reported as notes. Given a URL or a data directory, it checks only that node. It changes nothing. Exit codes: 0 no problems (there may be notes); 1 a problem or risk; 3 no leader. With authentication on, most checks require an administrator.",
   positionals: {
     node: {
       describe: "URL of a node's HTTP port, such as http://HOST:7402, or a node's data directory",

@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PingRequest, PingResponse, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
+import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, ConfigurationReport, ConfigurationWarning, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PingRequest, PingResponse, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeSaveSnapshotRequest(w: WireWriter, m: Written<SaveSnapshotRequest>): void {
@@ -938,6 +938,11 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 
 export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.configuration !== undefined) {
+    const end = w.length;
+    writeConfigurationReport(w, m.configuration);
+    w.lengthFrom(end, 282);
+  }
   if (m.logLinesDropped !== undefined) {
     w.int64(m.logLinesDropped, 272);
   }
@@ -1191,6 +1196,76 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
         break;
       case 272:
         m.logLinesDropped = r.int64();
+        break;
+      case 282:
+        if (m.configuration !== undefined) r.leave();
+        m.configuration = readConfigurationReport(r, r.end(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeConfigurationReport(w: WireWriter, m: Written<ConfigurationReport>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.warnings.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeConfigurationWarning(w, m.warnings[i]!);
+    w.lengthFrom(end, 10);
+  }
+}
+
+export function readConfigurationReport(r: WireReader, end: number): ConfigurationReport {
+  const m: ConfigurationReport = {
+    $typeName: "quorate.v1.ConfigurationReport",
+    warnings: [],
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.warnings.push(readConfigurationWarning(r, r.end(end)));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeConfigurationWarning(w: WireWriter, m: Written<ConfigurationWarning>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.advice !== "") {
+    w.string(m.advice, 26);
+  }
+  if (m.problem !== "") {
+    w.string(m.problem, 18);
+  }
+  if (m.check !== "") {
+    w.string(m.check, 10);
+  }
+}
+
+export function readConfigurationWarning(r: WireReader, end: number): ConfigurationWarning {
+  const m: ConfigurationWarning = {
+    $typeName: "quorate.v1.ConfigurationWarning",
+    check: "",
+    problem: "",
+    advice: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.check = r.string(end);
+        break;
+      case 18:
+        m.problem = r.string(end);
+        break;
+      case 26:
+        m.advice = r.string(end);
         break;
       default:
         r.leave();

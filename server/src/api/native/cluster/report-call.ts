@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import type { CertificateReport, ClusterService } from "@quorate/proto";
+import type { CertificateReport, ClusterService, ConfigurationWarning } from "@quorate/proto";
 import { type DurationsReportSchema, ReportResponseSchema } from "@quorate/proto";
 import { bounds } from "../../../bounds.js";
 import type { BackupReport } from "../../../node/backup-report.js";
@@ -39,6 +39,8 @@ export interface Reported {
   readonly unread: { readonly recentlyRejected: number };
   /** Whether the console serves keys to other machines without authentication. */
   readonly isConsoleExposed: () => boolean;
+  /** What the node lacks for production. */
+  readonly checklist: { readonly warnings: Pick<ConfigurationWarning, "check" | "problem" | "advice">[] };
   /** Returns the status of a port's TLS files. */
   readonly filesOf: (
     port: string,
@@ -104,6 +106,7 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
     ...(logOutput?.droppedInOutage ? { logLinesDropped: uint(logOutput.droppedInOutage) } : {}),
     ...(unread.recentlyRejected > 0 ? { readsWithoutMemory: uint(unread.recentlyRejected) } : {}),
     ...(reported.isConsoleExposed() ? { consoleExposed: true } : {}),
+    configuration: { warnings: reported.checklist.warnings },
     ...(backups === undefined ? {} : { backups: backupsReport(backups.report) }),
     operations: [...operations.counts].map(([name, count]) => {
       const durations = operations.durations.get(name);

@@ -1,0 +1,56 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { readOptions } from "../options/read-options.js";
+import { Checklist } from "./checklist.js";
+
+const defaults = await readOptions(["--name", "n1", "--initial-cluster", "n1=127.0.0.1:7401"], {});
+const open = { host: "0.0.0.0", port: 1 };
+const allOpen = { clientListen: open, etcdListen: open, peerListen: open, httpListen: open, backupDir: "b" };
+const tls = { clientTlsCert: "c", peerTlsCert: "c", peerTlsCa: "c", httpTlsCert: "c" };
+
+function checklistOf(options, isAuthOn = false, warn = vi.fn()) {
+  return new Checklist({ options: { ...defaults, ...options }, logger: { warn }, isAuthOn: () => isAuthOn });
+}
+
+it.each([
+  ["loopback ports", {}, false, []],
+  ["TLS and authentication", { ...allOpen, ...tls }, true, []],
+  ["client certificates", { ...allOpen, ...tls, clientTlsCa: "c" }, false, []],
+  ["no protection", allOpen, false, ["client port", "etcd port", "console", "peer port", "http port"]],
+  ["only TLS", { ...allOpen, ...tls }, false, ["client port", "etcd port", "console"]],
+  ["only authentication", allOpen, true, ["client port", "etcd port", "peer port", "http port"]],
+  ["only the etcd port open", { etcdListen: open }, false, ["etcd port", "backups"]],
+  ["an advertised wildcard", { clientAdvertise: "[::]:1" }, false, ["advertised endpoint"]],
+])("lists what a node with %s lacks", (_, options, isAuthOn, checks) => {
+  expect(checklistOf(options, isAuthOn).warnings.map(({ check }) => check)).toEqual(checks);
+});
+
+it("warns once about an unusable backup directory, notices its repair, and creates nothing", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-checklist-"));
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => {
+    vi.useRealTimers();
+    rmSync(folder, { recursive: true });
+  });
+  const nextCheck = async () => {
+    vi.runOnlyPendingTimers();
+    while (vi.getTimerCount() === 0) await new Promise(setImmediate);
+  };
+  const warn = vi.fn();
+  writeFileSync(join(folder, "volume"), "");
+  const checklist = checklistOf({ backupDir: join(folder, "volume/backups") }, false, warn);
+  checklist.start();
+  await nextCheck();
+  await nextCheck();
+  expect(checklist.warnings).toMatchObject([{ check: "backup directory" }]);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("not a directory")]]);
+
+  rmSync(join(folder, "volume"));
+  await nextCheck();
+  expect(checklist.warnings).toEqual([]);
+  expect(readdirSync(folder)).toEqual([]);
+  checklist.stop();
+  expect(vi.getTimerCount()).toBe(0);
+});

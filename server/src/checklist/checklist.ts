@@ -1,0 +1,59 @@
+import type { Logger } from "pino";
+import type { ServerOptions } from "../options/server-options.js";
+import { type ConfigurationWarning, configurationWarnings } from "./configuration-warnings.js";
+import { directoryProblem } from "./directory-problem.js";
+
+/** Milliseconds between checks of the backup directory. They are rare because it may be on a remote disk. */
+const BACKUP_DIR_CHECK_MS = 60_000;
+
+/** The dependencies of {@link Checklist}. */
+export interface ChecklistParts {
+  readonly options: ServerOptions;
+  readonly logger: Logger;
+  readonly isAuthOn: () => boolean;
+}
+
+/** Keeps a node's configuration warnings up to date for its report, and logs them. */
+export class Checklist {
+  readonly #parts: ChecklistParts;
+  #backupDirProblem: string | undefined;
+  #logged: readonly string[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(parts: ChecklistParts) {
+    this.#parts = parts;
+  }
+
+  get warnings(): ConfigurationWarning[] {
+    const { options, isAuthOn } = this.#parts;
+    return configurationWarnings(options, { isAuthOn: isAuthOn(), backupDirProblem: this.#backupDirProblem });
+  }
+
+  /** Logs the warnings, and starts to check the backup directory, which a follower would never touch. */
+  start(): void {
+    this.#logNewWarnings();
+    if (this.#parts.options.backupDir !== "") void this.#checkBackupDir();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+  }
+
+  async #checkBackupDir(): Promise<void> {
+    this.#backupDirProblem = await directoryProblem(this.#parts.options.backupDir);
+    if (this.#isStopped) return;
+    this.#logNewWarnings();
+    // Scheduled only now, so that a hung disk blocks just one thread of the pool that also syncs the log.
+    this.#timer = setTimeout(() => void this.#checkBackupDir(), BACKUP_DIR_CHECK_MS);
+  }
+
+  #logNewWarnings(): void {
+    const lines = this.warnings.map(({ problem, advice }) => `${problem}: ${advice}`);
+    for (const line of lines) {
+      if (!this.#logged.includes(line)) this.#parts.logger.warn(line);
+    }
+    this.#logged = lines;
+  }
+}

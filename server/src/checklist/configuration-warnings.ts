@@ -1,0 +1,111 @@
+import { exposesKeys } from "../api/console/exposure.js";
+import { isLoopback } from "../api/console/guard.js";
+import type { ListenAddress } from "../options/addresses.js";
+import type { ServerOptions } from "../options/server-options.js";
+
+/** An item of the production checklist that a node does not meet. */
+export interface ConfigurationWarning {
+  /** The name of the check in the output of `quorate doctor`; stable, for scripts. */
+  readonly check: string;
+  readonly problem: string;
+  /** What to do, as a clause in lower case. */
+  readonly advice: string;
+}
+
+/** What the warnings depend on besides the options. It can change while the node runs. */
+export interface Circumstances {
+  readonly isAuthOn: boolean;
+  /** Why the backup directory cannot be written; undefined if no reason is known. */
+  readonly backupDirProblem: string | undefined;
+}
+
+/** Lists what a node lacks for production. Its log, `quorate doctor` and the console all show this list. */
+export function configurationWarnings(
+  options: ServerOptions,
+  { isAuthOn, backupDirProblem }: Circumstances,
+): ConfigurationWarning[] {
+  return [
+    ...advertisedEndpoint(options),
+    ...clientPort("client port", options.clientListen, options, isAuthOn),
+    ...clientPort("etcd port", options.etcdListen, options, isAuthOn),
+    ...openConsole(options, isAuthOn),
+    ...peerPort(options),
+    ...httpPort(options),
+    ...missingBackups(options),
+    ...backupDirectory(options, backupDirProblem),
+  ];
+}
+
+function advertisedEndpoint({ clientAdvertise }: ServerOptions): ConfigurationWarning[] {
+  if (!/^(?:0\.0\.0\.0|\[?::\]?):/.test(clientAdvertise)) return [];
+  const problem = `the advertised endpoint ${clientAdvertise} is not reachable from other machines`;
+  return [{ check: "advertised endpoint", problem, advice: "set --client-advertise" }];
+}
+
+/** Checks the client port or the etcd port, which share their certificates and users. */
+function clientPort(
+  check: string,
+  address: ListenAddress | undefined,
+  { clientTlsCert, clientTlsCa }: ServerOptions,
+  isAuthOn: boolean,
+): ConfigurationWarning[] {
+  if (address === undefined || !isOpen(address)) return [];
+  const hasTls = clientTlsCert !== "";
+  if (!isAuthOn && clientTlsCa === "") {
+    const problem = `anyone who can reach ${textOf(address)} can read and write everything`;
+    const advice = hasTls
+      ? "run `quorate auth enable`, or require client certificates with --client-tls-ca"
+      : "enable TLS with --client-tls-cert, and run `quorate auth enable` or set --client-tls-ca";
+    return [{ check, problem, advice }];
+  }
+  if (hasTls) return [];
+  const problem = `anyone who can observe the traffic of ${textOf(address)} can steal the tokens in it`;
+  return [{ check, problem, advice: "enable TLS with --client-tls-cert and --client-tls-key" }];
+}
+
+function openConsole(options: ServerOptions, isAuthOn: boolean): ConfigurationWarning[] {
+  if (!exposesKeys(options, isAuthOn)) return [];
+  const access = options.console === "on" ? "read and write" : "read";
+  const problem = `the console lets anyone who reaches ${textOf(options.httpListen)} ${access} all keys`;
+  return [{ check: "console", problem, advice: "use `quorate auth enable`, --http-tls-ca or --console off" }];
+}
+
+function peerPort({ peerListen, peerTlsCa }: ServerOptions): ConfigurationWarning[] {
+  if (!isOpen(peerListen) || peerTlsCa !== "") return [];
+  const problem = `anyone who can reach ${textOf(peerListen)} can impersonate a cluster member`;
+  const advice = "enable TLS on all nodes with --peer-tls-cert, --peer-tls-key and --peer-tls-ca";
+  return [{ check: "peer port", problem, advice }];
+}
+
+function httpPort(options: ServerOptions): ConfigurationWarning[] {
+  if (!isOpen(options.httpListen) || options.httpTlsCert !== "") return [];
+  const served = options.console === "off" ? "metrics" : "metrics and the console";
+  const problem = `${textOf(options.httpListen)} serves ${served} without encryption`;
+  const advice =
+    "enable TLS with --http-tls-cert and --http-tls-key, and switch probes and scrapers to HTTPS";
+  return [{ check: "http port", problem, advice }];
+}
+
+function missingBackups(options: ServerOptions): ConfigurationWarning[] {
+  const ports = [options.clientListen, options.peerListen, options.etcdListen];
+  const servesNetwork = ports.some((address) => address !== undefined && isOpen(address));
+  if (options.backupDir !== "" || !servesNetwork) return [];
+  const problem = "scheduled backups are not configured";
+  return [{ check: "backups", problem, advice: "set --backup-dir on every node" }];
+}
+
+function backupDirectory({ backupDir }: ServerOptions, reason: string | undefined): ConfigurationWarning[] {
+  if (reason === undefined) return [];
+  const problem = `backups cannot be written to ${backupDir} (${reason})`;
+  const advice =
+    "let the node's user write there (under systemd, with ReadWritePaths=), or change --backup-dir";
+  return [{ check: "backup directory", problem, advice }];
+}
+
+function isOpen({ host }: ListenAddress): boolean {
+  return !isLoopback(host);
+}
+
+function textOf({ host, port }: ListenAddress): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
