@@ -10,6 +10,17 @@ enableCompileCache(process.env);
 void main(process.argv.slice(2));
 
 async function main(argv: readonly string[]): Promise<void> {
+  if (argv[0] === "server" && argv[1] === "--print-interpreter") {
+    const { serverInterpreter } = await import("./server-launch/interpreter.js");
+    // A module that NODE_OPTIONS preloads could keep the process alive, and the node from starting.
+    process.stdout.write(`${serverInterpreter(argv[2])}\n`, () => process.exit());
+    return;
+  }
+  if (argv[0] === "server") {
+    // Early, because the replacement repeats everything that this process has done.
+    const { replaceProcessWithFlags } = await import("./server-launch/replace-process.js");
+    replaceProcessWithFlags();
+  }
   // Import dynamically, because static imports would be evaluated before the signal handlers are installed.
   const [{ runCli }, { processTerminal }] = await Promise.all([
     import("./program.js"),

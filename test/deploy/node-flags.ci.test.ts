@@ -1,11 +1,11 @@
-import { execFileSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { nodeFlags } from "@quorate/common/node-flags";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { NodeProcess } from "../../cli/src/commands/dev/node-process.js";
-import { runServer } from "../cluster/server-run.js";
+import { runServer, SERVER } from "../cluster/server-run.js";
 import { deployed } from "./program.js";
 
 // `NodeProcess` preloads a file beside itself, which exists only in compiled form.
@@ -20,41 +20,53 @@ const textOf = (path: string): string => readFileSync(deployed(path), "utf8");
 const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Stands in for `quorate`. Prints its V8 flags in the order in which Node.js applies them. */
-const program = join(folder, "main.js");
+const program = deployed("../cli/bundle/main.js");
 symlinkSync(program, join(folder, "quorate"));
+
+/** Prints a process's flags when it exits. Like some monitoring agents, it also keeps the process alive. */
+const probe = join(folder, "probe.cjs");
 writeFileSync(
-  program,
-  `const flags = [...(process.env.NODE_OPTIONS ?? "").split(" "), ...process.execArgv];
-  const args = process.argv.slice(2);
-  console.log(JSON.stringify({ flags: flags.filter((flag) => /^--(?!import)/.test(flag)), args }));`,
-  { mode: 0o755 },
+  probe,
+  `setInterval(() => {}, 1000);
+  process.on("exit", (code) => {
+    const flags = process.execArgv.filter((flag) => /^--(?!import)/.test(flag));
+    console.log(JSON.stringify({ flags, code, pid: process.pid, args: process.argv.slice(2) }));
+  });`,
 );
 
-function outputOf(shell: string, args: readonly string[], NODE_OPTIONS?: string, bin = folder): string {
-  const env = { PATH: `${bin}:${dirname(process.execPath)}:/usr/bin:/bin`, NODE_OPTIONS };
-  return execFileSync(shell, args, { env, encoding: "utf8" });
+/** The flags that `quorate server` can add by itself on this version of Node.js. */
+const ownFlags = "execve" in process && process.platform === "linux" ? nodeFlags({}) : [];
+
+const probed = (output: string) => JSON.parse(output.trimEnd().split("\n").at(-1));
+
+/** Runs a shell that must become the node. Without its required options, the node exits with code 2. */
+function inShell(shell: string, args: readonly string[], options = "", bin = folder) {
+  const PATH = `${bin}:${dirname(process.execPath)}:/usr/bin:/bin`;
+  const env = { PATH, NODE_OPTIONS: `--require ${probe} ${options}` };
+  const { pid, status, stdout, stderr } = spawnSync(shell, args, { env, encoding: "utf8", timeout: 60_000 });
+  expect(probed(stdout)).toMatchObject({ pid, code: status });
+  return { ...probed(stdout), stderr };
 }
 
-function inImage(args: readonly string[], options?: string, bin?: string): string {
+function inImage(options?: string, args = ["server"]) {
   const script = join(folder, "launcher");
   writeFileSync(script, textOf("container/quorate").replace(/^main=.*/m, `main=${program}`));
-  return outputOf("bash", [script, ...args], options, bin);
+  return inShell("bash", [script, ...args], options);
 }
 
-function bySystemd(args: readonly string[], options?: string, bin?: string): string {
+function bySystemd(options?: string, bin?: string) {
   const [, script = ""] = /^ExecStart=sh -c '(.*)'$/m.exec(textOf("systemd/quorate.service")) ?? [];
-  return outputOf("sh", ["-c", script.replaceAll("$$", "$"), ...args], options, bin);
+  return inShell("sh", ["-c", script.replaceAll("$$", "$")], options, bin);
 }
 
-async function byDev(flags: readonly string[], options?: string): Promise<string> {
+async function byDev(options = "") {
   const logPath = join(mkdtempSync(join(folder, "dev-")), "log");
   const { env } = process;
-  process.env = { ...env, NODE_OPTIONS: options };
-  const node = new NodeProcess({ logPath, flags }, program);
+  process.env = { ...env, NODE_OPTIONS: `--require ${probe} ${options}` };
+  const node = new NodeProcess({ logPath, flags: [] }, SERVER);
   process.env = env;
   await node.ended;
-  return readFileSync(logPath, "utf8");
+  return probed(readFileSync(logPath, "utf8"));
 }
 
 describe.each([
@@ -63,30 +75,38 @@ describe.each([
   ["`quorate dev`", byDev],
 ])("%s", (_, start) => {
   it("starts a node with the shared flags", async () => {
-    expect(JSON.parse(await start(["server"]))).toEqual({ flags: nodeFlags({}), args: ["server"] });
+    expect(await start()).toMatchObject({ flags: nodeFlags({}), args: [], code: 2 });
   });
 
   it("lets the user's flags take precedence", async () => {
-    const { flags } = JSON.parse(await start(["server"], "--max_semi_space_size=4 --max-old-space-size=99"));
-    expect(flags.findLast((flag) => flag.includes("semi"))).toBe("--max_semi_space_size=4");
-    expect(flags).toEqual(expect.arrayContaining(["--max-old-space-size=99", ...nodeFlags({}).slice(1)]));
+    const { flags } = await start("--max_semi_space_size=4");
+    expect(flags).toEqual(nodeFlags({}).filter((flag) => !flag.includes("semi")));
   });
 });
 
-it.each([
-  ["the image", inImage],
-  ["the systemd unit", bySystemd],
-])("%s leaves the heap's sizes to V8 if memory is small", (_, start) => {
-  const bin = mkdtempSync(join(folder, "small-"));
-  const small = "--max-heap-size=560";
-  writeFileSync(join(bin, "node"), `#!/bin/sh\nexec "${process.execPath}" ${small} "$@"\n`, { mode: 0o755 });
-  const { flags } = JSON.parse(start(["server"], undefined, `${bin}:${folder}`));
-  expect(flags).toEqual([small, ...nodeFlags({}).slice(2)]);
+describe("a plain `quorate server`", () => {
+  it("adds the flags where Node.js can replace its process, and keeps its arguments", () => {
+    const node = inShell("sh", ["-c", `exec node --no-deprecation ${program} server --name 'a b'`]);
+    expect(node).toMatchObject({
+      flags: [...ownFlags, "--no-deprecation"],
+      args: ["--name", "a b"],
+      code: 2,
+    });
+    expect(node.stderr).not.toContain("Warning");
+  });
+
+  it("keeps a descriptor that it inherited", () => {
+    const { stderr } = inShell("bash", [
+      "-c",
+      "exec quorate server --config /dev/fd/3 3< <(echo 'piped: 1')",
+    ]);
+    expect(stderr).toContain('there is no option "piped"');
+  });
 });
 
 it("the image runs other commands without the flags", () => {
-  const args = ["put", "a b", ""];
-  expect(JSON.parse(inImage(args))).toEqual({ flags: [], args });
+  const args = ["unknown", "a b", ""];
+  expect(inImage("", args)).toMatchObject({ flags: [], args });
   expect(textOf("../Dockerfile")).toMatch(/^COPY .*deploy\/container\/quorate \/usr\/local\/bin\/$/m);
 });
 
@@ -95,8 +115,8 @@ it.each(["helm/quorate/templates/_node-pod.tpl", "kubernetes/base/nodes.yaml", "
   (file) => expect(textOf(file)).not.toMatch(/^ *(?:command|entrypoint):/m),
 );
 
-it("the manual gives the flags for a node that is started by hand", () => {
-  expect(textOf("../docs/deployment.md")).toContain(`node ${nodeFlags({}).join(" ")} `);
+it("the manual explains each flag", () => {
+  for (const flag of nodeFlags({})) expect(textOf("../docs/deployment.md")).toContain(`| \`${flag}\` |`);
 });
 
 it("a node warns when it starts on a version of Node.js that the manual advises against", async () => {
@@ -111,8 +131,5 @@ it("a node warns when it starts on a version of Node.js that the manual advises 
 it("the systemd unit also starts a `quorate` that is a wrapper script", () => {
   const bin = mkdtempSync(join(folder, "shim-"));
   writeFileSync(join(bin, "quorate"), `#!/bin/sh\nexec node ${program} "$@"\n`, { mode: 0o755 });
-  expect(JSON.parse(bySystemd([], undefined, bin))).toEqual({
-    flags: ["--max-semi-space-size=16"],
-    args: ["server"],
-  });
+  expect(bySystemd("", bin)).toMatchObject({ flags: ownFlags, args: [], code: 2 });
 });

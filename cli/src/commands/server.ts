@@ -8,7 +8,8 @@ import { serverMainPath, serverMainUrl } from "../server-main.js";
 export const server = defineCommand({
   name: "server",
   summary: "Run one node",
-  details: "Run `quorate server --help` to list the server's options. Needs @quorate/server.",
+  details:
+    "Run `quorate server --help` to list the server's options. `quorate server --print-interpreter` prints `node` with the flags that a node needs, for start scripts. Needs @quorate/server.",
   local: true,
   examples: [
     [

@@ -1,0 +1,18 @@
+import { nodeFlags } from "@quorate/common/node-flags";
+import { mayLoseInheritedFiles } from "./inherited-files.js";
+
+/**
+ * Runs this process's command again with the flags that a node needs, and then does not return. The process
+ * keeps its ID and standard streams, so signals and the exit code need no forwarding.
+ *
+ * Returns if no flag is missing, or if the process cannot be replaced safely.
+ */
+export function replaceProcessWithFlags(): void {
+  // Node.js has `execve` from 22.15 on, and its permission model may forbid it.
+  if (!("execve" in process) || typeof process.execve !== "function") return;
+  if (process.permission?.has("child") === false) return;
+  const { argv, argv0, env, execArgv, execPath } = process;
+  const missing = nodeFlags(env, execArgv);
+  if (missing.length === 0 || mayLoseInheritedFiles()) return;
+  process.execve(execPath, [argv0, ...missing, ...execArgv, ...argv.slice(1)], env);
+}
