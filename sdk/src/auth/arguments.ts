@@ -29,9 +29,12 @@ import type {
   UserOptions,
 } from "./auth.js";
 
-/** Validates a token. Tokens are sent in a header, so a line break could inject another header. */
+/**
+ * Validates a token, and removes the whitespace that a file has around it. Tokens are sent in a header, so a
+ * line break inside one could inject another header.
+ */
 export const token: Reader<string> = (given) => {
-  const content = nonEmptyText(given);
+  const content = nonEmptyText(given).trim();
   if (/^[\x21-\x7e]+$/.test(content)) return content;
   throw new BadArgument("expected a token of ASCII characters without spaces or line breaks");
 };
