@@ -23,11 +23,7 @@ import type { MemberNames } from "./observability/member-names.js";
 import type { Measured } from "./observability/metrics.js";
 import { applyClaim } from "./operations/auth/administrator-claim.js";
 import type { Issuer } from "./operations/auth/callers.js";
-import {
-  createFirstAdministrator,
-  lacksUsers,
-  readRootToken,
-} from "./operations/auth/first-administrator.js";
+import { createFirstAdministrator, readRootToken } from "./operations/auth/first-administrator.js";
 import type { Audit, AuditSink } from "./operations/observers/audit.js";
 import type { ServerOptions } from "./options/server-options.js";
 import { addPeerServices } from "./peer-services.js";
@@ -129,7 +125,6 @@ class Server implements RunningServer {
   #membership: NodeStartup | undefined;
   /** What the server waits for while it has no node. */
   #waiting = "joining a cluster";
-  #isEnablingAuth = false;
 
   constructor(parts: ServerParts) {
     const { options, ports, renderMetrics } = parts;
@@ -164,13 +159,14 @@ class Server implements RunningServer {
       const node = this.#openNode(identity);
       recordStart(directory, stored, identity);
       if (this.#known === undefined) this.#created = identity;
-      const clients = this.#buildServices(node, identity, rootToken !== undefined);
+      const clients = this.#buildServices(node, identity);
+      clients.guard.callers.pendingRootToken = rootToken;
       addInspectionService(this.#peerServer, node.peerCalls.admission, clients.inspect);
       await this.#listenForPeers(node, identity);
       await clients.listen();
       this.#checklist?.start();
       this.#joinCluster(node, identity);
-      if (rootToken !== undefined) void this.#enableAuth(node, rootToken);
+      if (rootToken !== undefined) void this.#enableAuth(node, clients, rootToken);
       regainAdministration(node, options.dataDir, clients.guard.audit, logger);
       const { clientListen: client, peerListen: peer } = options;
       logger.info({ version: VERSION, client, peer, clusterId: identity.clusterId }, "serving");
@@ -201,7 +197,7 @@ class Server implements RunningServer {
     if (this.#node === undefined) return { ready: false, reason: this.#waiting };
     const { readiness } = this.#node;
     if (!readiness.ready) return readiness;
-    if (this.#isEnablingAuth && lacksUsers(this.#node))
+    if (this.#clients?.guard.callers.awaitsAdministrator)
       return { ready: false, reason: "turning authentication on" };
     // A learner awaiting promotion is not ready, or an orchestrator might stop another node while the cluster
     // is a voter short.
@@ -209,10 +205,9 @@ class Server implements RunningServer {
     return awaitsVote ? { ready: false, reason: "waiting to be promoted to a voter" } : readiness;
   }
 
-  async #enableAuth(node: Node, tokenHash: string): Promise<void> {
-    this.#isEnablingAuth = true;
+  async #enableAuth(node: Node, { guard }: ClientServices, tokenHash: string): Promise<void> {
     await createFirstAdministrator(node, tokenHash, this.#parts.logger);
-    this.#isEnablingAuth = false;
+    guard.callers.pendingRootToken = undefined;
   }
 
   /** With --auto-replace, obtains an empty node's identity from the existing cluster, if any. */
@@ -249,7 +244,7 @@ class Server implements RunningServer {
     return node;
   }
 
-  #buildServices(node: Node, { clusterId }: Identity, hasRootToken: boolean): ClientServices {
+  #buildServices(node: Node, { clusterId }: Identity): ClientServices {
     const { options, logger, ports, auditSink, issuer, tracer, logLevels, turns, backUp } = this.#parts;
     const identity = {
       clusterId,
@@ -273,7 +268,7 @@ class Server implements RunningServer {
     ports.onClientConnection(() => operations.scheduler.connectionAccepted());
     this.#backups = backUp?.(node);
     // With a root token, a new cluster turns authentication on before it is ready.
-    const isAuthOn = (): boolean => operations.state.auth.isOn || (hasRootToken && lacksUsers(node));
+    const isAuthOn = (): boolean => operations.state.auth.isOn || guard.callers.awaitsAdministrator;
     this.#checklist = new Checklist({ options, logger, isAuthOn });
     this.#measured = {
       version: VERSION,

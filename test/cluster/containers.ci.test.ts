@@ -1,8 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { connect } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { waitForReadiness } from "./readiness.js";
 import { runServer, ServerRun, withFlags } from "./server-run.js";
@@ -98,6 +99,21 @@ it("creates the first administrator from a file, once", async () => {
   await cluster.shutDown(0);
   cluster.launch(0, flags);
   await logs(cluster, 0, "--root-token-file is ignored");
+});
+
+it("nobody else can become the first administrator while a cluster with a root token forms", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 2 });
+  await Promise.all([cluster.shutDown(0), cluster.shutDown(1)]);
+  const file = join(cluster.dir, "token");
+  writeFileSync(file, "0123456789abcdef".repeat(4));
+  cluster.launch(0, ["--root-token-file", file]);
+  await using anybody = await connect(cluster.endpoints.slice(0, 1), {
+    session: false,
+    connectTimeoutMs: 60_000,
+  });
+  await eventuallyPasses(() =>
+    expect(anybody.auth.enable("other", { timeoutMs: 1_000 })).rejects.toThrow("turning authentication on"),
+  );
 });
 
 it("joins a cluster that has TLS without client certificates", async () => {

@@ -71,6 +71,16 @@ function identified(authorization?: string, commonName?: string): string {
 }
 
 describe("a call", () => {
+  it("only the root token is admitted until the first administrator exists", () => {
+    callers.pendingRootToken = hashOf(secret);
+    // The root token has no effect on a cluster that has users.
+    expect(identified()).toBe("");
+    for (const user of ["root", "anna", "bert"]) change(del(authKey("user", user)));
+    expect(identified()).toMatch(/^UNAVAILABLE/);
+    expect(identified(`Bearer ${secret}0`)).toMatch(/^UNAVAILABLE/);
+    expect(identified(`Bearer ${secret}`)).toBe("");
+  });
+
   it("with authentication off, any call is accepted and known users are still identified", () => {
     expect(identified()).toBe("");
     expect(identified(`Bearer ${secret}0`)).toBe("");

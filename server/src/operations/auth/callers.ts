@@ -46,6 +46,12 @@ export const unidentified = new RequestError(
   "this cluster requires authentication: pass a token, or a client certificate that names a user",
 );
 
+/** The error for a call that arrives before `--root-token-file` has taken effect. */
+export const notSecuredYet = new RequestError(
+  "UNAVAILABLE",
+  "this node is turning authentication on (--root-token-file): retry once it is ready",
+);
+
 /** Ends a stream that was opened without credentials while authentication was off. */
 export const enabledMeanwhile = new RequestError(
   "UNAUTHENTICATED",
@@ -94,6 +100,8 @@ const unlimited: LimiterBounds = { userRequestsPerSecondMax: 0, userRequestsInFl
 export class Callers {
   /** The limits of each caller. */
   readonly limiters: Limiters;
+  /** The hash of the token in `--root-token-file`, until that option has been applied or found needless. */
+  pendingRootToken: string | undefined;
   readonly #node: IdentifyingNode;
   readonly #issuer: Issuer | undefined;
   readonly #renewals = new TokenRenewals();
@@ -108,6 +116,12 @@ export class Callers {
     this.#node = node;
     this.#issuer = issuer;
     this.limiters = new Limiters(limits, node);
+  }
+
+  /** Whether authentication is about to be turned on. Only the root token is admitted until then. */
+  get awaitsAdministrator(): boolean {
+    const { auth } = this.#node.machine;
+    return this.pendingRootToken !== undefined && !auth.isOn && !auth.hasUsers;
   }
 
   /**
@@ -171,6 +185,10 @@ export class Callers {
 
   #find({ token, certificateName }: Credentials): Caller | RequestError {
     const { auth } = this.#node.machine;
+    if (this.awaitsAdministrator) {
+      // The administrator must be able to diagnose a cluster that does not form.
+      return token !== undefined && hashOf(token) === this.pendingRootToken ? nobody : notSecuredYet;
+    }
     if (!auth.isOn && !auth.hasUsers) return nobody;
     const named = certificateName();
     const certified = named !== undefined && auth.person(named) !== undefined ? named : undefined;

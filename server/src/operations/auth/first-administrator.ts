@@ -30,7 +30,7 @@ export function readRootToken(file: string): string {
 }
 
 /** Whether the cluster has no users, as far as this node knows. */
-export function lacksUsers({ machine: { auth } }: Pick<Node, "machine">): boolean {
+function lacksUsers({ machine: { auth } }: Pick<Node, "machine">): boolean {
   return !auth.isOn && !auth.hasUsers;
 }
 

@@ -1,7 +1,7 @@
 import { create, type DescMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { AuthService, grpcServiceDefinition } from "@quorate/proto";
 import type { Accounts } from "../../../operations/auth/accounts.js";
-import { type Caller, type Callers, nobody } from "../../../operations/auth/callers.js";
+import { type Caller, type Callers, nobody, notSecuredYet } from "../../../operations/auth/callers.js";
 import { checkedName } from "../../../operations/auth/names.js";
 import { placeOfPath } from "../../../operations/auth/rule-paths.js";
 import { outcomeOf, RequestError } from "../../../operations/errors.js";
@@ -55,7 +55,11 @@ export function addAuthService(
   const methods = {
     whoAmI,
     check,
-    enable: handler(calls.enable, ({ user, tokenHash }) => auth.enable(user || "root", tokenHash)),
+    enable: handler(calls.enable, async ({ user, tokenHash }) => {
+      // This call needs no credentials, so anyone could otherwise become the first administrator.
+      if (callers.awaitsAdministrator) throw notSecuredYet;
+      return await auth.enable(user || "root", tokenHash);
+    }),
     disable: handler(calls.disable, (_, call) => done(auth.disable(call.caller))),
     setUser: handler(calls.setUser, ({ user, ifModRevision }, call) => {
       const rate = safeInteger(user?.requestsPerSecondMax ?? 0n, "the request rate limit");
