@@ -34,6 +34,28 @@ describe("the options of a server", () => {
     });
   });
 
+  it("paths in a file can begin with its directory or the data directory", async () => {
+    const path = fileOf(
+      `name: n1\ndata-dir: \${config-dir}/data\nbackup-dir: \${data-dir}/backups\naudit-log: audit\n`,
+    );
+    expect(await readOptions(["--config", path], {}, expect.unreachable)).toMatchObject({
+      dataDir: join(folder, "data"),
+      backupDir: join(folder, "data/backups"),
+      auditLog: "audit",
+    });
+    expect(await readOptions(["--config", path], { QUORATE_DATA_DIR: "/data" })).toMatchObject({
+      backupDir: "/data/backups",
+    });
+  });
+
+  it("--join overrides the initial cluster of a file", async () => {
+    const path = fileOf("name: n1\ninitial-cluster: n1=a:7401\n");
+    expect(await readOptions(["--config", path], { QUORATE_JOIN: "b:7400" })).toMatchObject({
+      initialCluster: [],
+      join: ["b:7400"],
+    });
+  });
+
   it.each([
     [100, "east", "east", []],
     [50, "west", "east", []],

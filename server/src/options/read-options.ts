@@ -1,4 +1,6 @@
 import { existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { CONFIG_DIR, DATA_DIR, expandPlaceholder } from "@quorate/common/path-placeholders";
 import { readFlags } from "./command-line.js";
 import { readConfigurationFile } from "./configuration-file.js";
 import { environmentVariable } from "./option.js";
@@ -32,15 +34,25 @@ export async function readOptions(
   const path = configured === undefined ? undefined : meant(configured);
   const file = path === undefined ? undefined : readConfigurationFile(path, [...optionsByName.keys()]);
 
-  const given = (name: string): Given | undefined => {
+  const outsideFile = (name: string): Given | undefined => {
     const flag = flags.get(name);
     if (flag !== undefined) return { text: meant(flag) };
     const variable = environmentVariable(name);
     const inEnvironment = env[variable];
-    if (inEnvironment !== undefined) return { text: meant(inEnvironment), source: variable };
-    const inFile = file?.get(name);
-    return inFile === undefined || path === undefined ? undefined : { text: meant(inFile), source: path };
+    return inEnvironment === undefined ? undefined : { text: meant(inEnvironment), source: variable };
   };
+  const inFile = (name: string): Given | undefined => {
+    const text = file?.get(name);
+    if (text === undefined || path === undefined) return undefined;
+    // Both options say how the node finds its cluster, so one overrides the other.
+    if (name === "initial-cluster" && outsideFile("join")?.text) return undefined;
+    return { text: expandPlaceholder(meant(text), CONFIG_DIR, dirname(resolve(path))), source: path };
+  };
+  // Other paths in the file may depend on the data directory, so it is resolved first.
+  const { dataDir } = optionValues((name) => outsideFile(name) ?? inFile(name));
+  const withDataDir = (value: Given | undefined): Given | undefined =>
+    value && { ...value, text: expandPlaceholder(value.text, DATA_DIR, dataDir) };
+  const given = (name: string): Given | undefined => outsideFile(name) ?? withDataDir(inFile(name));
   const values = optionValues(given);
   checkTogether(values);
   for (const warning of [...misspeltVariables(env), ...unlikelyValues(given)]) warn?.(warning);
