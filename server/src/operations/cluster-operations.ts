@@ -1,10 +1,10 @@
 import { levelOf } from "@quorate/common/feature-levels";
+import { isMemberName } from "@quorate/common/member-name";
 import { formatOf } from "../codec/command-format.js";
 import type { AdministeredChange } from "../node/members/administration.js";
 import type { KnownMember } from "../node/members/member-list.js";
 import type { Node } from "../node/node.js";
 import { sessionless } from "../node/requests/proposals.js";
-import { isMemberName } from "../options/addresses.js";
 import type {
   CommandBody,
   Fence,

@@ -1,3 +1,4 @@
+import { isMemberName } from "@quorate/common/member-name";
 import { ConfigurationError } from "./configuration-error.js";
 
 /** A member as specified on the command line. */
@@ -56,11 +57,6 @@ export function networkOf(address: string): string {
   const [before = [], after = []] = address.split("::").map((part) => part.split(":").filter(Boolean));
   const between = Array.from({ length: 8 - before.length - after.length }, () => "0");
   return [...before, ...between, ...after].slice(0, 4).join(":");
-}
-
-/** Whether `text` is a valid member name. */
-export function isMemberName(text: string): boolean {
-  return /^[\w.-]{1,64}$/.test(text);
 }
 
 /** Parses "host:port,host:port". */

@@ -1,6 +1,6 @@
+import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
 import {
   dialledAddress,
-  isMemberName,
   parseHost,
   parseInitialCluster,
   parseJoin,
@@ -29,11 +29,9 @@ export const LEADER_PRIORITY_USUAL = 50;
 /** The highest `leaderPriority`, and its default in `leaderZone`. */
 const LEADER_PRIORITY_MAX = 100;
 
-const memberName = '1 to 64 letters, digits, "_", "." or "-"';
-
 function readZone(given: string, flag: string): string {
   if (given === "" || isMemberName(given)) return given;
-  throw new ConfigurationError(`${flag} must be ${memberName}; got "${given}"`);
+  throw new ConfigurationError(`${flag} must be ${MEMBER_NAME_FORM}; got "${given}"`);
 }
 
 /**
@@ -45,10 +43,10 @@ export const optionDefinitions = {
   name: structured({
     help: "This node's name, as in --initial-cluster or `quorate member add`",
     default: undefined,
-    allowed: memberName,
+    allowed: MEMBER_NAME_FORM,
     read: (given, flag) => {
       if (isMemberName(given)) return given;
-      throw new ConfigurationError(`${flag} must be ${memberName}; got "${given}"`);
+      throw new ConfigurationError(`${flag} must be ${MEMBER_NAME_FORM}; got "${given}"`);
     },
   }),
   initialCluster: structured({
@@ -101,7 +99,7 @@ export const optionDefinitions = {
     advice:
       "`member list` shows it, and warns if the loss of one zone would stop the cluster. See [Zones](zones.md#layouts)",
     default: "",
-    allowed: memberName,
+    allowed: MEMBER_NAME_FORM,
     read: readZone,
   }),
   leaderZone: structured({
@@ -109,7 +107,7 @@ export const optionDefinitions = {
     advice:
       "It raises the default of `--leader-priority` on the nodes of that `--zone`, so that all nodes can share one configuration. See [Zones](zones.md#the-leaders-zone)",
     default: "",
-    allowed: memberName,
+    allowed: MEMBER_NAME_FORM,
     read: readZone,
   }),
   leaderPriority: integer({

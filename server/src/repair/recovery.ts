@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, realpathSync, rmSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { isMemberName, parseListenAddress } from "../options/addresses.js";
+import { isMemberName } from "@quorate/common/member-name";
+import { parseListenAddress } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { type DataDirectory, openDataDirectory } from "../storage/data-directory.js";
 import { requireDiskSupport } from "../storage/disk-support.js";

@@ -1,6 +1,6 @@
 import { lchownSync, statSync } from "node:fs";
+import { isMemberName } from "@quorate/common/member-name";
 import { newToken } from "../node/tokens/new-token.js";
-import { isMemberName } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { requireDiskSupport } from "../storage/disk-support.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
