@@ -72,6 +72,14 @@ it("the health check uses HTTPS when the node has a certificate", async () => {
       expect(await healthcheck(["quorate", "server", "--http-tls-cert", cert], here)).toBe(0);
       expect(await healthcheck(["quorate", "server", `--http-tls-cert=${cert}`], here)).toBe(0);
       expect(await healthcheck(["quorate", "server"], here)).not.toBe(0);
+      const config = join(folder, "quorate.yaml");
+      writeFileSync(config, `\ufeffhttp-tls-cert: ${cert}\r\n`);
+      expect(await healthcheck(["quorate", "server", "--config", config], here)).toBe(0);
+      expect(await healthcheck(["quorate", "server", "--config", config, "--http-tls-cert="], here)).not.toBe(
+        0,
+      );
+      writeFileSync(config, `#http-tls-cert: ${cert}\nhttp-tls-cert: ""\n`);
+      expect(await healthcheck(["quorate", "server", "--config", config], here)).not.toBe(0);
       status = 500;
       expect(await healthcheck(["quorate", "server", "--http-tls-cert", cert], here)).not.toBe(0);
     } finally {
