@@ -66,6 +66,7 @@ const sections: Readonly<Record<string, Loaders>> = {
     recover: async () => (await import("./commands/repair/recover.js")).recover,
   },
   Security: {
+    credentials: async () => (await import("./commands/auth/credentials.js")).credentials,
     role: async () => (await import("./commands/auth/role.js")).role,
     user: async () => (await import("./commands/auth/user.js")).user,
     token: async () => (await import("./commands/auth/token.js")).token,

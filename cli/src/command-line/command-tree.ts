@@ -139,9 +139,10 @@ export function declarePositionals(parser: Argv, topic: Topic): void {
 }
 
 function placeholdersOf(topic: Command | CommandGroup): string[] {
-  return positionalsOf(topic).map(([key, { required, repeated }]) =>
-    required ? `<${flagOf(key)}>` : `[${flagOf(key)}${repeated ? ".." : ""}]`,
-  );
+  return positionalsOf(topic).map(([key, { required, repeated }]) => {
+    const name = `${flagOf(key)}${repeated ? ".." : ""}`;
+    return required ? `<${name}>` : `[${name}]`;
+  });
 }
 
 /** The usage line of a command or group: `quorate put <key> [value] [options] [-- value]`. */

@@ -28,8 +28,8 @@ const set = defineCommand({
   },
   examples: [
     [
-      "quorate role set orders --allow read,watch,write,delete:/orders/",
-      "Grant access to /orders and everything below it",
+      "quorate role set orders --allow read,watch,write,delete:/orders/ --allow read,watch,write,delete:/locks/orders/",
+      "Grant access to /orders and everything below it, and to the locks for those keys",
     ],
     [
       "quorate role set staff --allow read:/ --deny read:/secrets/",
@@ -60,7 +60,7 @@ const set = defineCommand({
 });
 
 /** Describes a role by the options of `role set` that define it. */
-function flagsOf(role: {
+export function flagsOf(role: {
   readonly administrator: boolean;
   readonly rules: readonly Required<RoleRule>[];
 }): string[] {

@@ -1,4 +1,5 @@
 import { parseDurationMs } from "../../arguments/duration.js";
+import type { Options } from "../../arguments/option.js";
 import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -9,21 +10,29 @@ const single = { session: "none" } as const;
 /** The maximum token TTL, in milliseconds (ten years). */
 const TTL_MS_MAX = 10 * 365 * 24 * 60 * 60 * 1_000;
 
+/** Options of commands that create a token. */
+export const tokenOptions = {
+  ttl: {
+    type: "string",
+    value: "TIME",
+    describe: "How long the token is valid, for example 12h or 90d (default: no expiry)",
+  },
+  note: { type: "string", value: "TEXT", describe: "A description of the token's purpose" },
+} as const satisfies Options;
+
+/** Parses `--ttl`; undefined for no expiry. @throws CommandFailure (usage). */
+export function readTokenTtlMs(text: string | undefined): number | undefined {
+  return text === undefined ? undefined : parseDurationMs("ttl", text, TTL_MS_MAX);
+}
+
 const create = defineCommand({
   name: "token create",
   summary: "Create a token for a user and print it; it cannot be shown again",
   positionals: { user: { describe: "The user that the token authenticates", required: true } },
-  options: {
-    ttl: {
-      type: "string",
-      value: "TIME",
-      describe: "How long the token is valid, for example 12h or 90d (default: no expiry)",
-    },
-    note: { type: "string", value: "TEXT", describe: "A description of the token's purpose" },
-  },
+  options: tokenOptions,
   examples: [["quorate token create shop --ttl 90d --note 'the shop in Oslo'", "Print only the token"]],
   async run(argv, context) {
-    const ttlMs = argv.ttl === undefined ? undefined : parseDurationMs("ttl", argv.ttl, TTL_MS_MAX);
+    const ttlMs = readTokenTtlMs(argv.ttl);
     const token = await withClient(context, single, (client) =>
       client.auth.createToken(argv.user, { ttlMs, note: argv.note }),
     );
@@ -34,6 +43,8 @@ const create = defineCommand({
 const remove = defineCommand({
   name: "token rm",
   summary: "Revoke a token, and close the sessions and watches that use it",
+  details:
+    "The user's other tokens, password and client certificate stay valid. `quorate user rm` revokes all of them.",
   positionals: { id: { describe: "The token's ID, as shown by `token ls`", required: true } },
   examples: [["quorate token rm 5a3f0c9b21d4", "Revoke a token; it becomes invalid within a second"]],
   async run(argv, context) {
@@ -41,6 +52,11 @@ const remove = defineCommand({
       throw new CommandFailure(
         exitCode.failed,
         `there is no token ${argv.id}; \`quorate token ls\` lists all tokens`,
+      );
+    }
+    if (context.options.tls?.().cert !== undefined) {
+      context.terminal.error(
+        "note: a client certificate that names the token's user still works without it; `quorate user rm` revokes all of a user's access",
       );
     }
     context.output.document({ id: argv.id }, () => "");

@@ -6,6 +6,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { reportRemoved } from "../../output/removal-note.js";
 import { tableLines } from "../../output/table.js";
+import { lockoutWarning } from "./lockout-warning.js";
 import { adviseOnPassword, passwordFile, readCurrentPassword, readNewPassword } from "./password.js";
 
 const single = { session: "none" } as const;
@@ -39,7 +40,9 @@ const set = defineCommand({
     const requestsPerSecondMax = wholeNumber("requests-per-second", argv.requestsPerSecond, 1);
     const before = await withClient(context, single, async (client) => {
       const users = await client.auth.listUsers();
+      const warning = await lockoutWarning(client, context.options, argv.name);
       await client.auth.setUser(argv.name, roles, { requestsPerSecondMax });
+      if (warning !== undefined) context.terminal.error(warning);
       return users.find((user) => user.name === argv.name);
     });
     const flagOf = (role: string): string => `--role ${shellWord(role)}`;

@@ -15,7 +15,8 @@ import {
 export const certClient = defineCommand({
   name: "cert client",
   summary: "Create a client certificate",
-  details: "Prints the options to connect with; `quorate context set` saves them.",
+  details:
+    "Prints the options to connect with; `quorate context set` saves them. The certificate authenticates the user of that name, even without a token, and is rejected together with another user's token. For the first administrator, name it root.",
   local: "prints",
   positionals: { name: { describe: "Name of the person or application", required: true } },
   options: {

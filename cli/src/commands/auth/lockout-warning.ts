@@ -1,0 +1,21 @@
+import { X509Certificate } from "node:crypto";
+import { shellWord } from "@quorate/common/shell-word";
+import type { Quorate } from "@quorate/sdk";
+import type { GlobalOptions } from "../../arguments/global-options.js";
+
+/**
+ * Returns a warning if the caller's token and certificate will identify different users once `newUser`
+ * exists, which nodes reject. Call it before creating the user.
+ */
+export async function lockoutWarning(
+  client: Quorate,
+  { tls, token }: GlobalOptions,
+  newUser: string,
+): Promise<string | undefined> {
+  const cert = tls?.().cert;
+  if (cert === undefined || token === undefined) return undefined;
+  if (new X509Certificate(cert).toLegacyObject().subject?.CN !== newUser) return undefined;
+  const { user } = await client.auth.whoAmI();
+  if (user === "" || user === newUser) return undefined;
+  return `quorate: warning: your certificate now identifies ${newUser}, so nodes reject it together with the token of ${user}. To continue as ${user}, use a certificate from \`quorate cert client ${shellWord(user)}\``;
+}
