@@ -58,6 +58,7 @@ const sections: Readonly<Record<string, Loaders>> = {
   },
   "Running a cluster": {
     dev: async () => (await import("./commands/dev/dev.js")).dev,
+    init: async () => (await import("./commands/init/init.js")).init,
     server: async () => (await import("./commands/server.js")).server,
     member: async () => (await import("./commands/member/member.js")).member,
     cluster: async () => (await import("./commands/cluster/cluster.js")).cluster,

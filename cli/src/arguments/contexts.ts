@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { makeDirectory } from "@quorate/common/make-directory";
+import { CONFIG_DIR, expandPlaceholder } from "@quorate/common/path-placeholders";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { writeAtomic } from "../files/atomic-write.js";
@@ -55,6 +56,14 @@ export function readContexts(env: Terminal["env"]): Contexts {
   } catch (error) {
     throw unreadable(path, error instanceof Error ? error.message : String(error));
   }
+}
+
+/** Returns the settings with the directory of the contexts file in place of its placeholder. */
+export function expandSettings(settings: Settings, env: Terminal["env"]): Settings {
+  const directory = dirname(contextsPath(env) ?? "");
+  return Object.fromEntries(
+    Object.entries(settings).map(([name, text]) => [name, expandPlaceholder(text, CONFIG_DIR, directory)]),
+  );
 }
 
 /** Writes the contexts atomically. */

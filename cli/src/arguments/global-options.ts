@@ -14,7 +14,7 @@ import { rereading } from "../files/rereading.js";
 import { type ColorChoice, colorChoices } from "../output/colors.js";
 import { type OutputFormat, outputFormats } from "../output/output.js";
 import type { Terminal } from "../terminal.js";
-import { readContexts, type Settings } from "./contexts.js";
+import { expandSettings, readContexts, type Settings } from "./contexts.js";
 import { parseDurationMs } from "./duration.js";
 import { areAmong, defaultEndpoints, parseEndpoints, requiresTls } from "./endpoints.js";
 import { type ArgumentValue, flagOf, type Options } from "./option.js";
@@ -302,7 +302,7 @@ function contextInUse(
   const name = named ?? normalizeVariable(env.QUORATE_CONTEXT) ?? current;
   if (name === undefined) return undefined;
   const settings = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
-  if (settings !== undefined) return { name, settings };
+  if (settings !== undefined) return { name, settings: expandSettings(settings, env) };
   throw new CommandFailure(
     exitCode.usage,
     `there is no context "${name}"; \`quorate context list\` lists all contexts`,

@@ -21,6 +21,10 @@ export function wrongUsage(problem: string, command: Command): CommandFailure {
     })
     .replace(/^Argument unexpected for: (.*)/, (_, name) => `${named(name)} takes no value`)
     .replace(/^Missing required arguments?: ([^,]*).*/, "<$1> is missing")
+    .replace(/^Not enough non-option arguments: got (\d+).*/, (original, count) => {
+      const missing = Object.keys(command.positionals ?? {})[Number(count)];
+      return missing === undefined ? original : `<${flagOf(missing)}> is missing`;
+    })
     .replace(/^Unknown arguments?: (.*)/s, (_, words) => {
       const hint = command.afterDashes === "command…" ? "; the command to run goes after --" : "";
       return `unexpected argument "${words}"${hint}`;

@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -6,12 +5,10 @@ import { exitCode } from "../../errors/exit-code.js";
 import { fieldLines } from "../../output/table.js";
 import { loadRepair } from "../../server-main.js";
 import { translateErrors } from "../repair/server-errors.js";
+import { randomToken } from "./random-token.js";
 import { rightNames, ruleText } from "./rules.js";
 
 const single = { session: "none" } as const;
-
-/** The number of random bytes in a token. */
-const TOKEN_BYTES = 32;
 
 const enable = defineCommand({
   name: "auth enable",
@@ -23,7 +20,7 @@ const enable = defineCommand({
   async run(argv, context) {
     const { output, terminal } = context;
     const { user } = argv;
-    const token = `quorate_${randomBytes(TOKEN_BYTES).toString("hex")}`;
+    const token = randomToken();
     const printToken = (enabled: { readonly user: string; readonly token: string }): void =>
       output.document(
         enabled,

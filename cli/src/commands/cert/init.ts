@@ -4,6 +4,9 @@ import { makeAuthority } from "./authority.js";
 import { authorities, certificateOptions, readDays, writeIssued } from "./files.js";
 import { revocationListPath, revoke } from "./revocation-list.js";
 
+/** The default validity of a CA, in days. */
+export const AUTHORITY_DAYS = 3_650;
+
 /** `quorate cert init`: creates the certificate authorities for a cluster. */
 export const certInit = defineCommand({
   name: "cert init",
@@ -13,19 +16,29 @@ export const certInit = defineCommand({
   local: "prints",
   options: {
     ...certificateOptions,
-    days: { type: "string", value: "N", default: "3650", describe: "Days until the CA certificates expire" },
+    days: {
+      type: "string",
+      value: "N",
+      default: String(AUTHORITY_DAYS),
+      describe: "Days until the CA certificates expire",
+    },
   },
   examples: [["quorate cert init", "Write the CAs to the directory certs"]],
   async run({ dir, force, days }, context) {
-    const validDays = readDays(days);
-    const made: string[] = [];
-    for (const name of Object.values(authorities)) {
-      const issued = await makeAuthority(`Quorate ${name}`, validDays);
-      made.push(...Object.values(writeIssued(dir, name, issued, force)));
-      // The previous CA's revocation list does not apply to the new CA.
-      rmSync(revocationListPath(dir, name), { force: true });
-      made.push(await revoke(dir, name, issued, []));
-    }
+    const made = await createAuthorities(dir, readDays(days), force);
     context.output.document({ files: made }, () => `${made.join("\n")}\n`);
   },
 });
+
+/** Writes both CAs with empty revocation lists, and returns the paths. @throws CommandFailure (usage). */
+export async function createAuthorities(dir: string, days: number, force: boolean): Promise<string[]> {
+  const made: string[] = [];
+  for (const name of Object.values(authorities)) {
+    const issued = await makeAuthority(`Quorate ${name}`, days);
+    made.push(...Object.values(writeIssued(dir, name, issued, force)));
+    // The previous CA's revocation list does not apply to the new CA.
+    rmSync(revocationListPath(dir, name), { force: true });
+    made.push(await revoke(dir, name, issued, []));
+  }
+  return made;
+}

@@ -2,26 +2,17 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { shellWord } from "@quorate/common/shell-word";
 import { defineCommand } from "../../command.js";
-import { issue } from "./authority.js";
-import { copyTo } from "./copying.js";
-import {
-  authorities,
-  certificateOptions,
-  readAuthority,
-  readCertificate,
-  readDays,
-  warnIfOutlived,
-  writeIssued,
-} from "./files.js";
+import { CONFIGURATION_FILE } from "../init/layout.js";
+import { certificateOptions, readCertificate, readDays } from "./files.js";
 import { readHosts } from "./hosts.js";
-import { revocationListPath } from "./revocation-list.js";
+import { issueForNode, NODE_DAYS } from "./node-certificates.js";
 
 /** `quorate cert node NAME`: issues a node's certificates. */
 export const certNode = defineCommand({
   name: "cert node",
   summary: "Create the certificates of a node",
   details:
-    "Creates one certificate for client connections and one for peer connections, and prints the flags to start the node with. Nodes reload changed files without a restart.",
+    "Creates one certificate for client connections and one for peer connections, and prints the flags to start the node with. Nodes reload changed files without a restart. With --client-tls-ca and --client-tls-crl, every client needs a certificate: omit both if clients have only tokens. For HTTPS, also pass the client port's files as --http-tls-cert and --http-tls-key.",
   local: "prints",
   positionals: { name: { describe: "The node's name", required: true } },
   options: {
@@ -33,7 +24,12 @@ export const certNode = defineCommand({
       describe:
         "A host name or address of the node, besides its own name and localhost; repeatable. By default, a new certificate keeps the names of the old one",
     },
-    days: { type: "string", value: "N", default: "365", describe: "Days until the certificates expire" },
+    days: {
+      type: "string",
+      value: "N",
+      default: String(NODE_DAYS),
+      describe: "Days until the certificates expire",
+    },
     machine: {
       type: "string",
       value: "FOLDER",
@@ -59,34 +55,15 @@ export const certNode = defineCommand({
         `quorate: --host: "${word}" is neither a host name nor an IP address, and is ignored`,
       );
     }
-    const hosts = [...new Set([name, "localhost", "127.0.0.1", "::1", ...given.hosts])];
-    const request = {
-      name,
-      hosts,
-      days: readDays(days),
-      uses: ["serverAuth", "clientAuth"] as const,
-    };
-    const flags: string[] = [];
-    const copies = new Map<string, string>();
-    for (const [port, suffix] of [
-      ["client", ""],
-      ["peer", "-peer"],
-    ] as const) {
-      const authority = port === "client" ? authorities.clients : authorities.peers;
-      const issued = await issue(readAuthority(dir, authority), request);
-      const { cert, key } = writeIssued(dir, `${name}${suffix}`, issued, force);
-      const ca = join(dir, `${authority}.crt`);
-      warnIfOutlived(ca, request.days, context.terminal);
-      const crl = revocationListPath(dir, authority);
-      const files = { cert, key, ca, ...(existsSync(crl) ? { crl } : {}) };
-      for (const [kind, file] of Object.entries(files)) {
-        const copy = `${port}-${kind}.pem`;
-        copies.set(copy, file);
-        flags.push(`--${port}-tls-${kind} ${shellWord(machine === undefined ? file : join(machine, copy))}`);
-      }
-    }
-    if (machine !== undefined) copyTo(machine, copies);
+    const request = { name, hosts: given.hosts, days: readDays(days), dir, machine, force };
+    const { hosts, files } = await issueForNode(request, context.terminal);
+    const flags = [...files].map(([option, file]) => `--${option} ${shellWord(file)}`);
     context.output.document({ name, hosts, flags }, () => `${flags.join(" \\\n")}\n`);
+    if (machine !== undefined && existsSync(join(machine, CONFIGURATION_FILE))) {
+      context.terminal.error(
+        `note: with its ${CONFIGURATION_FILE}, the node needs none of these flags: copy the .pem files in ${machine} over its own`,
+      );
+    }
   },
 });
 

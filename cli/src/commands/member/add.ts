@@ -1,7 +1,9 @@
 import type { Member } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
+import { isLocal, neighbours } from "../../cluster/node-addresses.js";
 import { defineCommand } from "../../command.js";
 import { memberJson } from "../../output/member-table.js";
+import { CONFIGURATION_FILE } from "../init/layout.js";
 
 /** `quorate member add`: adds a learner, and prints the command that starts its node. */
 export const memberAdd = defineCommand({
@@ -36,7 +38,8 @@ export const memberAdd = defineCommand({
     const secured =
       context.options.tls === undefined
         ? ""
-        : "and the --tls… flags of the other nodes, with a certificate of its own (`quorate cert node`)\n\n";
+        : "and the --tls… flags of the other nodes, with a certificate of its own (`quorate cert node`)\n\n" +
+          `With a folder from \`quorate init --add\`, run only: quorate server --config ${member.name}/${CONFIGURATION_FILE}\n\n`;
     const next = argv.promote
       ? "It is promoted automatically once it has kept up for ten seconds"
       : `Then, when it has caught up: quorate member promote ${member.name}`;
@@ -52,7 +55,6 @@ export const memberAdd = defineCommand({
 
 /** The endpoints that the new node can contact to join the cluster. */
 export function joinEndpoints(members: readonly Member[], peerAddress: string): string[] {
-  const isLocal = (address: string): boolean => /^(127\.|localhost:|\[::1\])/.test(address);
   return members
     .filter(({ clientEndpoint }) => clientEndpoint !== "")
     .map((member) => {
@@ -60,16 +62,6 @@ export function joinEndpoints(members: readonly Member[], peerAddress: string): 
       const isOutOfReach = isLocal(member.clientEndpoint) && ![member.peerAddress, peerAddress].some(isLocal);
       return isOutOfReach ? neighbours(member.peerAddress).client : member.clientEndpoint;
     });
-}
-
-/**
- * Derives a node's other addresses using the default port layout: the client port is the peer port minus one,
- * and the HTTP port is the peer port plus one.
- */
-function neighbours(peerAddress: string): { readonly client: string; readonly http: string } {
-  const port = Number(/:(\d+)$/.exec(peerAddress)?.[1]);
-  const host = peerAddress.replace(/:\d+$/, "");
-  return { client: `${host}:${port - 1}`, http: `${host}:${port + 1}` };
 }
 
 /** Builds the command line that starts a new member's node. */

@@ -1,0 +1,24 @@
+/** Returns the host of `host:port`. An IPv6 address keeps its brackets. */
+export function hostOf(address: string): string {
+  return address.replace(/:\d+$/, "");
+}
+
+/** Returns the port of `host:port`. */
+export function portOf(address: string): number {
+  return Number(/:(\d+)$/.exec(address)?.[1]);
+}
+
+/** Whether only its own machine can reach `host:port`. */
+export function isLocal(address: string): boolean {
+  return /^(127\.|localhost:|\[::1\])/.test(address);
+}
+
+/**
+ * Derives a node's other addresses using the default port layout: the client port is the peer port minus one,
+ * and the HTTP port is the peer port plus one.
+ */
+export function neighbours(peerAddress: string): { readonly client: string; readonly http: string } {
+  const host = hostOf(peerAddress);
+  const port = portOf(peerAddress);
+  return { client: `${host}:${port - 1}`, http: `${host}:${port + 1}` };
+}

@@ -1,0 +1,62 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { Terminal } from "../../terminal.js";
+import { issue } from "./authority.js";
+import { copyTo } from "./copying.js";
+import { authorities, readAuthority, warnIfOutlived, writeIssued } from "./files.js";
+import { revocationListPath } from "./revocation-list.js";
+
+/** The default validity of a node's certificates, in days. */
+export const NODE_DAYS = 365;
+
+/** The certificates to issue for a node. */
+export interface NodeRequest {
+  readonly name: string;
+  /** The node's host names and addresses, besides its own name and localhost. */
+  readonly hosts: readonly string[];
+  readonly days: number;
+  /** The directory of the CAs, which also keeps the new certificates. */
+  readonly dir: string;
+  /** A directory that gets a copy of the files that the node needs. */
+  readonly machine: string | undefined;
+  /** Whether to replace existing certificates. */
+  readonly force: boolean;
+}
+
+/** The issued certificates of a node. */
+export interface NodeCertificates {
+  /** All hosts that they cover. */
+  readonly hosts: readonly string[];
+  /** The node's files, by the name of the server option that takes them. */
+  readonly files: ReadonlyMap<string, string>;
+}
+
+/** The names, without an ending, under which the CAs' directory keeps a node's certificates. */
+export function certificateNames(node: string): { readonly client: string; readonly peer: string } {
+  return { client: node, peer: `${node}-peer` };
+}
+
+/** Issues the certificates of a node's client and peer ports. @throws CommandFailure (usage). */
+export async function issueForNode(request: NodeRequest, terminal: Terminal): Promise<NodeCertificates> {
+  const { name, days, dir, machine, force } = request;
+  const hosts = [...new Set([name, "localhost", "127.0.0.1", "::1", ...request.hosts])];
+  const uses = ["serverAuth", "clientAuth"] as const;
+  const files = new Map<string, string>();
+  const copies = new Map<string, string>();
+  for (const port of ["client", "peer"] as const) {
+    const authority = port === "client" ? authorities.clients : authorities.peers;
+    const issued = await issue(readAuthority(dir, authority), { name, hosts, days, uses });
+    const { cert, key } = writeIssued(dir, certificateNames(name)[port], issued, force);
+    const ca = join(dir, `${authority}.crt`);
+    warnIfOutlived(ca, days, terminal);
+    const crl = revocationListPath(dir, authority);
+    const ofPort = { cert, key, ca, ...(existsSync(crl) ? { crl } : {}) };
+    for (const [kind, file] of Object.entries(ofPort)) {
+      const copy = `${port}-${kind}.pem`;
+      copies.set(copy, file);
+      files.set(`${port}-tls-${kind}`, machine === undefined ? file : join(machine, copy));
+    }
+  }
+  if (machine !== undefined) copyTo(machine, copies);
+  return { hosts, files };
+}
