@@ -12,6 +12,7 @@ const pages = [
   "deployment.md",
   "kubernetes.md",
   "operations.md",
+  "production.md",
   "security.md",
   "troubleshooting.md",
   "zones.md",

@@ -1,0 +1,157 @@
+import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { request } from "node:https";
+import { join } from "node:path";
+import { connect as connectTls } from "node:tls";
+import { connect } from "@quorate/sdk";
+import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
+import { root } from "../cli/cli-run.js";
+import { onFastMachine } from "../cli/doctor-report.js";
+import { freePorts } from "../cluster/free-ports.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
+import { codeBlocks, examplesOf } from "../readme/code-block.js";
+import { ProductionSite } from "./production-site.js";
+
+const page = readFileSync(join(root, "docs/production.md"), "utf8");
+const firstSteps = ["Start the cluster", "Connect an application", "Verify a backup"].flatMap(stepsOf);
+let site: ProductionSite;
+let printedCall = "";
+
+/** The commands of a section, each with the machine that the comment above it names. */
+function stepsOf(heading: string) {
+  const section = page.split(/^## /m).find((each) => each.startsWith(heading)) ?? expect.unreachable(heading);
+  return codeBlocks(section)
+    .filter(({ language }) => language === "sh")
+    .flatMap(({ code }) => code.split(/^# on /m))
+    .flatMap((part) => {
+      const [machine, ...lines] = part.trim().split("\n");
+      return lines.map((line) => ({ machine, line }));
+    });
+}
+
+async function succeeds(line: string, machine = "admin"): Promise<string> {
+  const { code, stdout, stderr } = await site.run(machine, line);
+  const end = onFastMachine(code, stdout);
+  expect(end.code, `${line}\n${stdout}${stderr}`).toBe(0);
+  return end.output;
+}
+
+const adminFile = (path: string) => join(site.dir, "admin", path);
+const ca = () => readFileSync(adminFile("cluster/admin/ca.crt"));
+
+function connectShop() {
+  return connect(site.localized("10.0.0.1:7400"), {
+    token: readFileSync(adminFile("shop-credentials/token"), "utf8"),
+    tls: { ca: ca() },
+    requestTimeoutMs: 60_000,
+    sessionTtlMs: 60_000,
+  });
+}
+
+function dial(address: string, trusted: Buffer) {
+  const [host, port] = site.localized(address).split(":");
+  return connectTls({ host, port: Number(port), ca: trusted });
+}
+
+beforeAll(async () => {
+  const [peerPort] = await freePorts(1);
+  site = new ProductionSite(peerPort);
+});
+beforeEach(({ onTestFailed }) => onTestFailed(() => console.log(site.log)));
+afterAll(() => site[Symbol.asyncDispose]());
+
+it("ten commands lead to a secure cluster, an application and a verified backup", async () => {
+  expect(firstSteps.filter(({ line }) => !line.includes("scp ")).length).toBeLessThanOrEqual(10);
+  for (const { machine, line } of firstSteps) {
+    if (line === "quorate doctor") {
+      // On a busy machine, a follower may still be catching up.
+      await eventuallyPasses(async () =>
+        expect(await succeeds(line)).toMatch(/^checked 3 nodes: no problems found$/m),
+      );
+      continue;
+    }
+    const output = await succeeds(line, machine);
+    if (machine !== "admin") expect(line).toMatch(/^quorate server --config \S+$/);
+    if (line.startsWith("quorate credentials")) printedCall = output;
+  }
+  const report = await site.run("admin", "quorate doctor --output json");
+  expect(
+    JSON.parse(report.stdout).findings.filter(({ check }) => /port|backup|configuration|console/.test(check)),
+  ).toEqual([]);
+  await eventually(() => site.log.includes("made a backup"));
+  await succeeds('quorate backup verify "$(ls ../n?/n?/data/backups/*.quorate | head -1)"');
+});
+
+it("the printed call takes a lock in the application's subtree, and none outside it", async () => {
+  const program = site.localized(examplesOf(page, "js")[0]);
+  expect(printedCall).toContain("await connect(");
+  expect(program).toContain(printedCall);
+  writeFileSync(adminFile("app.mjs"), program);
+  await succeeds("node app.mjs");
+  await using shop = await connectShop();
+  expect((await shop.get("/orders/1"))?.text()).toBe("paid");
+  await expect(shop.lock("/locks/other")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+  await expect(shop.get("/other")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+});
+
+it("no port gives a key to a client without credentials", async () => {
+  const get = "quorate get /orders/1 --endpoints 10.0.0.1:7400 --tls-ca cluster/admin/ca.crt";
+  expect((await site.run("admin", `QUORATE_CONTEXTS= ${get}`)).stderr).toContain("requires authentication");
+
+  const peer = dial("10.0.0.1:7401", readFileSync(adminFile("cluster/admin/peer-ca.crt")));
+  await expect(once(peer, "data")).rejects.toThrow("certificate required");
+
+  const url = site.localized("https://10.0.0.1:7402/console/api/KV/list");
+  const options = { method: "POST", headers: { "x-quorate-console": "1" }, ca: ca(), agent: false };
+  const [response] = await once(request(url, options).end('{"path": "/orders"}'), "response");
+  expect(response.resume().statusCode).toBe(401);
+});
+
+it("a client keeps its lock while a fourth node joins and a certificate is renewed", async () => {
+  await using shop = await connectShop();
+  const lock = await shop.lock("/locks/orders/2");
+  const installed = () => new X509Certificate(readFileSync(join(site.dir, "n1/n1/client-cert.pem")));
+  const before = installed();
+  for (const { machine, line } of ["Adding a node", "Renewing certificates"].flatMap(stepsOf)) {
+    await succeeds(line, machine);
+  }
+  expect(installed().serialNumber).not.toBe(before.serialNumber);
+  await eventually(async () => {
+    const socket = dial("10.0.0.1:7402", ca());
+    await once(socket, "secureConnect");
+    const { serialNumber } = socket.getPeerCertificate();
+    socket.destroy();
+    return serialNumber === installed().serialNumber;
+  });
+  await eventually(async () => (await shop.members()).filter(({ learner }) => !learner).length === 4);
+  expect(lock.signal.aborted).toBe(false);
+  await shop.put("/orders/2", "paid", { fence: lock });
+});
+
+it("credentials can be issued again, but never change an account or a folder", async () => {
+  for (const [words, problem] of [
+    ["shop /orders /locks/orders", "shop-credentials already exists"],
+    ["shop /other --dir second", "the role shop exists with other rules"],
+    ["root /other --dir second", "the user root exists with other roles"],
+  ]) {
+    expect((await site.run("admin", `quorate credentials ${words}`)).stderr).toContain(problem);
+  }
+  expect(existsSync(adminFile("second"))).toBe(false);
+  await succeeds("quorate credentials shop /locks/orders/ /orders --dir second");
+});
+
+it("commands warn an administrator who has a client certificate of its effects", async () => {
+  await succeeds("quorate cert client ann --dir cluster/admin");
+  const flags = "--tls-cert cluster/admin/client-ann.crt --tls-key cluster/admin/client-ann.key";
+  const run = (line: string) => site.run("admin", `quorate ${line} ${flags}`);
+  expect((await run("user set ann")).stderr).toContain("quorate cert client root");
+  const issued = await run("credentials mail /mail --output json");
+  expect(issued.stderr).toContain("quorate cert client mail");
+  expect((await run(`token rm ${JSON.parse(issued.stdout).tokenId}`)).stderr).toContain("quorate user rm");
+});
+
+it("removing its user revokes an application's access", async () => {
+  await succeeds("quorate user rm shop --endpoints 10.0.0.1:7400");
+  await expect(connectShop()).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
+});
