@@ -132,6 +132,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     const { renewal } = call;
     const ownTraffic = call.traffic ?? trafficOf(call, this.#bytes.length);
     const waitMaxMs = renewal?.hedgeDelayMs ?? Number.POSITIVE_INFINITY;
+    const headStartMs = (): number => Math.min(waitMaxMs, pool.pacing.headStartMs());
     this.#rejections = new Rejections(
       only === undefined
         ? pool
@@ -148,9 +149,10 @@ export class CallAttempts<Request extends Message, Response extends Message> {
         this.#untried = new Set(all);
         return this.#rejections.sorted(all);
       },
-      headStartMs: () => Math.min(waitMaxMs, pool.pacing.headStartMs()),
+      headStartMs,
       seeksNearest: () => connections.isQuiet,
-      hedgeDelayMs: () => renewal?.hedgeDelayMs,
+      // A renewal costs no more than a ping, so after a silence it races like one.
+      hedgeDelayMs: () => renewal && (this.#hasSeenSilence ? headStartMs() : renewal.hedgeDelayMs),
       send: (connection, next) =>
         this.#attempt(connection, next).catch((error: unknown) => this.#fail(error)),
       pauseMs: (round, spentMs) =>
@@ -193,9 +195,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
    */
   #evidence(): Evidence {
     if (this.#call.mutation) return "response";
-    if (!this.#hasSeenSilence) return "none";
-    // A node that lags behind cannot confirm a quorum, but it can renew a lease.
-    return this.#call.needsQuorum && this.#call.renewal === undefined ? "quorum" : "response";
+    if (!this.#hasSeenSilence || this.#call.renewal !== undefined) return "none";
+    return this.#call.needsQuorum ? "quorum" : "response";
   }
 
   /** Returns whether the call may start another attempt. Fails the call if it cannot continue. */

@@ -2,6 +2,7 @@ import { EventEmitter } from "node:events";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { KeepAlives } from "../lease/keep-alives.js";
 import * as immediates from "../process/immediate.js";
 import { Connections } from "./connections.js";
 import { Dialler } from "./dialler.js";
@@ -44,7 +45,7 @@ function client(given = NODES, members = NODES) {
     await run(10);
     return kept;
   };
-  return { network, pool, search, connect };
+  return { network, pool, connections, search, connect };
 }
 
 function dropPackets({ channel }) {
@@ -119,3 +120,14 @@ it.each([1, 5_000])(
     expect(network.dials).toEqual(NODES.slice(0, 2));
   },
 );
+
+it("gives each further node only a head start once a renewal has met a silent one", async () => {
+  const { network, connections } = client();
+  network.healthOf = (address) => (address === NODES[0] ? "hung" : "healthy");
+  const keepAlives = new KeepAlives(connections, { baseMs: 20, maxMs: 1_000 });
+  keepAlives.renew(7, { timeoutMs: 10_000, hedgeDelayMs: 2_000 }).catch(() => undefined);
+  await run(900);
+  expect(network.dials).toHaveLength(1);
+  await run(400);
+  expect(network.dials).toHaveLength(3);
+});

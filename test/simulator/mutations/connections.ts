@@ -72,13 +72,13 @@ export const connectionMutations: readonly Mutation[] = [
     },
     {
       file: callAttempts,
-      find: "hedgeDelayMs: () => renewal?.hedgeDelayMs,",
+      find: "hedgeDelayMs: () => renewal && (this.#hasSeenSilence ? headStartMs() : renewal.hedgeDelayMs),",
       replace: "hedgeDelayMs: () => renewal && 2 * renewal.hedgeDelayMs,",
     },
     {
       file: callAttempts,
-      find: "headStartMs: () => ",
-      replace: "headStartMs: () => renewal ? 2 * waitMaxMs : ",
+      find: "const headStartMs = (): number => ",
+      replace: "const headStartMs = (): number => renewal ? 2 * waitMaxMs : ",
     },
     {
       file: "sdk/src/connection/spare.ts",
