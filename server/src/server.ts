@@ -6,7 +6,7 @@ import type { Logger } from "pino";
 import { exposesKeys } from "./api/console/exposure.js";
 import type { LogLevelSetting } from "./api/native/cluster/log-level-call.js";
 import type { Reported } from "./api/native/cluster/report-call.js";
-import { Checklist } from "./checklist/checklist.js";
+import { Checklist, type ChecklistParts } from "./checklist/checklist.js";
 import { ClientServices } from "./client-services.js";
 import type { NodeInputs } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
@@ -72,6 +72,7 @@ export interface ServerExtras {
   readonly turns?: Measured["turns"];
   /** Starts the scheduled backups of a node. */
   readonly backUp?: ((node: Node) => Backups) | undefined;
+  readonly directoryProblem?: ChecklistParts["directoryProblem"];
 }
 
 /** The scheduled backups of a node. */
@@ -269,7 +270,12 @@ class Server implements RunningServer {
     this.#backups = backUp?.(node);
     // With a root token, a new cluster turns authentication on before it is ready.
     const isAuthOn = (): boolean => operations.state.auth.isOn || guard.callers.awaitsAdministrator;
-    this.#checklist = new Checklist({ options, logger, isAuthOn });
+    this.#checklist = new Checklist({
+      options,
+      logger,
+      isAuthOn,
+      directoryProblem: this.#parts.directoryProblem,
+    });
     this.#measured = {
       version: VERSION,
       node,

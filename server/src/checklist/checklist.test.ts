@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { readOptions } from "../options/read-options.js";
 import { Checklist } from "./checklist.js";
+import { directoryProblem } from "./directory-problem.js";
 
 const defaults = await readOptions(["--name", "n1", "--initial-cluster", "n1=127.0.0.1:7401"], {});
 const open = { host: "0.0.0.0", port: 1 };
@@ -11,7 +12,12 @@ const allOpen = { clientListen: open, etcdListen: open, peerListen: open, httpLi
 const tls = { clientTlsCert: "c", peerTlsCert: "c", peerTlsCa: "c", httpTlsCert: "c" };
 
 function checklistOf(options, isAuthOn = false, warn = vi.fn()) {
-  return new Checklist({ options: { ...defaults, ...options }, logger: { warn }, isAuthOn: () => isAuthOn });
+  return new Checklist({
+    options: { ...defaults, ...options },
+    logger: { warn },
+    isAuthOn: () => isAuthOn,
+    directoryProblem,
+  });
 }
 
 it.each([

@@ -1,7 +1,6 @@
 import type { Logger } from "pino";
 import type { ServerOptions } from "../options/server-options.js";
 import { type ConfigurationWarning, configurationWarnings } from "./configuration-warnings.js";
-import { directoryProblem } from "./directory-problem.js";
 
 /** Milliseconds between checks of the backup directory. They are rare because it may be on a remote disk. */
 const BACKUP_DIR_CHECK_MS = 60_000;
@@ -11,6 +10,8 @@ export interface ChecklistParts {
   readonly options: ServerOptions;
   readonly logger: Logger;
   readonly isAuthOn: () => boolean;
+  /** Returns why a directory cannot be written. Undefined for a node without a real file system. */
+  readonly directoryProblem: ((directory: string) => Promise<string | undefined>) | undefined;
 }
 
 /** Keeps a node's configuration warnings up to date for its report, and logs them. */
@@ -42,7 +43,7 @@ export class Checklist {
   }
 
   async #checkBackupDir(): Promise<void> {
-    this.#backupDirProblem = await directoryProblem(this.#parts.options.backupDir);
+    this.#backupDirProblem = await this.#parts.directoryProblem?.(this.#parts.options.backupDir);
     if (this.#isStopped) return;
     this.#logNewWarnings();
     // Scheduled only now, so that a hung disk blocks just one thread of the pool that also syncs the log.

@@ -3,6 +3,7 @@ import { dirname, resolve } from "node:path";
 import { isatty } from "node:tty";
 import { makePrivateDirectory } from "@quorate/common/make-directory";
 import type { Logger } from "pino";
+import { directoryProblem } from "../checklist/directory-problem.js";
 import { MemberRemoved } from "../node/members/member-removed.js";
 import { AuditLog } from "../observability/audit-log.js";
 import { LiveHeap } from "../observability/live-heap.js";
@@ -127,6 +128,7 @@ async function serve(
     heap: new LiveHeap(youngBytes),
     tracer,
     backUp,
+    directoryProblem,
     logLevels,
     logOutput,
     turns,
