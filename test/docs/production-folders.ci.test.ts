@@ -1,10 +1,20 @@
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { execSync } from "node:child_process";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { readGlobalOptions } from "../../cli/src/arguments/global-options.js";
 import { readOptions } from "../../server/src/options/read-options.js";
-import { cli } from "../cli/cli-run.js";
+import { cli, root } from "../cli/cli-run.js";
 
 let dir: string;
 beforeEach(() => {
@@ -91,3 +101,15 @@ it("a command that fails leaves an existing cluster's files unchanged", async ()
   }
   expect(files()).toEqual(before);
 });
+
+it.each(["restore-backup", "damaged-data-directory"])(
+  "the runbook %s keeps a node's backups",
+  async (name) => {
+    await init("n1=a");
+    const { dataDir, backupDir } = await optionsOf("n1");
+    for (const folder of [backupDir, join(dataDir, "log")]) mkdirSync(folder, { recursive: true });
+    const page = readFileSync(join(root, `docs/runbooks/${name}.md`), "utf8");
+    const [, selection] = /find \/var\/lib\/quorate (.*) -exec mv/.exec(page);
+    expect(execSync(`find . ${selection}`, { cwd: dataDir, encoding: "utf8" })).toBe("./log\n");
+  },
+);
