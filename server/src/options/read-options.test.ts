@@ -48,12 +48,14 @@ describe("the options of a server", () => {
     });
   });
 
-  it("--join overrides the initial cluster of a file", async () => {
+  it("a node that replaces itself keeps its initial cluster despite --join", async () => {
     const path = fileOf("name: n1\ninitial-cluster: n1=a:7401\n");
-    expect(await readOptions(["--config", path], { QUORATE_JOIN: "b:7400" })).toMatchObject({
-      initialCluster: [],
-      join: ["b:7400"],
-    });
+    const env = { QUORATE_CONFIG: path, QUORATE_JOIN: "b:7400" };
+    const warnings = [];
+    const options = await readOptions(["--auto-replace", "on"], env, (warning) => warnings.push(warning));
+    expect(options).toMatchObject({ initialCluster: [{ name: "n1" }], join: [] });
+    expect(warnings).toEqual([expect.stringContaining("--join is ignored")]);
+    await expect(readOptions([], env)).rejects.toThrow("use only one of them");
   });
 
   it.each([

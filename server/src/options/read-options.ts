@@ -5,7 +5,7 @@ import { readFlags } from "./command-line.js";
 import { readConfigurationFile } from "./configuration-file.js";
 import { environmentVariable } from "./option.js";
 import { type Given, optionsByName, optionValues } from "./option-values.js";
-import { checkTogether, type ServerOptions } from "./server-options.js";
+import { checkTogether, type OperatorOptions, type ServerOptions } from "./server-options.js";
 import { misspeltVariables, unlikelyValues } from "./warnings.js";
 
 /**
@@ -44,8 +44,6 @@ export async function readOptions(
   const inFile = (name: string): Given | undefined => {
     const text = file?.get(name);
     if (text === undefined || path === undefined) return undefined;
-    // Both options say how the node finds its cluster, so one overrides the other.
-    if (name === "initial-cluster" && outsideFile("join")?.text) return undefined;
     return { text: expandPlaceholder(meant(text), CONFIG_DIR, dirname(resolve(path))), source: path };
   };
   // Other paths in the file may depend on the data directory, so it is resolved first.
@@ -53,8 +51,19 @@ export async function readOptions(
   const withDataDir = (value: Given | undefined): Given | undefined =>
     value && { ...value, text: expandPlaceholder(value.text, DATA_DIR, dataDir) };
   const given = (name: string): Given | undefined => outsideFile(name) ?? withDataDir(inFile(name));
-  const values = optionValues(given);
+  const values = withoutNeedlessJoin(optionValues(given), warn);
   checkTogether(values);
   for (const warning of [...misspeltVariables(env), ...unlikelyValues(given)]) warn?.(warning);
   return { ...values, unsafeSkipReadIndex: env.QUORATE_UNSAFE_TEST === "skip-read-index" };
+}
+
+/**
+ * The runbooks give an empty node `--join`. One with `--auto-replace` joins without it, and must keep its
+ * `--initial-cluster`: that is how the nodes recognize each other after the next loss of data.
+ */
+function withoutNeedlessJoin(options: OperatorOptions, warn?: (warning: string) => void): OperatorOptions {
+  const { autoReplace, initialCluster, join } = options;
+  if (autoReplace === "off" || initialCluster.length === 0 || join.length === 0) return options;
+  warn?.("--join is ignored: with --auto-replace, the node finds its cluster through --initial-cluster");
+  return { ...options, join: [] };
 }

@@ -59,7 +59,8 @@ export const optionDefinitions = {
   }),
   join: structured({
     help: "Client endpoints of existing members, for the first start of an added node",
-    advice: "The node gets its member ID from those members. Cannot be combined with `--initial-cluster`",
+    advice:
+      "The node gets its member ID from those members. Together with `--initial-cluster`, it is ignored if `--auto-replace` is on, and an error otherwise",
     default: "",
     allowed: "host:port,…",
     read: (given) => (given === "" ? [] : parseJoin(given)),
