@@ -19,7 +19,7 @@ async function main(argv: readonly string[]): Promise<void> {
   if (argv[0] === "server") {
     // Early, because the replacement repeats everything that this process has done.
     const { replaceProcessWithFlags } = await import("./server-launch/replace-process.js");
-    replaceProcessWithFlags();
+    replaceProcessWithFlags(import.meta.filename);
   }
   // Import dynamically, because static imports would be evaluated before the signal handlers are installed.
   const [{ runCli }, { processTerminal }] = await Promise.all([

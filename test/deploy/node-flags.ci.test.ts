@@ -95,6 +95,13 @@ describe("a plain `quorate server`", () => {
     expect(node.stderr).not.toContain("Warning");
   });
 
+  it("does not repeat a script that imports it", () => {
+    const script = join(folder, "start.cjs");
+    writeFileSync(script, `console.error("preparing"); require(${JSON.stringify(program)});`);
+    const { stderr } = inShell("sh", ["-c", `exec node ${script} server`]);
+    expect(stderr.match(/preparing/g)).toHaveLength(1);
+  });
+
   it("keeps a descriptor that it inherited", () => {
     const { stderr } = inShell("bash", [
       "-c",

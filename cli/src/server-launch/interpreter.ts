@@ -1,15 +1,14 @@
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { nodeFlags } from "@quorate/common/node-flags";
+import { isSameFile } from "./same-file.js";
 
 /**
  * Returns the words that a shell puts before the file `command` to start a node: `node` and its flags.
  * Returns "" if that file is not this program. It may be a wrapper script, which Node.js could not run.
  */
 export function serverInterpreter(command = quorateOnPath()): string {
-  const [, program] = process.argv;
-  if (command === undefined || program === undefined || !existsSync(command)) return "";
-  if (realpathSync(command) !== realpathSync(program)) return "";
+  if (!isSameFile(command, process.argv[1])) return "";
   return ["node", ...nodeFlags(process.env)].join(" ");
 }
 

@@ -1,5 +1,6 @@
 import { nodeFlags } from "@quorate/common/node-flags";
 import { mayLoseInheritedFiles } from "./inherited-files.js";
+import { isSameFile } from "./same-file.js";
 
 /**
  * Runs this process's command again with the flags that a node needs, and then does not return. The process
@@ -7,11 +8,13 @@ import { mayLoseInheritedFiles } from "./inherited-files.js";
  *
  * Returns if no flag is missing, or if the process cannot be replaced safely.
  */
-export function replaceProcessWithFlags(): void {
+export function replaceProcessWithFlags(mainFile: string): void {
   // Node.js has `execve` from 22.15 on, and its permission model may forbid it.
   if (!("execve" in process) || typeof process.execve !== "function") return;
   if (process.permission?.has("child") === false) return;
   const { argv, argv0, env, execArgv, execPath } = process;
+  // A script that imports the command line would run twice.
+  if (!isSameFile(argv[1], mainFile)) return;
   const missing = nodeFlags(env, execArgv);
   if (missing.length === 0 || mayLoseInheritedFiles()) return;
   process.execve(execPath, [argv0, ...missing, ...execArgv, ...argv.slice(1)], env);
