@@ -28,6 +28,14 @@ it.each([
   ["only TLS", { ...allOpen, ...tls }, false, ["client port", "etcd port", "console"]],
   ["only authentication", allOpen, true, ["client port", "etcd port", "peer port", "http port"]],
   ["only the etcd port open", { etcdListen: open }, false, ["etcd port", "backups"]],
+  [
+    "backups among its data",
+    { ...allOpen, ...tls, dataDir: "d/", backupDir: "d/b" },
+    true,
+    ["backup location"],
+  ],
+  ["backups next to its data", { ...allOpen, ...tls, dataDir: "d", backupDir: "d-b" }, true, []],
+  ["backups among its data, on loopback", { dataDir: "d", backupDir: "d/b" }, false, []],
   ["an advertised wildcard", { clientAdvertise: "[::]:1" }, false, ["advertised endpoint"]],
 ])("lists what a node with %s lacks", (_, options, isAuthOn, checks) => {
   expect(checklistOf(options, isAuthOn).warnings.map(({ check }) => check)).toEqual(checks);

@@ -1,3 +1,4 @@
+import { resolve, sep } from "node:path";
 import { exposesKeys } from "../api/console/exposure.js";
 import { isLoopback } from "../api/console/guard.js";
 import type { ListenAddress } from "../options/addresses.js";
@@ -32,6 +33,7 @@ export function configurationWarnings(
     ...peerPort(options),
     ...httpPort(options),
     ...missingBackups(options),
+    ...backupLocation(options),
     ...backupDirectory(options, backupDirProblem),
   ];
 }
@@ -87,11 +89,18 @@ function httpPort(options: ServerOptions): ConfigurationWarning[] {
 }
 
 function missingBackups(options: ServerOptions): ConfigurationWarning[] {
-  const ports = [options.clientListen, options.peerListen, options.etcdListen];
-  const servesNetwork = ports.some((address) => address !== undefined && isOpen(address));
-  if (options.backupDir !== "" || !servesNetwork) return [];
+  if (options.backupDir !== "" || !servesNetwork(options)) return [];
   const problem = "scheduled backups are not configured";
   return [{ check: "backups", problem, advice: "set --backup-dir on every node" }];
+}
+
+function backupLocation(options: ServerOptions): ConfigurationWarning[] {
+  const { backupDir, dataDir } = options;
+  if (backupDir === "" || !servesNetwork(options)) return [];
+  if (!`${resolve(backupDir)}${sep}`.startsWith(`${resolve(dataDir)}${sep}`)) return [];
+  const problem = `the backups in ${backupDir} are inside the data directory, and would be lost with it`;
+  const advice = "set --backup-dir to another machine's disk, or copy them to one regularly";
+  return [{ check: "backup location", problem, advice }];
 }
 
 function backupDirectory({ backupDir }: ServerOptions, reason: string | undefined): ConfigurationWarning[] {
@@ -100,6 +109,10 @@ function backupDirectory({ backupDir }: ServerOptions, reason: string | undefine
   const advice =
     "let the node's user write there (under systemd, with ReadWritePaths=), or change --backup-dir";
   return [{ check: "backup directory", problem, advice }];
+}
+
+function servesNetwork({ clientListen, peerListen, etcdListen }: ServerOptions): boolean {
+  return [clientListen, peerListen, etcdListen].some((address) => address !== undefined && isOpen(address));
 }
 
 function isOpen({ host }: ListenAddress): boolean {
