@@ -1,3 +1,5 @@
+import { MEMBERS_MAX } from "@quorate/common/member-limit";
+
 const values = {
   /**
    * Maximum path length in bytes: enough for any practical hierarchy, while an index of millions of keys
@@ -811,8 +813,8 @@ const values = {
   turnMsMax: 50,
   longestTurnKeptMs: 600_000,
 
-  /** Maximum number of cluster members, including learners. The leader sends the whole log to each. */
-  membersMax: 16,
+  /** Maximum number of cluster members, including learners. */
+  membersMax: MEMBERS_MAX,
 
   /** Milliseconds a graceful shutdown may take. */
   shutdownGraceMs: 5_000,

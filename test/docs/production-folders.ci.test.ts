@@ -49,7 +49,7 @@ it("folders work after a move, and after an editor on Windows has saved their fi
   await init("n1=a.example,n2=2001:db8::2 --backup-dir /mnt/#1");
   for (const [path, text] of files())
     writeFileSync(join(dir, path), `\ufeff${text.replaceAll("\n", "\r\n")}`);
-  expect(await init("n3=[::1]:8401 --add")).toMatchObject({ code: 0 });
+  expect(await init("n3=[2001:db8::3]:8401 --add")).toMatchObject({ code: 0 });
   renameSync(join(dir, "n2"), join(dir, "moved"));
   const founder = await optionsOf("moved");
   expect(founder).toMatchObject({
@@ -60,12 +60,12 @@ it("folders work after a move, and after an editor on Windows has saved their fi
   expect(await optionsOf("n3")).toMatchObject({
     clusterToken: founder.clusterToken,
     initialCluster: founder.initialCluster,
-    httpListen: { host: "::1", port: 8402 },
+    httpListen: { host: "::", port: 8402 },
     backupDir: "/mnt/#1",
   });
   renameSync(join(dir, "admin"), join(dir, "safe"));
   const { endpoints, tls } = readGlobalOptions({}, { QUORATE_CONTEXTS: join(dir, "safe/contexts.json") });
-  expect(endpoints).toEqual(["a.example:7400", "[2001:db8::2]:7400", "[::1]:8400"]);
+  expect(endpoints).toEqual(["a.example:7400", "[2001:db8::2]:7400", "[2001:db8::3]:8400"]);
   expect(tls().ca).toContain("CERTIFICATE");
 });
 
@@ -81,6 +81,8 @@ it.each([
   ["n1-peer=a n1=b", "is taken"],
   ["admin=a", "is taken"],
   ["n1=a n2=a:7403", "would share a port"],
+  ["n1=localhost n2=b", "for all nodes or for none"],
+  [Array.from({ length: 17 }, (_, at) => `n${at}=h${at}`).join(), "limited to 16 members"],
   ["n1=a --backup-dir backups", "absolute path"],
   ["n4=a --add", "--dir must be"],
 ])("init %s writes nothing", async (words, problem) => {

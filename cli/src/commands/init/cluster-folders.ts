@@ -20,7 +20,7 @@ import {
   ROOT_TOKEN_FILE,
 } from "./layout.js";
 import { nodeConfiguration, unitEnvironment } from "./node-configuration.js";
-import { checkApart, type PlannedNode } from "./planned-nodes.js";
+import { checkNodes, type PlannedNode } from "./planned-nodes.js";
 
 /** The folders to write. */
 export interface FoldersRequest {
@@ -39,7 +39,7 @@ const CONTEXT_NAME = "admin";
 /** Writes the folders of a new cluster's nodes and of its administrator. @throws CommandFailure (usage). */
 export async function writeNewCluster(request: FoldersRequest): Promise<void> {
   const { dir, nodes, backupDir = BACKUP_DIR_DEFAULT } = request;
-  checkApart(nodes);
+  checkNodes(nodes);
   const admin = join(dir, ADMIN_FOLDER);
   const plan = { clusterToken: randomUUID(), founders: nodes, added: [], backupDir };
   const advice = "use --add to add a node to that cluster, or another --dir for a new cluster";
@@ -67,7 +67,7 @@ export async function writeAddedNodes(request: FoldersRequest): Promise<void> {
   const admin = join(dir, ADMIN_FOLDER);
   const before = readPlan(admin);
   const plan = { ...before, added: [...before.added, ...nodes] };
-  checkApart([...plan.founders, ...plan.added]);
+  checkNodes(nodes, [...before.founders, ...before.added]);
   // Read everything first: a certificate that a failure left behind would block the next attempt.
   for (const authority of Object.values(authorities)) readAuthority(admin, authority);
   const { current, contexts } = readContexts(contextsIn(admin));

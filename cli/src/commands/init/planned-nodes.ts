@@ -1,6 +1,7 @@
+import { MEMBERS_MAX } from "@quorate/common/member-limit";
 import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
 import { parseEndpoints } from "../../arguments/endpoints.js";
-import { hostOf, portOf } from "../../cluster/node-addresses.js";
+import { hostOf, isLocal, portOf } from "../../cluster/node-addresses.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { authorities } from "../cert/files.js";
@@ -64,10 +65,28 @@ function peerAddressOf(address: string): string | undefined {
   }
 }
 
-/** @throws CommandFailure (usage) if two of the nodes would share a file or a port. */
-export function checkApart(nodes: readonly PlannedNode[]): void {
+/**
+ * Checks that new nodes can be in one cluster with each other, and with those that got their folders earlier.
+ * Only the cluster knows which of those are still members, so `member add` checks the rest.
+ *
+ * @throws CommandFailure (usage).
+ */
+export function checkNodes(nodes: readonly PlannedNode[], earlier: readonly PlannedNode[] = []): void {
+  if (nodes.length > MEMBERS_MAX) {
+    throw new CommandFailure(
+      exitCode.usage,
+      `a cluster is limited to ${MEMBERS_MAX} members; three or five are usual`,
+    );
+  }
+  const all = [...earlier, ...nodes];
+  checkNames(all);
+  checkReachable(all);
+  checkPorts(all);
+}
+
+function checkNames(nodes: readonly PlannedNode[]): void {
   const takenNames = new Set<string>([ADMIN_FOLDER, ...Object.values(authorities)]);
-  for (const [at, node] of nodes.entries()) {
+  for (const node of nodes) {
     // Some file systems ignore case.
     const names = Object.values(certificateNames(node.name.toLowerCase()));
     if (names.some((name) => takenNames.has(name))) {
@@ -77,6 +96,21 @@ export function checkApart(nodes: readonly PlannedNode[]): void {
       );
     }
     for (const name of names) takenNames.add(name);
+  }
+}
+
+function checkReachable(nodes: readonly PlannedNode[]): void {
+  const local = nodes.find(({ peerAddress }) => isLocal(peerAddress));
+  const remote = nodes.find(({ peerAddress }) => !isLocal(peerAddress));
+  if (local === undefined || remote === undefined) return;
+  throw new CommandFailure(
+    exitCode.usage,
+    `${nodeText(remote)} cannot reach ${nodeText(local)} from another machine: use loopback addresses for all nodes or for none`,
+  );
+}
+
+function checkPorts(nodes: readonly PlannedNode[]): void {
+  for (const [at, node] of nodes.entries()) {
     const other = nodes.slice(0, at).find((before) => sharePorts(before.peerAddress, node.peerAddress));
     if (other !== undefined) {
       throw new CommandFailure(

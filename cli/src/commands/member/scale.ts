@@ -1,12 +1,10 @@
+import { MEMBERS_MAX } from "@quorate/common/member-limit";
 import type { Member, Quorate } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-
-/** The server's limit. A larger count is rejected before any member is added. */
-const MEMBERS_MAX = 16;
 
 /** `quorate member scale`: makes the members match the pods of a StatefulSet. */
 export const memberScale = defineCommand({
