@@ -115,3 +115,19 @@ it.each(["restore-backup", "damaged-data-directory"])(
     expect(execSync(`find . ${selection}`, { cwd: dataDir, encoding: "utf8" })).toBe("./log\n");
   },
 );
+
+it("an added node can take over the address of an earlier one, but not some of its ports", async () => {
+  await init("n1=a n2=b");
+  expect((await init("n3=b:7402 --add")).stderr).toContain("would share a port");
+  for (const node of ["n3=b", "n4=c"]) expect(await init(`${node} --add`)).toMatchObject({ code: 0 });
+  expect(read("admin/contexts.json")).toContain('"a:7400,b:7400,c:7400"');
+});
+
+it("a node with a mistyped host can be added again after the manual's steps", async () => {
+  await init("n1=a");
+  await init("n4=typo --add");
+  expect((await init("n4=b --add")).stderr).toContain("To undo an --add");
+  execSync("rm -r n4 admin/n4{,-peer}.{crt,key}", { cwd: dir, shell: "bash" });
+  writeFileSync(join(dir, "admin/cluster.json"), read("admin/cluster.json").replace('"n4=typo:7401"', ""));
+  expect(await init("n4=b --add")).toMatchObject({ code: 0 });
+});

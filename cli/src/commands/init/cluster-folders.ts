@@ -50,7 +50,7 @@ export async function writeNewCluster(request: FoldersRequest): Promise<void> {
     await fillNodeFolders(request, plan, token);
     await writePlan(admin, plan);
     const settings = {
-      endpoints: endpointsOf(nodes),
+      endpoints: endpointsOf(nodes).join(","),
       "tls-ca": `${CONFIG_DIR}/${authorities.clients}.crt`,
       token,
     };
@@ -78,7 +78,8 @@ export async function writeAddedNodes(request: FoldersRequest): Promise<void> {
   });
   const settings = contexts[CONTEXT_NAME];
   if (settings?.endpoints === undefined) return;
-  const extended = { ...settings, endpoints: `${settings.endpoints},${endpointsOf(nodes)}` };
+  const endpoints = new Set([...settings.endpoints.split(","), ...endpointsOf(nodes)]);
+  const extended = { ...settings, endpoints: [...endpoints].join(",") };
   await writeContexts(contextsIn(admin), { current, contexts: { ...contexts, [CONTEXT_NAME]: extended } });
 }
 
@@ -101,8 +102,8 @@ function nodeFolders({ dir, nodes }: FoldersRequest): string[] {
   return nodes.map(({ name }) => join(dir, name));
 }
 
-function endpointsOf(nodes: readonly PlannedNode[]): string {
-  return nodes.map(({ peerAddress }) => neighbours(peerAddress).client).join(",");
+function endpointsOf(nodes: readonly PlannedNode[]): string[] {
+  return nodes.map(({ peerAddress }) => neighbours(peerAddress).client);
 }
 
 /** An environment that selects the contexts in the administrator's folder, instead of the user's own. */

@@ -81,7 +81,7 @@ export function checkNodes(nodes: readonly PlannedNode[], earlier: readonly Plan
   const all = [...earlier, ...nodes];
   checkNames(all);
   checkReachable(all);
-  checkPorts(all);
+  checkPorts(nodes, earlier);
 }
 
 function checkNames(nodes: readonly PlannedNode[]): void {
@@ -92,7 +92,7 @@ function checkNames(nodes: readonly PlannedNode[]): void {
     if (names.some((name) => takenNames.has(name))) {
       throw new CommandFailure(
         exitCode.usage,
-        `the name ${node.name} is taken by the files of another node or of the administrator: choose another one`,
+        `the name ${node.name} is taken by the files of another node or of the administrator: choose another one. To undo an --add, see "Adding a node" in docs/production.md`,
       );
     }
     for (const name of names) takenNames.add(name);
@@ -109,9 +109,13 @@ function checkReachable(nodes: readonly PlannedNode[]): void {
   );
 }
 
-function checkPorts(nodes: readonly PlannedNode[]): void {
+function checkPorts(nodes: readonly PlannedNode[], earlier: readonly PlannedNode[]): void {
   for (const [at, node] of nodes.entries()) {
-    const other = nodes.slice(0, at).find((before) => sharePorts(before.peerAddress, node.peerAddress));
+    // A node may take over the address of a removed member.
+    const remaining = earlier.filter(({ peerAddress }) => peerAddress !== node.peerAddress);
+    const other = [...remaining, ...nodes.slice(0, at)].find((before) =>
+      sharePorts(before.peerAddress, node.peerAddress),
+    );
     if (other !== undefined) {
       throw new CommandFailure(
         exitCode.usage,
