@@ -131,3 +131,7 @@ it("a node with a mistyped host can be added again after the manual's steps", as
   writeFileSync(join(dir, "admin/cluster.json"), read("admin/cluster.json").replace('"n4=typo:7401"', ""));
   expect(await init("n4=b --add")).toMatchObject({ code: 0 });
 });
+
+it("a cert command that finds no CA points to the administrator's folder", async () => {
+  expect((await cli(["cert", "client", "shop", "--dir", dir])).stderr).toContain("--dir cluster/admin");
+});

@@ -87,7 +87,7 @@ function ownerOf(file: string): string | undefined {
 export function readAuthority(dir: string, name: string): Issued {
   const paths = { cert: join(dir, `${name}.crt`), key: join(dir, `${name}.key`) };
   if (!existsSync(paths.cert)) {
-    const message = `there is no ${paths.cert}; \`quorate cert init --dir ${dir}\` creates it`;
+    const message = `there is no ${paths.cert}; \`quorate cert init --dir ${dir}\` creates it. For a cluster from \`quorate init\`, pass --dir cluster/admin instead`;
     throw new CommandFailure(exitCode.usage, message);
   }
   // Do not suggest `cert init`: a new CA would invalidate every certificate that this one has signed.
