@@ -1,5 +1,6 @@
 import { type Leadership, leadershipOf } from "@quorate/common/health/survey";
 import type { Member, NodeStatus } from "@quorate/sdk";
+import { hostOf } from "./node-addresses.js";
 
 /**
  * A node's role, if known. An `unheard` node receives the leader's messages, but its responses do not reach
@@ -111,10 +112,6 @@ function strangers(members: readonly Member[], responses: ReadonlyMap<string, St
 export function whyUnreachable(response: StatusResult | undefined): string {
   if (response === undefined) return "it has never joined, or is still receiving the data";
   return isStatus(response) ? `its address leads to ${response.name} from here` : response.problem;
-}
-
-function hostOf(address: string): string {
-  return address.replace(/:\d+$/, "");
 }
 
 /** Whether the endpoint returned a status. */

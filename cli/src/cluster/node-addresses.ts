@@ -9,7 +9,7 @@ export function portOf(address: string): number {
 }
 
 /** Whether only its own machine can reach `host:port`. */
-export function isLocal(address: string): boolean {
+export function isLoopback(address: string): boolean {
   return /^(127\.|localhost:|\[::1\])/.test(address);
 }
 
@@ -17,7 +17,7 @@ export function isLocal(address: string): boolean {
  * Derives a node's other addresses using the default port layout: the client port is the peer port minus one,
  * and the HTTP port is the peer port plus one.
  */
-export function neighbours(peerAddress: string): { readonly client: string; readonly http: string } {
+export function adjacentAddresses(peerAddress: string): { readonly client: string; readonly http: string } {
   const host = hostOf(peerAddress);
   const port = portOf(peerAddress);
   return { client: `${host}:${port - 1}`, http: `${host}:${port + 1}` };

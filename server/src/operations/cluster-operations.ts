@@ -1,5 +1,5 @@
 import { levelOf } from "@quorate/common/feature-levels";
-import { isMemberName } from "@quorate/common/member-name";
+import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
 import { formatOf } from "../codec/command-format.js";
 import type { AdministeredChange } from "../node/members/administration.js";
 import type { KnownMember } from "../node/members/member-list.js";
@@ -112,10 +112,7 @@ export class ClusterOperations {
 
 function checkChange(change: AdministeredChange): void {
   if (change.case === "add" && !isMemberName(change.value.name)) {
-    throw new RequestError(
-      "INVALID_ARGUMENT",
-      'a member\'s name must be 1 to 64 letters, digits, "_", "." or "-"',
-    );
+    throw new RequestError("INVALID_ARGUMENT", `a member's name must be ${MEMBER_NAME_FORM}`);
   }
   if (change.case === "add" || change.case === "update") checkPeerAddress(change.value.peerAddress);
   if (change.case !== "add" && change.case !== "transfer" && change.value.member === "") {

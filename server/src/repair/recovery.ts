@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, realpathSync, rmSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { isMemberName } from "@quorate/common/member-name";
+import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
 import { parseListenAddress } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { type DataDirectory, openDataDirectory } from "../storage/data-directory.js";
@@ -57,7 +57,7 @@ export async function recover(
 /** @throws ConfigurationError for an invalid name or address of the new member. */
 export function checkMember({ name, peerAddress }: Pick<RecoveryOptions, "name" | "peerAddress">): void {
   if (!isMemberName(name)) {
-    throw new ConfigurationError(`--name must be 1 to 64 letters, digits, "_", "." or "-"; got "${name}"`);
+    throw new ConfigurationError(`--name must be ${MEMBER_NAME_FORM}; got "${name}"`);
   }
   parseListenAddress(peerAddress, "--peer-address");
 }

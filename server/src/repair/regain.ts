@@ -1,5 +1,5 @@
 import { lchownSync, statSync } from "node:fs";
-import { isMemberName } from "@quorate/common/member-name";
+import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
 import { newToken } from "../node/tokens/new-token.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { requireDiskSupport } from "../storage/disk-support.js";
@@ -22,9 +22,7 @@ export function regain(directory: string, user: string): Regained {
   requireDiskSupport();
   // Restrict the user name to what members of every version accept.
   if (!isMemberName(user) || /^\.+$/.test(user)) {
-    throw new ConfigurationError(
-      `for this command, a user name must be 1 to 64 letters, digits, "_", "." or "-"; got "${user}"`,
-    );
+    throw new ConfigurationError(`for this command, a user name must be ${MEMBER_NAME_FORM}; got "${user}"`);
   }
   using lock = lockForReading(directory);
   if (lock.inUse) throw new UnusableDataDirectory(`${directory} is in use by a node: stop it first`);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { CONFIG_DIR, DATA_DIR } from "@quorate/common/path-placeholders";
 import { tokenInFile } from "@quorate/common/variables";
 import { readContexts, writeContexts } from "../../arguments/contexts.js";
-import { neighbours } from "../../cluster/node-addresses.js";
+import { adjacentAddresses } from "../../cluster/node-addresses.js";
 import { fillNewFolders, writePrivateFile } from "../../files/new-folders.js";
 import type { Terminal } from "../../terminal.js";
 import { randomToken } from "../auth/random-token.js";
@@ -103,7 +103,7 @@ function nodeFolders({ dir, nodes }: FoldersRequest): string[] {
 }
 
 function endpointsOf(nodes: readonly PlannedNode[]): string[] {
-  return nodes.map(({ peerAddress }) => neighbours(peerAddress).client);
+  return nodes.map(({ peerAddress }) => adjacentAddresses(peerAddress).client);
 }
 
 /** An environment that selects the contexts in the administrator's folder, instead of the user's own. */

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { neighbours } from "../../cluster/node-addresses.js";
+import { adjacentAddresses } from "../../cluster/node-addresses.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -59,7 +59,7 @@ export const init = defineCommand({
     else await writeNewCluster(request);
     const written = nodes.map((node) => ({
       ...node,
-      clientEndpoint: neighbours(node.peerAddress).client,
+      clientEndpoint: adjacentAddresses(node.peerAddress).client,
       folder: join(dir, node.name),
     }));
     output.document({ admin: join(dir, ADMIN_FOLDER), nodes: written }, () =>

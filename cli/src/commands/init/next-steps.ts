@@ -1,6 +1,6 @@
 import { join, resolve } from "node:path";
 import { shellWord } from "@quorate/common/shell-word";
-import { neighbours } from "../../cluster/node-addresses.js";
+import { adjacentAddresses } from "../../cluster/node-addresses.js";
 import type { FoldersRequest } from "./cluster-folders.js";
 import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE } from "./layout.js";
 import type { PlannedNode } from "./planned-nodes.js";
@@ -50,7 +50,7 @@ function foldersText(dir: string, nodes: readonly PlannedNode[]): string {
 }
 
 function startLine({ name, peerAddress }: PlannedNode): string {
-  const { client } = neighbours(peerAddress);
+  const { client } = adjacentAddresses(peerAddress);
   return `     quorate server --config ${name}/${CONFIGURATION_FILE}    # serves clients at ${client}`;
 }
 

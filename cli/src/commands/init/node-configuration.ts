@@ -1,5 +1,5 @@
 import { CONFIG_DIR } from "@quorate/common/path-placeholders";
-import { isLocal, neighbours, portOf } from "../../cluster/node-addresses.js";
+import { adjacentAddresses, isLoopback, portOf } from "../../cluster/node-addresses.js";
 import type { ClusterPlan } from "./cluster-plan.js";
 import { CONFIGURATION_FILE, ROOT_TOKEN_FILE } from "./layout.js";
 import { nodeText, type PlannedNode } from "./planned-nodes.js";
@@ -14,7 +14,7 @@ NODE_OPTIONS=--max-old-space-size=1536
 
 /** Returns the text of a node's configuration file. */
 export function nodeConfiguration({ name, peerAddress }: PlannedNode, plan: ClusterPlan): string {
-  const { client, http } = neighbours(peerAddress);
+  const { client, http } = adjacentAddresses(peerAddress);
   return `# Start this node with \`quorate server --config ${CONFIGURATION_FILE}\`. ${CONFIG_DIR} is the folder of this file.
 name: ${name}
 # The systemd unit uses /var/lib/quorate instead, and the image /data.
@@ -64,7 +64,7 @@ backup-dir: ${quoted(plan.backupDir)}
  * may not be its own, as in a container or behind NAT.
  */
 function listenAddress(address: string): string {
-  if (isLocal(address)) return address;
+  if (isLoopback(address)) return address;
   const wildcard = address.startsWith("[") ? "[::]" : "0.0.0.0";
   return `${wildcard}:${portOf(address)}`;
 }

@@ -1,7 +1,7 @@
 import { MEMBERS_MAX } from "@quorate/common/member-limit";
 import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
 import { parseEndpoints } from "../../arguments/endpoints.js";
-import { hostOf, isLocal, portOf } from "../../cluster/node-addresses.js";
+import { hostOf, isLoopback, portOf } from "../../cluster/node-addresses.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { authorities } from "../cert/files.js";
@@ -100,8 +100,8 @@ function checkNames(nodes: readonly PlannedNode[]): void {
 }
 
 function checkReachable(nodes: readonly PlannedNode[]): void {
-  const local = nodes.find(({ peerAddress }) => isLocal(peerAddress));
-  const remote = nodes.find(({ peerAddress }) => !isLocal(peerAddress));
+  const local = nodes.find(({ peerAddress }) => isLoopback(peerAddress));
+  const remote = nodes.find(({ peerAddress }) => !isLoopback(peerAddress));
   if (local === undefined || remote === undefined) return;
   throw new CommandFailure(
     exitCode.usage,

@@ -1,6 +1,6 @@
 import type { Member } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
-import { isLocal, neighbours } from "../../cluster/node-addresses.js";
+import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.js";
 import { defineCommand } from "../../command.js";
 import { memberJson } from "../../output/member-table.js";
 import { CONFIGURATION_FILE } from "../init/layout.js";
@@ -59,14 +59,15 @@ export function joinEndpoints(members: readonly Member[], peerAddress: string): 
     .filter(({ clientEndpoint }) => clientEndpoint !== "")
     .map((member) => {
       // Containers often advertise an address that only their own machine can reach.
-      const isOutOfReach = isLocal(member.clientEndpoint) && ![member.peerAddress, peerAddress].some(isLocal);
-      return isOutOfReach ? neighbours(member.peerAddress).client : member.clientEndpoint;
+      const isOutOfReach =
+        isLoopback(member.clientEndpoint) && ![member.peerAddress, peerAddress].some(isLoopback);
+      return isOutOfReach ? adjacentAddresses(member.peerAddress).client : member.clientEndpoint;
     });
 }
 
 /** Builds the command line that starts a new member's node. */
 export function startCommand(name: string, peerAddress: string, join: readonly string[]): string {
-  const { client, http } = neighbours(peerAddress);
+  const { client, http } = adjacentAddresses(peerAddress);
   return [
     `quorate server --name ${name} --join ${join.join(",")}`,
     `--peer-listen ${peerAddress} --client-listen ${client} --http-listen ${http}`,
