@@ -10,7 +10,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { fillNewFolders, writePrivateFile } from "../../files/new-folders.js";
 import { ensureAccount } from "./application-account.js";
 import { type ApplicationTls, connectCall } from "./connect-call.js";
-import { patternWarning } from "./rules.js";
+import { subtreeWarning } from "./rules.js";
 import { readTokenTtlMs, tokenOptions } from "./token.js";
 
 /** `quorate credentials NAME PATH…`: gives an application a role, a user and a token. */
@@ -59,7 +59,7 @@ export const credentials = defineCommand({
       }),
     );
 
-    for (const warning of rules.flatMap((rule) => patternWarning(rule) ?? [])) terminal.error(warning);
+    for (const warning of paths.flatMap((path) => subtreeWarning(path) ?? [])) terminal.error(warning);
     if (!enabled) {
       terminal.error("quorate: warning: every client has full access until you run `quorate auth enable`");
     }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseRules, patternWarning } from "./rules.js";
+import { parseRules, patternWarning, subtreeWarning } from "./rules.js";
 
 it("a rule covers one key, or the whole subtree if its path ends with a slash", () => {
   expect(parseRules("deny", ["read,watch:/orders", `write:/home/\${user}/`, "list:/"])).toEqual([
@@ -40,4 +40,9 @@ it("patterns of other services get a warning, because they match only the litera
       path,
     ).toContain("a rule takes one path");
   }
+});
+
+it("a subtree that looks like a list or a pattern gets a warning that names no option", () => {
+  expect(subtreeWarning("/orders")).toBeUndefined();
+  for (const path of ["/a,/b", "/a/*"]) expect(subtreeWarning(path)).toMatch(/^[^-]*one literal path[^-]*$/);
 });

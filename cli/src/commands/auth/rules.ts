@@ -60,6 +60,12 @@ export function patternWarning(rule: Required<RoleRule>): string | undefined {
   return `quorate: warning: --${rule.deny ? "deny" : "allow"} "${ruleText(rule)}" matches only that literal path: ${why}`;
 }
 
+/** Like `patternWarning`, for a path that is an argument, and stands for its whole subtree. */
+export function subtreeWarning(path: string): string | undefined {
+  if (!foreignPatterns.some(([pattern]) => pattern.test(path))) return undefined;
+  return `quorate: warning: "${path}" is taken as one literal path: name each subtree in an argument of its own, without wildcards`;
+}
+
 function rightOf(option: string, text: string, name: string): Right {
   const right = rightNames.find((each) => each === name);
   if (right !== undefined) return right;
