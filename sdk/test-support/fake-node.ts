@@ -150,7 +150,8 @@ export class FakeNode {
         operation: { case: "put", value: call.request },
       });
       if (verdict.kind === "answer") {
-        done({ code: status.UNAVAILABLE, details: "scripted", metadata: trailer(verdict.code) });
+        const error = { code: status.UNAVAILABLE, details: "scripted", metadata: trailer(verdict.code) };
+        void Promise.resolve(verdict.after).then(() => done(error));
         return;
       }
       const result = this.store.apply({ case: "put", value: call.request });

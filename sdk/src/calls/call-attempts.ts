@@ -47,7 +47,7 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   /** Whether the SDK makes the call by itself, also for an idle application. */
   readonly isBackground?: boolean;
   /**
-   * Whether a node can serve this read only with a quorum. After a failure, other nodes do not even get it.
+   * Whether a node can serve the call only with a quorum. After a failure, other nodes do not even get it.
    */
   readonly needsQuorum?: boolean;
   /** Whether the timeout restarts while the response is arriving. */
@@ -142,7 +142,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#deadline = new Deadline(options.timeoutMs, () => this.#isWanted());
     this.#dialler = new Dialler(connections, {
       traffic: ownTraffic,
-      evidence: () => this.#evidence(),
+      evidence: (connection) => this.#evidence(connection),
       isWanted: () => this.#isWanted(),
       targets: () => {
         const all = only ? [only] : connections.candidates(ownTraffic, parts.order());
@@ -193,10 +193,11 @@ export class CallAttempts<Request extends Message, Response extends Message> {
    * A mutation can be sent only once. A read that has waited a second for one node would miss the recovery
    * time if it did so at another.
    */
-  #evidence(): Evidence {
-    if (this.#call.mutation) return "response";
-    if (!this.#hasSeenSilence || this.#call.renewal !== undefined) return "none";
-    return this.#call.needsQuorum ? "quorum" : "response";
+  #evidence(connection: Connection): Evidence {
+    const { mutation, needsQuorum, renewal } = this.#call;
+    if (mutation) return needsQuorum && connection.mayLackQuorum ? "quorum" : "response";
+    if (!this.#hasSeenSilence || renewal !== undefined) return "none";
+    return needsQuorum ? "quorum" : "response";
   }
 
   /** Returns whether the call may start another attempt. Fails the call if it cannot continue. */
@@ -285,7 +286,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       shared.gaveUpAtMs = performance.now();
     if (fromServer) {
       connection.responded();
-      pool.succeeded(endpoint);
+      // A node that lags reports an unknown outcome for each mutation, and must not get the next one too.
+      if (!isAmbiguous(error)) pool.succeeded(endpoint);
     } else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
     if (fromServer && !isTransient(error)) health.responded({ isBackground });
     // A denied call says nothing about the connection.

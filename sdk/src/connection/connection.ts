@@ -49,6 +49,8 @@ export class Connection {
   /** Since when a check has had no response. */
   #checkedSinceMs: number | undefined;
   #congestedAtMs = NEVER;
+  /** When the node last showed a quorum. */
+  #quorumAtMs: number | undefined;
 
   constructor(pool: EndpointPool, endpoint: string, ranking: AddressRanking, onUnused: () => void) {
     this.endpoint = endpoint;
@@ -113,6 +115,11 @@ export class Connection {
     return this.#checkedSinceMs !== undefined || this.#pool.isSuspect(this);
   }
 
+  /** Whether some connection has started to fail since this one last showed a quorum. */
+  get mayLackQuorum(): boolean {
+    return this.#pool.isSuspect({ respondedAtMs: this.#quorumAtMs });
+  }
+
   get isCongested(): boolean {
     return elapsedMs(this.#congestedAtMs) < bounds.redialMs;
   }
@@ -162,6 +169,7 @@ export class Connection {
   served(showsQuorum: boolean): void {
     this.responded();
     if (showsQuorum) {
+      this.#quorumAtMs = this.respondedAtMs;
       this.#outcome = "quorum";
       this.#isRejecting = false;
     } else if (this.#outcome === "none") this.#outcome = "responses";
@@ -201,6 +209,7 @@ export class Connection {
   /** Resolves with an error unless a node confirms that it can serve a linearizable read. */
   async confirmQuorum(): Promise<QuorateError | undefined> {
     const failure = await this.#confirmation.run(this.#pool.pacing.redialMs);
+    if (failure === undefined) this.#quorumAtMs = performance.now();
     return failure?.error;
   }
 

@@ -175,3 +175,18 @@ describe("after a silent node", () => {
     await expect(client.members()).resolves.toEqual([]);
   });
 });
+
+it("a client without a session loses only one write to two nodes that lag", async () => {
+  const nodes = [await startNode(), await startNode(), await startNode()];
+  const client = await open(
+    nodes.map(({ endpoint }) => endpoint),
+    { session: false },
+  );
+  await client.put("/a", "1");
+  for (const node of nodes.slice(0, 2)) {
+    node.onPing = ErrorCode.NO_QUORUM;
+    node.onOperation = () => ({ kind: "answer", code: ErrorCode.OUTCOME_UNKNOWN, after: pause(2_000) });
+  }
+  await expect(client.put("/a", "2")).rejects.toHaveProperty("code", "OUTCOME_UNKNOWN");
+  await expect(client.put("/a", "3")).resolves.toHaveProperty("revision");
+});
