@@ -29,7 +29,7 @@ function client(given = NODES, members = NODES) {
     const sent = [];
     new Dialler(connections, {
       traffic: traffic.smallCalls,
-      evidence: () => evidence,
+      evidence: () => (typeof evidence === "function" ? evidence(sent) : evidence),
       targets: () => given,
       headStartMs: () => 200,
       seeksNearest: () => false,
@@ -130,4 +130,12 @@ it("gives each further node only a head start once a renewal has met a silent on
   expect(network.dials).toHaveLength(1);
   await run(400);
   expect(network.dials).toHaveLength(3);
+});
+
+it("repeats a slow request at a balancer only once that connection has confirmed a quorum", async () => {
+  const { network, search } = client(["10.0.0.9:1"]);
+  network.healthOf = () => "partitioned";
+  const sent = search((earlier) => (earlier.length > 0 ? "quorum" : "none"), 1_500);
+  await run(3_000);
+  expect(sent).toHaveLength(1);
 });

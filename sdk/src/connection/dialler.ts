@@ -113,7 +113,7 @@ export class Dialler {
     if (this.#plan.isWanted?.() === false) return;
     const connected = this.#connected.shift();
     const waitMs = this.#roundAtMs - performance.now();
-    if (connected !== undefined) this.#send(connected);
+    if (connected !== undefined) this.#sendOrConfirm(connected);
     else if (waitMs >= 1) this.#timer = after(waitMs, () => this.#advance());
     else this.#tryNext();
   }
@@ -174,7 +174,7 @@ export class Dialler {
     const mayReachOtherNode =
       pool.mayBeBalancer(connection.endpoint) && checkedAtMs - sinceMs >= pool.pacing.redialMs;
     if (!this.#isCurrent(attempt) || !(mayReachOtherNode || connection.overtakenAtMs > sinceMs)) return;
-    const repeated = { ...attempt };
+    const repeated: Attempt = { ...attempt, step: "connection" };
     this.#attempts.set(connection, repeated);
     this.#queue(repeated);
   }
@@ -194,8 +194,7 @@ export class Dialler {
     };
     this.#attempts.set(connection, attempt);
     connection.hold(this.#plan.traffic);
-    const needsPing = this.#needsCheck(connection) || this.#plan.evidence(connection) === "quorum";
-    if (connection.isEstablished && !needsPing) this.#send(attempt);
+    if (connection.isEstablished && !this.#needsCheck(connection)) this.#sendOrConfirm(attempt);
     else void this.#awaitConnection(attempt);
   }
 
@@ -235,6 +234,13 @@ export class Dialler {
     this.#end(attempt);
     this.#plan.onError(connection.endpoint, error, false);
     next();
+  }
+
+  /** The search may have met a failed node while this attempt waited for its turn. */
+  #sendOrConfirm(attempt: Attempt): void {
+    const isConfirmed = attempt.step === "confirmation";
+    if (isConfirmed || this.#plan.evidence(attempt.connection) !== "quorum") this.#send(attempt);
+    else void this.#awaitConnection(attempt);
   }
 
   #send(attempt: Attempt): void {
