@@ -100,6 +100,11 @@ export class Connection {
     return this.#untilSilentMs <= 0;
   }
 
+  /** For how long a check has had no response, in milliseconds. */
+  get checkedForMs(): number {
+    return this.#checkedSinceMs === undefined ? 0 : elapsedMs(this.#checkedSinceMs);
+  }
+
   get #untilSilentMs(): number {
     if (this.#checkedSinceMs === undefined) return Number.POSITIVE_INFINITY;
     const limitMs = bounds.silenceTimeoutMs + this.#pool.pacing.reconnectWindowMs + 2 * this.roundTripMs;

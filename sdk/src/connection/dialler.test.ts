@@ -75,14 +75,15 @@ it("sends one ping for all the searches that wait for a node", async () => {
   expect(pings).toHaveBeenCalledTimes(1);
 });
 
-it("dials soon after one check's time when a NAT has forgotten five connections", async () => {
+it("dials after one head start when a NAT has forgotten five connections", async () => {
   const { pool, search, connect } = client();
   const kept = await connect();
   await run(5_000);
   for (const each of kept) dropPackets(each);
   pool.suspect(NODES[4], performance.now());
+  kept[4].markSilent();
   const sent = search("none");
-  await run(700);
+  await run(250);
   expect(sent).toHaveLength(1);
   expect(kept).not.toContain(sent[0]);
 });

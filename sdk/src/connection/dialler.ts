@@ -207,7 +207,8 @@ export class Dialler {
 
   async #awaitConnection(attempt: Attempt): Promise<void> {
     const { connection } = attempt;
-    const next = this.#giveTurn(false, this.#plan.headStartMs());
+    // Checks that have started together share one head start.
+    const next = this.#giveTurn(false, Math.max(1, this.#plan.headStartMs() - connection.checkedForMs));
     if (this.#targets?.length && this.#plan.seeksNearest()) connection.dial.onDistant = next;
     let error = await connection.dialled;
     if (error === undefined && this.#isCurrent(attempt) && this.#needsCheck(connection)) {

@@ -190,3 +190,15 @@ it("a client without a session loses only one write to two nodes that lag", asyn
   await expect(client.put("/a", "2")).rejects.toHaveProperty("code", "OUTCOME_UNKNOWN");
   await expect(client.put("/a", "3")).resolves.toHaveProperty("revision");
 });
+
+it("the watches of locks leave the session's connection only for a node that has a quorum", async () => {
+  const working = await startNode();
+  const failed = await startNode(working.store);
+  failed.onPing = "ignore";
+  const client = await open([working.endpoint, failed.endpoint]);
+  await client.lock("/lock");
+  await eventually(() => working.watches.count === 1);
+  await using _watch = client.watch("/data");
+  await eventually(() => working.watches.count === 2);
+  expect(failed.watches.creates).toEqual([]);
+});

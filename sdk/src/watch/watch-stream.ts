@@ -11,7 +11,7 @@ import type { Connections } from "../connection/connections.js";
 import { Dialler } from "../connection/dialler.js";
 import type { Traffic } from "../connection/traffic.js";
 import type { EndpointPool, SessionPlace } from "../endpoints/endpoint-pool.js";
-import { Rejections } from "../endpoints/rejections.js";
+import { mayBeForeign, Rejections } from "../endpoints/rejections.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { failureOfStatus } from "../errors/wire-error.js";
 import type { ClientOptions } from "../options/options.js";
@@ -97,6 +97,8 @@ export class WatchStream {
   #isSearching = false;
   /** Whether the search was started with a lock holder's delay. */
   #isDelayed = false;
+  /** Whether the search began without a failure. It must not trade a working node for a failed one. */
+  #hasLeftWorkingNode = false;
   /** Whether its connection has been congested since the client was last quiet. */
   #hasFlooded = false;
   /**
@@ -119,7 +121,7 @@ export class WatchStream {
     this.#rejections = new Rejections(pool, () => this.#hasServed || pool.session !== undefined);
     this.#dialler = new Dialler(connections, {
       traffic: this.#traffic,
-      evidence: () => (this.isOpen ? "quorum" : "none"),
+      evidence: () => (this.isOpen || this.#hasLeftWorkingNode ? "quorum" : "none"),
       leaving: () => this.#current?.connection,
       targets: () => this.#targets(),
       headStartMs: () => pool.pacing.headStartMs(),
@@ -129,6 +131,8 @@ export class WatchStream {
       pauseMs: (round, spentMs) =>
         backoffMs(round, options.backoff, Math.random) + pool.pacing.watchReconnectMs(true) - spentMs,
       onError: (_, error) => {
+        // Only the rejections of a stream can end the watches.
+        if (mayBeForeign(error)) this.#hasLeftWorkingNode = false;
         if (!this.isOpen) user.unserved(error);
       },
     });
@@ -185,7 +189,10 @@ export class WatchStream {
     this.#isSearching = needsNode;
     this.#isDelayed = needsNode && !this.#user.isAwaited;
     if (needsNode) this.#dialler.start(delayMs);
-    else this.#dialler.stop();
+    else {
+      this.#hasLeftWorkingNode = false;
+      this.#dialler.stop();
+    }
   }
 
   /** Like `update`, but lock holders let the sessions reconnect first. */
@@ -196,8 +203,9 @@ export class WatchStream {
   /** Called before the first watch that may flood, since data that has been sent cannot be taken back. */
   leaveSharedConnection(): void {
     const connection = this.#current?.connection;
-    if (connection !== undefined && !this.#connections.admits(connection, this.#traffic))
-      this.#move("a connection of its own");
+    if (connection === undefined || this.#connections.admits(connection, this.#traffic)) return;
+    this.#hasLeftWorkingNode = true;
+    this.#move("a connection of its own");
   }
 
   /** Moves the stream to the leader if its watches prefer that, at most once for each change of leader. */
