@@ -195,7 +195,12 @@ export class CallAttempts<Request extends Message, Response extends Message> {
    */
   #evidence(connection: Connection): Evidence {
     const { mutation, needsQuorum, renewal } = this.#call;
-    if (mutation) return needsQuorum && connection.mayLackQuorum ? "quorum" : "response";
+    if (mutation) {
+      // A confirmation takes about as long as a write, so it is worth its time only during a failover.
+      const { isQuiet, pool } = this.#parts.connections;
+      const isFailingOver = !isQuiet && pool.members.length !== 1;
+      return needsQuorum && isFailingOver && connection.mayLackQuorum ? "quorum" : "response";
+    }
     if (!this.#hasSeenSilence || renewal !== undefined) return "none";
     return needsQuorum ? "quorum" : "response";
   }
@@ -287,7 +292,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     if (fromServer) {
       connection.responded();
       // A node that lags reports an unknown outcome for each mutation, and must not get the next one too.
-      if (!isAmbiguous(error)) pool.succeeded(endpoint);
+      if (isAmbiguous(error)) connections.disturbed();
+      else pool.succeeded(endpoint);
     } else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
     if (fromServer && !isTransient(error)) health.responded({ isBackground });
     // A denied call says nothing about the connection.

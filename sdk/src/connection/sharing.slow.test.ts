@@ -2,13 +2,18 @@ import { promises as dns } from "node:dns";
 import { once } from "node:events";
 import { createServer as createHttp2Server } from "node:http2";
 import { connect, createServer } from "node:net";
-import { ErrorCode } from "@quorate/proto";
+import { create } from "@bufbuild/protobuf";
+import { ErrorCode, PutRequestSchema } from "@quorate/proto";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeLink } from "../../test-support/fake-link.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
+import { UnaryRunner } from "../calls/unary-runner.js";
+import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { resolveOptions } from "../options/options.js";
 import { pause } from "../process/retry.js";
+import { Connections } from "./connections.js";
 
 steadyClock();
 const { startNode, open } = fakeCluster();
@@ -201,4 +206,14 @@ it("the watches of locks leave the session's connection only for a node that has
   await using _watch = client.watch("/data");
   await eventually(() => working.watches.count === 2);
   expect(failed.watches.creates).toEqual([]);
+});
+
+it("a quiet client sends a write on a new connection without a confirmation, despite an old failure", async () => {
+  const node = await startNode();
+  const connections = new Connections(new EndpointPool([node.endpoint], () => 0));
+  onTestFinished(() => connections.close());
+  connections.pool.suspect(node.endpoint, performance.now());
+  const put = { case: "put", value: create(PutRequestSchema, { path: "/a" }) };
+  await new UnaryRunner(connections, resolveOptions({}), () => undefined).run(put, () => undefined, {});
+  expect(node.pings.map(({ confirm }) => confirm)).toEqual([false]);
 });
