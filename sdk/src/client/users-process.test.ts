@@ -116,8 +116,8 @@ const missing = (): never => {
 
 it.each<[string, () => string | Promise<string>]>([
   ["throws", missing],
-  ["gives the line of a file with its end", () => "secret\n"],
-  ["promises such a line", async () => "secret\n"],
+  ["gives two lines", () => "secret\nother"],
+  ["promises two lines", async () => "secret\nother"],
   ["gives nothing", () => JSON.parse("null")],
 ])("recovers after the token provider temporarily %s", async (_, failing) => {
   let token: () => string | Promise<string> = () => "secret";
