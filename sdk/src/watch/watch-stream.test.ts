@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { Connections } from "../connection/connections.js";
+import { traffic } from "../connection/traffic.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { resolveOptions } from "../options/options.js";
 import * as immediates from "../process/immediate.js";
@@ -15,47 +16,37 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-/** Returns a lock holder's watch, and its dials from the moment when its session leaves a failing node. */
-async function afterFailover(clusterSessions, isNotified = true) {
+/** Returns a lock holder's watch, and its dials from the moment when its session is on another node. */
+async function holdersWatch(clusterSessions) {
   const network = new ScriptedNetwork();
   const pool = new EndpointPool(MEMBERS, () => 0);
   pool.learnMembers(MEMBERS);
   pool.pacing.joined({ nodeSessions: clusterSessions / 3, clusterSessions }, 10_000, 0.5);
   const holder = { wantsStream: true, isAwaited: false, opened: () => undefined, lost: () => undefined };
-  const stream = new WatchStream({ connections: new Connections(pool), options: resolveOptions({}) }, holder);
+  const connections = new Connections(pool);
+  const stream = new WatchStream({ connections, options: resolveOptions({}) }, holder);
   stream.update();
   await run(10);
   network.dials.length = 0;
-  network.dialMs = 500;
   pool.setSession({ endpoint: MEMBERS[2], isLeader: false });
-  if (isNotified) pool.notify("failover");
-  return { dials: network.dials, holder, network, pool, stream };
+  return { connections, dials: network.dials, holder, pool, stream };
 }
 
-it("a holder's watch follows its session at once in a small cluster", async () => {
-  const { dials } = await afterFailover(3);
-  await run(10);
-  expect(dials).toEqual([MEMBERS[2]]);
-});
-
-it("a holder's watch lets a large fleet's sessions move first", async () => {
-  const { dials } = await afterFailover(3_000);
-  await run(1_900);
-  expect(dials).toEqual([]);
-  await run(2_000);
-  expect(dials).toEqual([MEMBERS[2]]);
-});
-
-it("a holder that starts to wait for an event moves its watch at once", async () => {
-  const { dials, holder, stream } = await afterFailover(300);
-  await run(100);
-  holder.isAwaited = true;
-  stream.update();
-  expect(dials).toEqual([MEMBERS[2]]);
-});
+it.each([3, 3_000])(
+  "a holder's watch follows its session without a dial, among %i sessions",
+  async (sessions) => {
+    const { connections, dials, pool, stream } = await holdersWatch(sessions);
+    connections.get(MEMBERS[2], traffic.hellos, { attempts: new Map() }).hold(traffic.hellos);
+    await run(10);
+    dials.length = 0;
+    pool.notify("failover");
+    await run(50);
+    expect([stream.endpoint, dials]).toEqual([MEMBERS[2], []]);
+  },
+);
 
 it("a holder that starts to wait replaces its broken stream at once", async () => {
-  const { dials, holder, stream } = await afterFailover(3_000, false);
+  const { dials, holder, stream } = await holdersWatch(3_000);
   stream.replace(new Error("the stream broke"));
   await run(100);
   expect(dials).toEqual([]);

@@ -151,7 +151,7 @@ export class WatchStream {
     pool.on("failover", () => {
       if (this.#current === undefined || user.isAwaited) return;
       this.#current.mustMove = true;
-      this.#search();
+      this.update();
     });
     this.#served = served;
     this.#user = user;
@@ -181,8 +181,9 @@ export class WatchStream {
 
   /** Starts a search after `delayMs` if the watches need another node, and stops it if they do not. */
   update(delayMs = 0): void {
-    const { health, mustMove = false } = this.#current ?? {};
-    const needsNode = this.#user.wantsStream && (mustMove || (health?.isFailing ?? true));
+    const current = this.#current;
+    const canStay = current !== undefined && !current.mustMove && !current.health.isFailing;
+    const needsNode = this.#user.wantsStream && !canStay;
     // A holder that starts to wait for something has the usual recovery time.
     const hasBecomeUrgent = this.#isDelayed && this.#user.isAwaited;
     if (needsNode === this.#isSearching && !hasBecomeUrgent) return;
@@ -193,11 +194,6 @@ export class WatchStream {
       this.#hasLeftWorkingNode = false;
       this.#dialler.stop();
     }
-  }
-
-  /** Like `update`, but lock holders let the sessions reconnect first. */
-  #search(): void {
-    this.update(this.#user.isAwaited ? 0 : this.#pool.pacing.reconnectWindowMs);
   }
 
   /** Called before the first watch that may flood, since data that has been sent cannot be taken back. */
@@ -270,7 +266,7 @@ export class WatchStream {
       if (health !== this.#current?.health) return;
       if (health.failure === undefined) this.#user.recovered();
       else this.#user.unserved(health.failure);
-      this.#search();
+      this.update();
     });
     const forgetSurveys = this.#pool.on("survey", () => {
       if (this.#pool.proximity.isFar(endpoint)) this.#move("a nearer node");
