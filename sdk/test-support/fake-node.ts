@@ -258,7 +258,10 @@ export class FakeNode {
     const { whoAmI: whoAmIMethod, ...administration } = grpcServiceDefinition(AuthService);
     server.addService({ whoAmI: whoAmIMethod }, { whoAmI: this.#bound(whoAmI) });
     for (const service of [changes, quotas, administration, { history: kv.history }]) {
-      server.addService(service, Object.fromEntries(Object.keys(service).map((name) => [name, refuse])));
+      server.addService(
+        service,
+        Object.fromEntries(Object.keys(service).map((name) => [name, this.#bound(refuse)])),
+      );
     }
     this.port = await new Promise<number>((resolve, reject) => {
       server.bindAsync(`127.0.0.1:${this.port}`, ServerCredentials.createInsecure(), (error, port) =>

@@ -96,7 +96,7 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
       ...["kv", "auth", "space", "cluster", "watch", "lease", "session"],
       ...["cache", "ownership", "locks", "election", "barriers", "stm"].map(inRecipes),
       ...["config", "discovery", "partitions", "queues", "schedule"].map(inRecipes),
-      ...["client", "flags", "grpc", "telemetry", "index"],
+      ...["rebuilt-cluster", "client", "flags", "grpc", "telemetry", "index"],
     ],
   ],
   [

@@ -36,8 +36,8 @@ export class AuthClient implements Auth {
     this.#unary = unary;
   }
 
-  async whoAmI(...given: Parameters<Auth["whoAmI"]>): Promise<Identity> {
-    const [options] = authCalls.whoAmI(...given);
+  async whoAmI(...args: Parameters<Auth["whoAmI"]>): Promise<Identity> {
+    const [options] = authCalls.whoAmI(...args);
     const request = { $typeName: "quorate.v1.WhoAmIRequest" } as const;
     // The SDK asks by itself when a watch has moved, which must not cost a handshake.
     const call = {
@@ -52,8 +52,8 @@ export class AuthClient implements Auth {
     return { enabled, user, roles, administrator };
   }
 
-  async enable(...given: Parameters<Auth["enable"]>): ReturnType<Auth["enable"]> {
-    const [user = "", { token, ...options }] = authCalls.enable(...given);
+  async enable(...args: Parameters<Auth["enable"]>): ReturnType<Auth["enable"]> {
+    const [user = "", { token, ...options }] = authCalls.enable(...args);
     const tokenHash = token === undefined ? "" : createHash("sha256").update(token).digest("hex");
     const request = { $typeName: "quorate.v1.EnableRequest", user, tokenHash } as const;
     const response = await this.#change(service.enable, request, options);
@@ -61,13 +61,13 @@ export class AuthClient implements Auth {
     return { user: response.user, token: response.token || (token ?? "") };
   }
 
-  async disable(...given: Parameters<Auth["disable"]>): Promise<void> {
-    const [options] = authCalls.disable(...given);
+  async disable(...args: Parameters<Auth["disable"]>): Promise<void> {
+    const [options] = authCalls.disable(...args);
     await this.#change(service.disable, { $typeName: "quorate.v1.DisableRequest" }, options);
   }
 
-  async setUser(...given: Parameters<Auth["setUser"]>): Promise<void> {
-    const [name, roles, { requestsPerSecondMax = 0, ...options }] = authCalls.setUser(...given);
+  async setUser(...args: Parameters<Auth["setUser"]>): Promise<void> {
+    const [name, roles, { requestsPerSecondMax = 0, ...options }] = authCalls.setUser(...args);
     const user = {
       ...({ $typeName: "quorate.v1.User", name } as const),
       roles: [...roles],
@@ -76,13 +76,13 @@ export class AuthClient implements Auth {
     await this.#change(service.setUser, { $typeName: "quorate.v1.SetUserRequest", user }, options);
   }
 
-  async deleteUser(...given: Parameters<Auth["deleteUser"]>): Promise<void> {
-    const [name, options] = authCalls.deleteUser(...given);
+  async deleteUser(...args: Parameters<Auth["deleteUser"]>): Promise<void> {
+    const [name, options] = authCalls.deleteUser(...args);
     await this.#change(service.deleteUser, { $typeName: "quorate.v1.DeleteUserRequest", name }, options);
   }
 
-  async listUsers(...given: Parameters<Auth["listUsers"]>): Promise<User[]> {
-    const [options] = authCalls.listUsers(...given);
+  async listUsers(...args: Parameters<Auth["listUsers"]>): Promise<User[]> {
+    const [options] = authCalls.listUsers(...args);
     const { users } = await this.#query(
       service.listUsers,
       { $typeName: "quorate.v1.ListUsersRequest" },
@@ -95,8 +95,8 @@ export class AuthClient implements Auth {
     }));
   }
 
-  async setRole(...given: Parameters<Auth["setRole"]>): Promise<void> {
-    const [name, { administrator = false, rules = [], ...options }] = authCalls.setRole(...given);
+  async setRole(...args: Parameters<Auth["setRole"]>): Promise<void> {
+    const [name, { administrator = false, rules = [], ...options }] = authCalls.setRole(...args);
     const role = {
       ...({ $typeName: "quorate.v1.AuthRole", name, administrator } as const),
       rules: rules.map(
@@ -109,13 +109,13 @@ export class AuthClient implements Auth {
     await this.#change(service.setRole, { $typeName: "quorate.v1.SetRoleRequest", role }, options);
   }
 
-  async deleteRole(...given: Parameters<Auth["deleteRole"]>): Promise<void> {
-    const [name, options] = authCalls.deleteRole(...given);
+  async deleteRole(...args: Parameters<Auth["deleteRole"]>): Promise<void> {
+    const [name, options] = authCalls.deleteRole(...args);
     await this.#change(service.deleteRole, { $typeName: "quorate.v1.DeleteRoleRequest", name }, options);
   }
 
-  async listRoles(...given: Parameters<Auth["listRoles"]>): Promise<UserRole[]> {
-    const [options] = authCalls.listRoles(...given);
+  async listRoles(...args: Parameters<Auth["listRoles"]>): Promise<UserRole[]> {
+    const [options] = authCalls.listRoles(...args);
     const { roles } = await this.#query(
       service.listRoles,
       { $typeName: "quorate.v1.ListRolesRequest" },
@@ -124,8 +124,8 @@ export class AuthClient implements Auth {
     return roles.map(({ name, administrator, rules }) => ({ name, administrator, rules: rules.map(ruleOf) }));
   }
 
-  async createToken(...given: Parameters<Auth["createToken"]>): ReturnType<Auth["createToken"]> {
-    const [user, { note = "", ttlMs = 0, ...options }] = authCalls.createToken(...given);
+  async createToken(...args: Parameters<Auth["createToken"]>): ReturnType<Auth["createToken"]> {
+    const [user, { note = "", ttlMs = 0, ...options }] = authCalls.createToken(...args);
     const request = {
       ...({ $typeName: "quorate.v1.CreateTokenRequest", user, note } as const),
       ttlMs: BigInt(Math.ceil(ttlMs)),
@@ -135,14 +135,14 @@ export class AuthClient implements Auth {
     return { ...tokenOf(token), secret };
   }
 
-  async deleteToken(...given: Parameters<Auth["deleteToken"]>): Promise<boolean> {
-    const [id, options] = authCalls.deleteToken(...given);
+  async deleteToken(...args: Parameters<Auth["deleteToken"]>): Promise<boolean> {
+    const [id, options] = authCalls.deleteToken(...args);
     const request = { $typeName: "quorate.v1.DeleteTokenRequest", id } as const;
     return (await this.#change(service.deleteToken, request, options)).deleted;
   }
 
-  async listTokens(...given: Parameters<Auth["listTokens"]>): Promise<Token[]> {
-    const [options] = authCalls.listTokens(...given);
+  async listTokens(...args: Parameters<Auth["listTokens"]>): Promise<Token[]> {
+    const [options] = authCalls.listTokens(...args);
     const { tokens } = await this.#query(
       service.listTokens,
       { $typeName: "quorate.v1.ListTokensRequest" },
@@ -151,21 +151,21 @@ export class AuthClient implements Auth {
     return tokens.map(tokenOf);
   }
 
-  async setPassword(...given: Parameters<Auth["setPassword"]>): Promise<void> {
-    const [user, password = "", { currentPassword = "", ...options }] = authCalls.setPassword(...given);
+  async setPassword(...args: Parameters<Auth["setPassword"]>): Promise<void> {
+    const [user, password = "", { currentPassword = "", ...options }] = authCalls.setPassword(...args);
     const request = { $typeName: "quorate.v1.SetPasswordRequest", user, password, currentPassword } as const;
     await this.#change(service.setPassword, request, options);
   }
 
-  async login(...given: Parameters<Auth["login"]>): ReturnType<Auth["login"]> {
-    const [user, password, { ttlMs = 0, ...options }] = authCalls.login(...given);
+  async login(...args: Parameters<Auth["login"]>): ReturnType<Auth["login"]> {
+    const [user, password, { ttlMs = 0, ...options }] = authCalls.login(...args);
     const response = await this.#unary.call(loginCall(user, password, ttlMs), options);
     const expiresAt = response.token === "" ? undefined : new Date(Date.now() + Number(response.ttlMs));
     return { token: response.token, expiresAt };
   }
 
-  async save(...given: Parameters<Auth["save"]>): Promise<SavedAuth> {
-    const [{ revision = 0, ...options }] = authCalls.save(...given);
+  async save(...args: Parameters<Auth["save"]>): Promise<SavedAuth> {
+    const [{ revision = 0, ...options }] = authCalls.save(...args);
     const records: string[] = [];
     for (let next = ""; ; ) {
       const request = { $typeName: "quorate.v1.SaveRequest", revision: BigInt(revision), next } as const;
@@ -176,8 +176,8 @@ export class AuthClient implements Auth {
     }
   }
 
-  async restore(...given: Parameters<Auth["restore"]>): ReturnType<Auth["restore"]> {
-    const [records, { enabled = false, add = false, ...options }] = authCalls.restore(...given);
+  async restore(...args: Parameters<Auth["restore"]>): ReturnType<Auth["restore"]> {
+    const [records, { enabled = false, add = false, ...options }] = authCalls.restore(...args);
     const request = {
       ...({ $typeName: "quorate.v1.RestoreRequest", enabled, add } as const),
       records: [...records],
@@ -186,8 +186,8 @@ export class AuthClient implements Auth {
     return token === "" ? undefined : { id: tokenId, secret: token };
   }
 
-  async check(...given: Parameters<Auth["check"]>): Promise<Decision> {
-    const [user, right, path, { recursive = false, ...options }] = authCalls.check(...given);
+  async check(...args: Parameters<Auth["check"]>): Promise<Decision> {
+    const [user, right, path, { recursive = false, ...options }] = authCalls.check(...args);
     const { allowed, rule } = await this.#query(
       service.check,
       {

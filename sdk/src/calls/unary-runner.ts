@@ -24,6 +24,14 @@ import type { sendUnary } from "./unary-attempt.js";
 
 export type { UnaryCall };
 
+/** Makes unary calls to whichever node serves them. */
+export interface UnaryCalls {
+  call<Request extends Message, Response extends Message>(
+    call: UnaryCall<Request, Response>,
+    options: BoundCallOptions,
+  ): Promise<Response>;
+}
+
 const kv = grpcServiceDefinition(KVService);
 const lease = grpcServiceDefinition(LeaseService);
 

@@ -1,3 +1,4 @@
+import type { ErrorBoundary } from "../errors/error-boundary.js";
 import { gaveUp } from "../errors/give-up.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 import { KvClient } from "../kv/kv-client.js";
@@ -6,9 +7,15 @@ import type { Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
 import type { RecipeTxn } from "../kv/txn.js";
 import type { ConnectionState } from "../options/options.js";
 import type { Departures } from "../process/departures.js";
-import type { ContenderReader, SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
+import type { ContenderReader, SessionClient } from "../recipes/ownership/queue-client.js";
 import type { Session } from "../session/session.js";
 import type { RecipeWatchOptions, Watch } from "../watch/watch-event.js";
+import type { ClientWatches } from "./client-watches.js";
+
+/** The parts of a client that are not tied to a session. */
+interface SharedParts extends Pick<SessionClient, "requestTimeoutMs" | "departures" | "reader" | "boundary"> {
+  readonly watches: ClientWatches;
+}
 
 /** A view of a client that is bound to one session, and never switches to a later session. */
 export class BoundClient implements SessionClient {
@@ -17,22 +24,17 @@ export class BoundClient implements SessionClient {
   readonly requestTimeoutMs: number;
   readonly departures: Departures;
   readonly reader: ContenderReader;
-  readonly fail: SessionClient["fail"];
-  readonly #watch: SessionClient["watch"];
+  readonly boundary: ErrorBoundary;
+  readonly #watches: ClientWatches;
 
-  /** The last argument has the parts that are not tied to a session. */
-  constructor(
-    session: Session,
-    { requestTimeoutMs, departures }: Pick<SessionSource, "requestTimeoutMs" | "departures">,
-    { watch, reader, fail }: Pick<SessionClient, "watch" | "reader" | "fail">,
-  ) {
+  constructor(session: Session, shared: SharedParts) {
     this.session = session;
     this.kv = new KvClient(session);
-    this.requestTimeoutMs = requestTimeoutMs;
-    this.departures = departures;
-    this.reader = reader;
-    this.fail = fail;
-    this.#watch = watch;
+    this.requestTimeoutMs = shared.requestTimeoutMs;
+    this.departures = shared.departures;
+    this.reader = shared.reader;
+    this.boundary = shared.boundary;
+    this.#watches = shared.watches;
   }
 
   list(path: string, options: ListOptions = {}): Promise<Listing> {
@@ -47,8 +49,8 @@ export class BoundClient implements SessionClient {
     return this.kv.txn(spec, options);
   }
 
-  watch(path: string, options?: RecipeWatchOptions): Watch {
-    return this.#watch(path, options);
+  watch(path: string, options: RecipeWatchOptions = {}): Watch {
+    return this.#watches.watch(path, options);
   }
 
   standBy(): () => void {

@@ -1,257 +1,319 @@
 import { bounds } from "../bounds.js";
 import type { OperationRunner } from "../calls/operation.js";
-import type { UnaryRunner } from "../calls/unary-runner.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { UnaryCalls, UnaryRunner } from "../calls/unary-runner.js";
+import type { ClusterClient } from "../cluster/cluster-client.js";
+import type { HistoryBinding } from "../endpoints/history-binding.js";
 import { callName } from "../errors/call-name.js";
 import { InvalidArgument, type QuorateError, SessionExpired } from "../errors/quorate-error.js";
 import { KvClient } from "../kv/kv-client.js";
-import type { MutationOptions, ReadOptions } from "../kv/options.js";
-import type { GetOutcome, TxnOutcome } from "../kv/outcome.js";
+import type { LeaseId } from "../kv/lease-id.js";
+import type { ListOptions, MutationOptions, ReadOptions } from "../kv/options.js";
+import type { GetOutcome, Listing, TxnOutcome } from "../kv/outcome.js";
 import type { TxnSpec } from "../kv/txn.js";
 import type { KeepAlives } from "../lease/keep-alives.js";
+import { keepLeaseAlive } from "../lease/lease-calls.js";
+import { allLeases, leaseStatus } from "../lease/lease-pages.js";
 import type { Renewer } from "../lease/renewer.js";
-import type { ClientOptions } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
 import { Deadline } from "../process/deadline.js";
 import { Departures } from "../process/departures.js";
+import type { CallBoundary } from "../rebuilt-cluster/call-boundary.js";
+import type { ClientSessions } from "../rebuilt-cluster/registration-sessions.js";
 import type { ConditionClient } from "../recipes/barriers/until.js";
-import type { QueueClient, SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
+import type { ContenderReader, QueueClient, SessionClient } from "../recipes/ownership/queue-client.js";
 import type { TransactionClient } from "../recipes/stm/transaction.js";
 import { Turns } from "../recipes/stm/turns.js";
 import type { Session } from "../session/session.js";
 import type { SessionSuccession } from "../session/session-succession.js";
 import { BoundClient } from "./bound-client.js";
+import type { ClientWatches } from "./client-watches.js";
+import { hedgedRead } from "./hedged-read.js";
 
 /** The dependencies of {@link CallRoutes}. */
 interface RouteParts {
-  readonly pool: EndpointPool;
-  readonly options: ClientOptions;
-  /** Undefined for a client without a session. */
+  /** The client's history ID, which identifies its cluster. It is "" until a node has responded. */
+  readonly history: HistoryBinding;
+  readonly requestTimeoutMs: number;
+  /** Holds the current session, and replaces it if it expires. Undefined with `session: false`. */
   readonly sessions: SessionSuccession | undefined;
   readonly unary: UnaryRunner;
-  /** Renews the leases of a client that has no session. */
+  readonly cluster: ClusterClient;
+  /** Renews leases without a session. */
   readonly keepAlives: KeepAlives;
-  readonly watch: SessionClient["watch"];
-  readonly fail: SessionClient["fail"];
-  readonly reader: SessionClient["reader"];
+  readonly watches: ClientWatches;
+  readonly boundary: CallBoundary;
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;
 }
 
-/** Starts a call with its remaining timeout. */
-type Begin<By, Options, Result> = (by: By, options: Options) => Promise<Result>;
+/** Starts a call on `target`. The options are the caller's, less the time spent waiting for a session. */
+type Start<Target, Options, Result> = (target: Target, remaining: Options) => Promise<Result>;
 
 /**
- * Routes each call to the current session, to the replacement session while one is being opened, or to unary
- * RPCs if there is no session.
+ * Chooses one of three routes for each call:
+ *
+ * 1. The current session. This is the usual route, also while that session reconnects.
+ * 2. The next session that works. Calls wait for it, in order, while `sessions.isUnsettled`: the current one
+ *    has expired and is being replaced, or has gone unrenewed for so long that it may have expired.
+ * 3. A unary RPC to any node, if the client has no session or the call needs none.
+ *
+ * On each route, the result passes the `CallBoundary`. That changes no result or error; it only notes a
+ * HistoryChanged, which keeps the client's registrations out of a rebuilt cluster.
+ *
+ * `action` is always the name of the public call, and appears only in error messages.
  */
-export class CallRoutes implements SessionSource, TransactionClient {
+export class CallRoutes implements ClientSessions, TransactionClient {
+  /** Lets this client's conflicting `transact` calls take turns. */
   readonly turns = new Turns();
+  /** Limits how long this client's handles wait for their releases. */
   readonly departures: Departures;
   readonly #parts: RouteParts;
-  /** Runs calls without a session. */
-  readonly #plain: KvClient;
+  readonly #unaryKv: KvClient;
+  /** The view of the session that was used last. All calls on one session share it. */
   #bound: BoundClient | undefined;
-  /** Whether `tryLock` or the like has been called, so that an undefined fence may be its result. */
-  #triesLocks = false;
+  #hasTriedToAcquire = false;
 
   constructor(parts: RouteParts) {
     this.#parts = parts;
-    this.#plain = new KvClient(parts.unary);
+    this.#unaryKv = new KvClient(parts.unary);
     this.departures = new Departures(this.requestTimeoutMs, () => this.lastError !== undefined);
   }
 
   get requestTimeoutMs(): number {
-    return this.#parts.options.requestTimeoutMs;
+    return this.#parts.requestTimeoutMs;
   }
 
   get closed(): AbortSignal {
     return this.#parts.closed;
   }
 
-  /** The most recent session, if there is one. */
+  /** The most recent session, even if it has ended. Undefined only with `session: false`. */
   get session(): Session | undefined {
     return this.#parts.sessions?.current;
   }
 
+  /** Why the session does not work, or the next one cannot be opened. */
   get lastError(): QuorateError | undefined {
     return this.#parts.sessions?.lastError;
   }
 
-  async onSession(action: string, options: CallOptions): Promise<SessionClient> {
-    const sessions = this.#requireSession(action);
-    const ready = sessions.ready(action, options).then((session) => {
-      if (session.endError !== undefined) throw session.endError;
-      return this.#boundTo(session);
-    });
-    // A registration can look for another history instead.
-    return action === "register" ? ready : ready.catch(this.#parts.fail);
+  // Keys
+
+  /** Routes a put, a delete or a transaction. */
+  routeWrite<Options extends MutationOptions, Result>(
+    action: string,
+    options: Options,
+    start: Start<KvClient, Options, Result>,
+  ): Promise<Result> {
+    this.checkFence(action, options);
+    const { sessions, boundary } = this.#parts;
+    if (sessions === undefined) return boundary.pass(start(this.#unaryKv, options));
+    return this.#runOnSession(sessions, action, options, ({ kv }, remaining) => start(kv, remaining));
   }
 
-  /** Rejects `fence: undefined` if the value may have come from a failed `tryLock`. */
-  checkFence(action: string, options: MutationOptions): void {
-    if (!this.#triesLocks || !("fence" in options) || options.fence !== undefined) return;
-    throw new InvalidArgument(
-      `${action}: options.fence is undefined, which \`tryLock\` returns when the lock is taken; omit the option to write without a fence`,
+  /** Routes a get or a list. Any node can serve a serializable read, so that never waits for the session. */
+  routeRead<Options extends ReadOptions, Result>(
+    action: string,
+    options: Options,
+    start: Start<KvClient, Options, Result>,
+  ): Promise<Result> {
+    const { history, sessions, boundary } = this.#parts;
+    const isSerializable = options.consistency === "serializable";
+    // `named` throws HistoryChanged if the read expects another history ID than the client's. If the client
+    // knows none yet, a node must check the read's, and only a unary call can carry it.
+    const hasUncheckedHistory = history.named(options.history) !== history.id;
+    if (sessions === undefined || hasUncheckedHistory || (isSerializable && isDisconnected(sessions))) {
+      return boundary.pass(start(this.#unaryKv, options));
+    }
+    const read = this.#runOnSession(sessions, action, options, ({ kv }, remaining) => start(kv, remaining));
+    if (!isSerializable) return read;
+    // The session's node may have hung unnoticed. If the read is slow, it is also sent as a unary call.
+    return hedgedRead(read, options.timeoutMs ?? this.requestTimeoutMs, (timeoutMs) =>
+      start(this.#unaryKv, { ...options, timeoutMs }),
     );
   }
 
-  /** Starts a key-value call. */
-  onKeys<Options extends MutationOptions, Result>(
-    action: string,
-    options: Options,
-    begin: Begin<KvClient, Options, Result>,
-  ): Promise<Result> {
-    this.checkFence(action, options);
-    const { sessions, fail } = this.#parts;
-    if (sessions === undefined) return begin(this.#plain, options).catch(fail);
-    // Fast path: no deadline, and no wait for the session.
-    if (!sessions.isUnsettled) return begin(this.#boundTo(sessions.current).kv, options).catch(fail);
-    return this.#onNext(sessions, action, options, ({ kv }, left) => begin(kv, left));
-  }
-
-  /**
-   * Starts a read. While the session is disconnected, a serializable read goes to any node. If the read
-   * specifies a history ID before the client has learned the cluster's, the responding node checks it.
-   */
-  toRead<Options extends ReadOptions, Result>(
-    action: string,
-    options: Options,
-    begin: Begin<KvClient, Options, Result>,
-  ): Promise<Result> {
-    const { pool, sessions } = this.#parts;
-    const isAway = sessions?.isUnsettled === true || sessions?.current.state === "suspended";
-    const isPlain =
-      pool.history.named(options.history) !== pool.history.id ||
-      (isAway && options.consistency === "serializable");
-    if (isPlain) return begin(this.#plain, options).catch(this.#parts.fail);
-    const read = this.onKeys(action, options, begin);
-    if (sessions === undefined || options.consistency !== "serializable") return read;
-    return this.#orElsewhere(read, options, (left) => begin(this.#plain, left));
-  }
-
-  /** Hedges a read: if the node does not respond soon, the read is also sent to another node. */
-  #orElsewhere<Options extends CallOptions, Result>(
-    read: Promise<Result>,
-    options: Options,
-    elsewhere: (left: Options) => Promise<Result>,
-  ): Promise<Result> {
-    const timeoutMs = options.timeoutMs ?? this.requestTimeoutMs;
-    const hedgeDelayMs = bounds.silenceTimeoutMs;
-    if (timeoutMs <= hedgeDelayMs) return read;
-    return new Promise((resolve, reject) => {
-      let last = read;
-      const timer = setTimeout(() => {
-        last = elsewhere({ ...options, timeoutMs: timeoutMs - hedgeDelayMs });
-        // If both reads fail, report the session's error, which is more informative.
-        last.then(resolve, () => read.catch(reject));
-      }, hedgeDelayMs);
-      read.then(
-        (result) => {
-          clearTimeout(timer);
-          resolve(result);
-        },
-        (error: unknown) => {
-          clearTimeout(timer);
-          if (last === read) reject(error);
-        },
-      );
-    });
-  }
-
+  /** Reads a key together with the store's revision. */
   read(path: string, options: ReadOptions): Promise<GetOutcome> {
-    return this.toRead("get", options, (kv, left) => kv.read(path, left));
+    return this.routeRead("get", options, (kv, remaining) => kv.read(path, remaining));
   }
 
-  /** Reads and watches that continue across sessions. */
-  readonly lasting: ConditionClient & Pick<QueueClient, "list"> = {
-    read: (path, options) => this.#overSessions(() => this.read(path, options)),
-    list: (path, options = {}) =>
-      this.#overSessions(() => this.toRead("list", options, (kv, left) => kv.list(path, left))),
-    watch: (path, options) => this.#parts.watch(path, options),
+  list(path: string, options: ListOptions): Promise<Listing> {
+    return this.routeRead("list", options, (kv, remaining) => kv.list(path, remaining));
+  }
+
+  /** Commits one attempt of `transact`. */
+  txn(spec: TxnSpec, options: MutationOptions): Promise<TxnOutcome> {
+    return this.routeWrite("transact", options, (kv, remaining) => kv.txn(spec, remaining));
+  }
+
+  /** The reads and watches of recipes that own nothing, and so continue when a session expires. */
+  readonly acrossSessions: ConditionClient & Pick<QueueClient, "list"> = {
+    read: (path, options) => this.#retryAfterExpiry(() => this.read(path, options)),
+    list: (path, options = {}) => this.#retryAfterExpiry(() => this.list(path, options)),
+    watch: (path, options = {}) => this.#parts.watches.watch(path, options),
   };
 
-  /** Runs a read. If the session expires during the read, retries it on the replacement session, if any. */
-  async #overSessions<Result>(read: () => Promise<Result>): Promise<Result> {
-    const { sessions } = this.#parts;
-    for (;;) {
-      const session = sessions?.current;
-      try {
-        return await read();
-      } catch (error) {
-        const isFollowed = sessions?.isReopening === true || sessions?.current !== session;
-        if (!(error instanceof SessionExpired && isFollowed)) throw error;
-      }
+  // Locks, and whatever else a session owns
+
+  /** Routes the acquisition of a lock, a permit or a leadership. Without a timeout, it waits indefinitely. */
+  routeAcquire<Options extends CallOptions, Result>(
+    action: string,
+    options: Options,
+    start: Start<SessionClient, Options, Result>,
+  ): Promise<Result> {
+    const sessions = this.#requireSessions(action);
+    // The wait for the next session would otherwise end after `requestTimeoutMs`.
+    const waitsIndefinitely = sessions.isUnsettled && options.timeoutMs === undefined;
+    const timed = waitsIndefinitely ? { ...options, timeoutMs: Number.POSITIVE_INFINITY } : options;
+    return this.#runOnSession(sessions, action, timed, start);
+  }
+
+  /** Like `routeAcquire`, for a call that returns undefined if the lock is taken. It enables `checkFence`. */
+  routeTryAcquire<Options extends CallOptions, Result>(
+    action: string,
+    options: Options,
+    start: Start<SessionClient, Options, Result | undefined>,
+  ): Promise<Result | undefined> {
+    this.#requireSessions(action);
+    this.#hasTriedToAcquire = true;
+    return this.routeAcquire(action, options, start);
+  }
+
+  /** Rejects an explicit `fence: undefined` once this client has called `tryLock`, whose result it may be. */
+  checkFence(action: string, options: MutationOptions): void {
+    if (!this.#hasTriedToAcquire) return;
+    if ("fence" in options && options.fence === undefined) {
+      throw new InvalidArgument(
+        `${action}: options.fence is undefined, which \`tryLock\` returns when the lock is taken; omit the option to write without a fence`,
+      );
     }
   }
 
-  txn(spec: TxnSpec, options: MutationOptions): Promise<TxnOutcome> {
-    return this.onKeys("transact", options, (kv, left) => kv.txn(spec, left));
+  /** Waits for a session that has not ended, for a recipe that then makes its own calls on it. */
+  onSession(action: string, options: CallOptions): Promise<SessionClient> {
+    return this.#parts.boundary.pass(this.onSessionUnobserved(action, options));
   }
 
-  /** Starts acquiring a lock, permit or leadership that is tied to the session. */
-  toOwn<Options extends CallOptions, Result>(
-    action: string,
-    options: Options,
-    begin: Begin<SessionClient, Options, Result>,
-  ): Promise<Result> {
-    const sessions = this.#requireSession(action);
-    if (action.startsWith("try")) this.#triesLocks = true;
-    if (!sessions.isUnsettled) return begin(this.#boundTo(sessions.current), options).catch(this.#parts.fail);
-    const withTimeout = { ...options, timeoutMs: options.timeoutMs ?? Number.POSITIVE_INFINITY };
-    return this.#onNext(sessions, action, withTimeout, begin);
+  /** Like `onSession`, but bypasses the boundary: a registration responds to HistoryChanged by moving. */
+  async onSessionUnobserved(action: string, options: CallOptions): Promise<SessionClient> {
+    const session = await this.#requireSessions(action).ready(action, options);
+    if (session.endError !== undefined) throw session.endError;
+    return this.#boundTo(session);
   }
 
-  /** Runs operations whose results do not depend on a session. */
+  /** The reads with which `who` and the message of a timeout describe the contenders of a lock. */
+  readonly contenderReader: ContenderReader = {
+    list: (path, options) => this.acrossSessions.list(path, options),
+    leaseStatus: (id, options = {}) => leaseStatus(this.runner, id, options),
+    leases: (options = {}) => allLeases(this.#parts.unary, options),
+    timeline: (options) => this.#parts.cluster.timeline(undefined, options),
+  };
+
+  // Leases and other calls
+
+  /** Routes the operations on leases like writes. They attach nothing to a session. */
   readonly runner: OperationRunner = {
     sessionId: 0,
     run: (request, convert, options) => {
-      const { sessions, unary, fail } = this.#parts;
-      const run = (by: OperationRunner, left: typeof options) => by.run(request, convert, left);
-      if (sessions?.isUnsettled !== true) return run(sessions?.current ?? unary, options).catch(fail);
-      return this.#onNext(sessions, callName(request.case), options, (by, left) => run(by.session, left));
+      const { sessions, unary, boundary } = this.#parts;
+      if (sessions === undefined) return boundary.pass(unary.run(request, convert, options));
+      return this.#runOnSession(sessions, callName(request.case), options, ({ session }, remaining) =>
+        session.run(request, convert, remaining),
+      );
     },
   };
 
-  /** Renews explicitly granted leases, which survive when the session is replaced. */
+  /**
+   * Renews the leases that the application has granted. They outlive a session, so their renewals cannot wait
+   * for the next one. These run in the background, and bypass the boundary.
+   */
   readonly renewer: Renewer = {
     renew: (leaseId, options) => {
       const { sessions, keepAlives } = this.#parts;
-      const renewer = sessions?.isReopening === true ? undefined : sessions?.current;
-      return (renewer ?? keepAlives).renew(leaseId, options);
+      if (sessions === undefined || sessions.isReopening) return keepAlives.renew(leaseId, options);
+      return sessions.current.renew(leaseId, options);
     },
   };
 
-  async #onNext<Options extends CallOptions, Result>(
+  /** Renews a lease once, at the application's request. */
+  keepLeaseAlive(
+    leaseId: LeaseId,
+    { timeoutMs = this.requestTimeoutMs, signal }: CallOptions,
+  ): Promise<number> {
+    const options = { timeoutMs, signal, hedgeDelayMs: bounds.silenceTimeoutMs };
+    return this.#parts.boundary.pass(keepLeaseAlive(this.renewer, leaseId, options));
+  }
+
+  /** Routes the calls that exist only as unary RPCs, such as `stat`. */
+  readonly unary: UnaryCalls = {
+    call: (call, options) => this.#parts.boundary.pass(this.#parts.unary.call(call, options)),
+  };
+
+  #runOnSession<Options extends CallOptions, Result>(
     sessions: SessionSuccession,
     action: string,
     options: Options,
-    begin: Begin<BoundClient, Options, Result>,
+    start: Start<BoundClient, Options, Result>,
+  ): Promise<Result> {
+    const call = sessions.isUnsettled
+      ? this.#runOnNextSession(sessions, action, options, start)
+      : start(this.#boundTo(sessions.current), options);
+    return this.#parts.boundary.pass(call);
+  }
+
+  async #runOnNextSession<Options extends CallOptions, Result>(
+    sessions: SessionSuccession,
+    action: string,
+    options: Options,
+    start: Start<BoundClient, Options, Result>,
   ): Promise<Result> {
     const deadline = new Deadline(options.timeoutMs ?? this.requestTimeoutMs);
     try {
       return await sessions.whenReady(action, options, (session) =>
-        begin(this.#boundTo(session), { ...options, timeoutMs: deadline.leftMs }),
+        start(this.#boundTo(session), { ...options, timeoutMs: deadline.leftMs }),
       );
-    } catch (error) {
-      return this.#parts.fail(error);
     } finally {
       deadline.cancel();
     }
   }
 
+  /** Repeats a read whose session has expired, provided that another session replaces it. */
+  async #retryAfterExpiry<Result>(read: () => Promise<Result>): Promise<Result> {
+    for (;;) {
+      const { session } = this;
+      try {
+        return await read();
+      } catch (error) {
+        const isReplaced = this.#parts.sessions?.isReopening === true || this.session !== session;
+        if (!(error instanceof SessionExpired && isReplaced)) throw error;
+      }
+    }
+  }
+
   #boundTo(session: Session): BoundClient {
     if (this.#bound?.session !== session) {
-      this.#bound = new BoundClient(session, this, this.#parts);
+      this.#bound = new BoundClient(session, {
+        requestTimeoutMs: this.requestTimeoutMs,
+        departures: this.departures,
+        reader: this.contenderReader,
+        boundary: this.#parts.boundary,
+        watches: this.#parts.watches,
+      });
     }
     return this.#bound;
   }
 
-  #requireSession(action: string): SessionSuccession {
+  #requireSessions(action: string): SessionSuccession {
     const { sessions } = this.#parts;
     if (sessions === undefined) {
       throw new InvalidArgument(`${action}: needs a session; connect without { session: false }`);
     }
     return sessions;
   }
+}
+
+/** Whether a call on the session would have to wait: for the next session, or until this one reconnects. */
+function isDisconnected(sessions: SessionSuccession): boolean {
+  return sessions.isUnsettled || sessions.current.state === "suspended";
 }

@@ -1,54 +1,58 @@
-import { AuthClient } from "../auth/auth-client.js";
-import { bounds } from "../bounds.js";
-import { UnaryRunner } from "../calls/unary-runner.js";
-import { ClusterClient } from "../cluster/cluster-client.js";
+import type { AuthClient } from "../auth/auth-client.js";
+import type { ClusterClient } from "../cluster/cluster-client.js";
 import type { Member } from "../cluster/member.js";
 import type { NodeStatus } from "../cluster/node-status.js";
-import type { Connections } from "../connection/connections.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { attempt } from "../errors/attempt.js";
-import { Closed } from "../errors/quorate-error.js";
 import type { Entry } from "../kv/entry.js";
 import { readHistory, type Version } from "../kv/history.js";
-import { KvClient } from "../kv/kv-client.js";
 import type { MutationOptions } from "../kv/options.js";
 import type { DeleteOutcome, Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
 import { type Walk, walkSubtree } from "../kv/walk.js";
-import { KeepAlives } from "../lease/keep-alives.js";
-import { Lease } from "../lease/lease.js";
-import { grantLease, keepLeaseAlive, restoreLease, revokeLease } from "../lease/lease-calls.js";
+import type { Lease } from "../lease/lease.js";
+import { grantLease, restoreLease, revokeLease } from "../lease/lease-calls.js";
 import { allLeases, leaseKeys, leaseStatus, saveLeases } from "../lease/lease-pages.js";
 import type { LeaseInfo, LeaseStatus, SavedLease } from "../lease/leases.js";
-import type { ClientOptions, ConnectionState } from "../options/options.js";
+import type { ConnectionState } from "../options/options.js";
+import { Handle } from "../process/handle.js";
+import type { ClusterFollower } from "../rebuilt-cluster/cluster-follower.js";
+import { Barrier } from "../recipes/barriers/barrier.js";
 import { untilHolds } from "../recipes/barriers/until.js";
 import { Cache } from "../recipes/cache/cache.js";
-import { Config, type ConfigClient } from "../recipes/config/config.js";
+import { Config } from "../recipes/config/config.js";
 import type { ConfigOptions } from "../recipes/config/config-options.js";
 import type { Schemas } from "../recipes/config/schemas.js";
 import { DiscoveredService } from "../recipes/discovery/discovered-service.js";
 import { Registration } from "../recipes/discovery/registration.js";
+import { Leadership } from "../recipes/election/leadership.js";
 import { type Leader, leaderOf, observeLeader } from "../recipes/election/observe.js";
+import { runWhileLeading } from "../recipes/election/run-while-leading.js";
 import { type DetachedLock, detachLock, releaseLock, renewLock } from "../recipes/locks/detached-lock.js";
 import { Lock } from "../recipes/locks/lock.js";
 import { LockManager } from "../recipes/locks/lock-manager.js";
+import { MultiLock } from "../recipes/locks/multi-lock.js";
+import { acquireReadLock, acquireWriteLock } from "../recipes/locks/read-write-lock.js";
 import { requestRelease } from "../recipes/locks/request-release.js";
-import { withWaitLimit } from "../recipes/locks/with-lock.js";
+import { runWhileLocked } from "../recipes/locks/run-while-locked.js";
+import { Permit } from "../recipes/locks/semaphore.js";
+import { runOnce, withWaitLimit } from "../recipes/locks/with-lock.js";
 import { FencedWrites } from "../recipes/ownership/fenced-writes.js";
-import type { DetachedLockOptions } from "../recipes/ownership/options.js";
-import type { ContenderReader } from "../recipes/ownership/queue-client.js";
+import type {
+  DetachedLockOptions,
+  RunLockedOptions,
+  RunOptions,
+  WithLockOptions,
+} from "../recipes/ownership/options.js";
+import type { OwnedWork } from "../recipes/ownership/run-while-owned.js";
 import { type LockContenders, who } from "../recipes/ownership/who.js";
+import { PartitionWorker } from "../recipes/partitions/partition-worker.js";
 import { MessageQueue } from "../recipes/queues/message-queue.js";
 import { CronSchedule } from "../recipes/schedule/cron-schedule.js";
 import { everyCron } from "../recipes/schedule/every-cron.js";
 import { IdAllocator } from "../recipes/stm/id-allocator.js";
 import { type TransactionWork, transact } from "../recipes/stm/transact.js";
 import { type MutationOutcome, outcomeOf } from "../session/mutation-outcome.js";
-import type { Session } from "../session/session.js";
-import { SessionSuccession } from "../session/session-succession.js";
 import type { SubtreeStat } from "../space/space.js";
-import { SpaceClient, subtreeStat } from "../space/space-client.js";
-import { type RelistedClient, RelistingWatch } from "../watch/relisting-watch.js";
-import { WatchConnections } from "../watch/watch-connections.js";
+import { type SpaceClient, subtreeStat } from "../space/space-client.js";
 import type {
   ProgressWatchOptions,
   Watch,
@@ -59,506 +63,453 @@ import type {
 } from "../watch/watch-event.js";
 import { checkWatchOptions } from "../watch/watch-options.js";
 import { clientCalls } from "./arguments.js";
-import { CallRoutes } from "./call-routes.js";
-import type { CredentialCheck } from "./credential-check.js";
-import { HistorySuccession } from "./history-succession.js";
+import type { CallRoutes } from "./call-routes.js";
+import type { ClientParts } from "./client-parts.js";
 import type { Quorate } from "./quorate.js";
-import { RegistrationSessions } from "./registration-sessions.js";
-import { SessionRecipes } from "./session-recipes.js";
-
-/** How long a probe for the client's own history waits: enough to get past an endpoint that hangs. */
-const probe = { timeoutMs: 2_000 };
-
-/** What a client is built from. */
-export interface ClientSetup {
-  readonly connections: Connections;
-  readonly options: ClientOptions;
-  /** Whether the application specified the history ID. */
-  readonly isPinned: boolean;
-  /** Undefined for a client without credentials. */
-  readonly credentials: CredentialCheck | undefined;
-  /** Creates a setup with the same endpoints and credentials, and no history ID. */
-  readonly unbound: () => ClientSetup;
-}
 
 /**
- * Implements {@link Quorate}. Converts calls to operations, and runs them on the session or as unary calls.
+ * Implements {@link Quorate}, which documents every call. Each method validates its arguments with
+ * `clientCalls`, and delegates to a part of the client or to a recipe. All state is in `ClientParts`.
+ *
+ * A method that returns a promise reports invalid arguments by rejecting it: it is `async`, or uses
+ * `attempt`, which also adds the application's call site to the error. The others throw. A callback or a
+ * schema is taken from `args` after its validation, because it keeps its type there.
  */
-export class QuorateClient extends SessionRecipes implements Quorate, ConfigClient {
-  readonly #sessions: SessionSuccession | undefined;
-  readonly #pool: EndpointPool;
-  readonly #unary: UnaryRunner;
-  readonly #cluster: ClusterClient;
+export class QuorateClient extends Handle implements Quorate {
   readonly quota: SpaceClient;
   readonly auth: AuthClient;
+  readonly #parts: ClientParts;
+  /**
+   * Sends a call on the current session, on the next one, or without a session. Its callbacks get the options
+   * with the timeout that is `remaining` after any wait for a session.
+   */
   readonly #routes: CallRoutes;
-  /** Sends keepalives for a client without a session. A session has its own sender. */
-  readonly #keepAlives: KeepAlives;
-  readonly #watches: WatchConnections;
-  readonly #options: ClientOptions;
-  readonly #leases = new Set<Lease>();
-  /** Aborted when the client is closed. */
-  readonly #ended = new AbortController();
-  readonly #setup: ClientSetup;
-  readonly histories: HistorySuccession<QuorateClient>;
-  readonly #registrations: RegistrationSessions;
-  /** Holds the session for the registrations of a client that has none of its own. */
-  #registrar: Promise<QuorateClient> | undefined;
-  #closed: Promise<void> | undefined;
-  /** Throws the error of a call that cannot follow a new history, after the registrations have seen it. */
-  readonly #fail = (error: unknown): never => {
-    this.#registrations.callFailed(error);
-    throw error;
-  };
-  readonly readers = { watch: this.#watch.bind(this), fail: this.#fail };
-  readonly #reader: ContenderReader = {
-    list: (path, options) => this.#routes.lasting.list(path, options),
-    leaseStatus: (id, options = {}) => leaseStatus(this.#routes.runner, id, options),
-    leases: (options = {}) => allLeases(this.#unary, options),
-    timeline: (options) => this.#cluster.timeline(undefined, options),
-  };
+  /** Serves caches and registrations from this client's cluster, or from a rebuilt one in its place. */
+  readonly #follower: ClusterFollower;
+  /** Makes the calls of operators, which use no session. */
+  readonly #cluster: ClusterClient;
 
-  constructor(setup: ClientSetup, sessions: SessionSuccession | undefined) {
+  constructor(parts: ClientParts) {
     super();
-    const { connections, options } = setup;
-    const { pool } = connections;
-    this.#setup = setup;
-    this.#options = options;
-    this.#pool = pool;
-    this.#sessions = sessions;
-    const served = (endpoint: string): void => {
-      // A connected session's stream already reports every change of the members.
-      if (sessions?.current.state !== "connected") this.#cluster.served(endpoint);
-    };
-    this.#unary = new UnaryRunner(connections, options, served);
-    this.#cluster = new ClusterClient(this.#unary, pool);
-    this.quota = new SpaceClient(this.#unary);
-    this.auth = new AuthClient(this.#unary);
-    this.#keepAlives = new KeepAlives(connections, options.backoff);
-    // Without a session, an idle stream would keep a finished process alive.
-    const idleMs = sessions === undefined ? 0 : bounds.idleWatchStreamMs;
-    this.#watches = new WatchConnections({ connections, options, served, idleMs });
-    this.#routes = new CallRoutes({
-      pool,
-      options,
-      sessions,
-      unary: this.#unary,
-      keepAlives: this.#keepAlives,
-      reader: this.#reader,
-      // Recipes pass internal options that the public `watch` does not accept. Without `progress`, a watch
-      // delivers only events.
-      watch: (path, watched) =>
-        (watched?.isOfLock ? this.#watches.watch(path, watched) : this.#watch(path, watched ?? {})) as Watch,
-      fail: this.#fail,
-      closed: this.#ended.signal,
-    });
-    this.histories = new HistorySuccession({
-      history: pool.history,
-      reachNode: () => new KvClient(this.#unary).get("/probe", { ...probe, consistency: "serializable" }),
-      reachLeader: async () => {
-        // The search for a new session already dials every endpoint.
-        if (sessions !== undefined && options.reopenSession && pool.session === undefined)
-          await pool.next("session");
-        // Looking up a lease that does not exist needs no permission.
-        return leaseStatus(this.#unary, Number.MAX_SAFE_INTEGER, probe);
-      },
-      create: () => new QuorateClient({ ...setup.unbound(), isPinned: setup.isPinned }, undefined),
-      admits: async (candidate) => {
-        const identity = await candidate.auth.whoAmI({ signal: this.#ended.signal });
-        if (setup.isPinned) return candidate.historyId === this.historyId;
-        return setup.credentials?.admits(identity) ?? true;
-      },
-      closed: this.#ended.signal,
-    });
-    this.#registrations = new RegistrationSessions(
-      this,
-      () => this.latest.#sessionRoutes(),
-      this.#routes,
-      options.reopenSession && !setup.isPinned,
-    );
+    this.quota = parts.quota;
+    this.auth = parts.auth;
+    this.#parts = parts;
+    this.#routes = parts.routes;
+    this.#follower = parts.follower;
+    this.#cluster = parts.cluster;
   }
 
-  protected get routes(): CallRoutes {
-    return this.#routes;
-  }
-
-  get #session(): Session | undefined {
-    return this.#sessions?.current;
-  }
+  // The client's state. `routes.session` is undefined only if it connected with `session: false`.
 
   get sessionId(): number {
-    return this.#session?.sessionId ?? 0;
+    return this.#routes.session?.sessionId ?? 0;
   }
 
   get historyId(): string | undefined {
-    const { id } = this.#pool.history;
-    return id === "" ? undefined : id;
+    return this.#parts.historyId;
   }
 
   get state(): ConnectionState {
-    if (this.#session !== undefined) return this.#session.state;
-    return this.#ended.signal.aborted ? "closed" : "connected";
+    const { session } = this.#routes;
+    if (session !== undefined) return session.state;
+    return this.#parts.closed.aborted ? "closed" : "connected";
   }
 
   get sessionSignal(): AbortSignal {
-    return this.#session?.lostSignal ?? this.#ended.signal;
+    return this.#routes.session?.lostSignal ?? this.#parts.closed;
   }
 
-  /** The client's state, session and history. */
+  get requestTimeoutMs(): number {
+    return this.#routes.requestTimeoutMs;
+  }
+
   toJSON(): Pick<Quorate, "state" | "sessionId" | "historyId"> {
     const { state, sessionId, historyId } = this;
     return { state, sessionId, historyId };
   }
 
-  get requestTimeoutMs(): number {
-    return this.#options.requestTimeoutMs;
-  }
+  // Keys
 
-  // Not async, to avoid allocating a second promise on the hot path.
-  get(...given: Parameters<Quorate["get"]>): Promise<Entry | undefined> {
+  get(...args: Parameters<Quorate["get"]>): Promise<Entry | undefined> {
     return attempt(() => {
-      const [key, read] = clientCalls.get(...given);
-      return this.#routes.toRead("get", read, (kv, left) => kv.get(key, left));
+      const [key, options] = clientCalls.get(...args);
+      return this.#routes.routeRead("get", options, (kv, remaining) => kv.get(key, remaining));
     });
   }
 
-  list(...given: Parameters<Quorate["list"]>): Promise<Listing> {
+  list(...args: Parameters<Quorate["list"]>): Promise<Listing> {
+    return attempt(() => this.#routes.list(...clientCalls.list(...args)));
+  }
+
+  put(...args: Parameters<Quorate["put"]>): Promise<PutOutcome> {
     return attempt(() => {
-      const [key, read] = clientCalls.list(...given);
-      return this.#routes.toRead("list", read, (kv, left) => kv.list(key, left));
+      const [key, value, options] = clientCalls.put(...args);
+      return this.#routes.routeWrite("put", options, (kv, remaining) => kv.put(key, value, remaining));
     });
   }
 
-  put(...given: Parameters<Quorate["put"]>): Promise<PutOutcome> {
+  delete(...args: Parameters<Quorate["delete"]>): Promise<DeleteOutcome> {
     return attempt(() => {
-      const [key, content, taken] = clientCalls.put(...given);
-      return this.#routes.onKeys("put", taken, (kv, left) => kv.put(key, content, left));
+      const [key, options] = clientCalls.delete(...args);
+      return this.#routes.routeWrite("delete", options, (kv, remaining) => kv.delete(key, remaining));
     });
   }
 
-  delete(...given: Parameters<Quorate["delete"]>): Promise<DeleteOutcome> {
+  txn(...args: Parameters<Quorate["txn"]>): Promise<TxnOutcome> {
     return attempt(() => {
-      const [key, taken] = clientCalls.delete(...given);
-      return this.#routes.onKeys("delete", taken, (kv, left) => kv.delete(key, left));
+      const [spec, options] = clientCalls.txn(...args);
+      return this.#routes.routeWrite("txn", options, (kv, remaining) => kv.txn(spec, remaining));
     });
   }
 
-  txn(...given: Parameters<Quorate["txn"]>): Promise<TxnOutcome> {
-    return attempt(() => {
-      const [spec, taken] = clientCalls.txn(...given);
-      return this.#routes.onKeys("txn", taken, (kv, left) => kv.txn(spec, left));
-    });
+  walk(...args: Parameters<Quorate["walk"]>): Walk {
+    return walkSubtree(this, ...clientCalls.walk(...args));
   }
 
-  transact<Result>(...given: [work: TransactionWork<Result>, options?: MutationOptions]): Promise<Result> {
-    return attempt(() => {
-      const [, taken] = clientCalls.transact(...given);
-      this.#routes.checkFence("transact", taken);
-      return transact(this.#routes, given[0], taken);
-    });
+  history(...args: Parameters<Quorate["history"]>): AsyncGenerator<Version, void, undefined> {
+    return readHistory(this.#routes.unary, ...clientCalls.history(...args));
   }
 
-  ids(...given: Parameters<Quorate["ids"]>): IdAllocator {
-    const taken = clientCalls.ids(...given);
-    return new IdAllocator(this.#routes, ...taken);
-  }
-
-  until(...given: Parameters<Quorate["until"]>): Promise<Entry | undefined> {
-    return attempt(() => {
-      const [path, , taken] = clientCalls.until(...given);
-      return untilHolds(this.#routes.lasting, path, given[1], taken);
-    });
+  stat(...args: Parameters<Quorate["stat"]>): Promise<SubtreeStat> {
+    return attempt(() => subtreeStat(this.#routes.unary, ...clientCalls.stat(...args)));
   }
 
   watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
   watch(path: string, options?: WatchOptions): Watch;
-  watch(...given: [path: string, options?: WatcherOptions]): Watch<WatchEvent | WatchProgress> {
-    const [key, watched] = clientCalls.watch(...given);
-    checkWatchOptions(watched);
-    return this.#watch(key, watched);
+  watch(...args: [path: string, options?: WatcherOptions]): Watch<WatchEvent | WatchProgress> {
+    const [key, options] = clientCalls.watch(...args);
+    checkWatchOptions(options);
+    return this.#parts.watches.watch(key, options);
   }
 
-  /** A watch that may move prepares that decision. Any other reports its failure to the registrations. */
-  #watch(key: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress> {
-    const whoAmI = () => this.auth.whoAmI({ signal: this.#ended.signal });
-    const watched: WatcherOptions = options.mayMove
-      ? { ...options, onServed: (on) => void this.#setup.credentials?.learn(on, whoAmI) }
-      : { ...options, onEnd: (error) => this.#registrations.callFailed(error) };
-    if (watched.onCompacted !== "relist") return this.#watches.watch(key, watched);
-    return new RelistingWatch(this.#relisted, key, watched);
-  }
-
-  cache(...given: Parameters<Quorate["cache"]>): Promise<Cache> {
-    return attempt(() => Cache.open(this, ...clientCalls.cache(...given)));
-  }
-
-  config<Of extends Schemas>(
-    ...given: [path: string, schemas: Of, options?: ConfigOptions]
-  ): Promise<Config<Of>> {
+  outcome(...args: Parameters<Quorate["outcome"]>): Promise<MutationOutcome> {
     return attempt(() => {
-      const [path, , taken] = clientCalls.config(...given);
-      return Config.open(this, path, { ...given[1] }, taken);
+      const [mutation, options] = clientCalls.outcome(...args);
+      return outcomeOf(mutation, this.#routes.session, this.#parts.unary, options);
     });
   }
 
-  get latest(): QuorateClient {
-    return this.histories.successor?.latest ?? this;
-  }
+  // Transactions and conditions
 
-  async #sessionRoutes(): Promise<CallRoutes> {
-    if (this.#sessions !== undefined) return this.#routes;
-    const quiet = { ...this.#options, onStateChange: () => undefined };
-    this.#registrar ??= SessionSuccession.open(this.#setup.connections, quiet, this.#ended.signal).then(
-      (sessions) => new QuorateClient(this.#setup, sessions),
-      (error: unknown) => {
-        this.#registrar = undefined;
-        throw error;
-      },
-    );
-    return (await this.#registrar).#routes;
-  }
-
-  /** The client for relisting. It reads without the session, because watches outlive sessions. */
-  get #relisted(): RelistedClient {
-    const kv = new KvClient(this.#unary);
-    return {
-      get: (path, options = {}) => kv.get(path, options),
-      list: (path, options = {}) => kv.list(path, options),
-      plainWatch: (path, options) => this.#watches.watch(path, options),
-      requestTimeoutMs: this.requestTimeoutMs,
-    };
-  }
-
-  history(...given: Parameters<Quorate["history"]>): AsyncGenerator<Version, void, undefined> {
-    return this.#reporting(readHistory(this.#unary, ...clientCalls.history(...given)));
-  }
-
-  async *#reporting<Item>(items: AsyncIterable<Item>): AsyncGenerator<Item, void, undefined> {
-    try {
-      yield* items;
-    } catch (error) {
-      this.#fail(error);
-    }
-  }
-
-  stat(...given: Parameters<Quorate["stat"]>): Promise<SubtreeStat> {
-    return attempt(() => subtreeStat(this.#unary, ...clientCalls.stat(...given)).catch(this.#fail));
-  }
-
-  walk(...given: Parameters<Quorate["walk"]>): Walk {
-    return walkSubtree(this, ...clientCalls.walk(...given));
-  }
-
-  outcome(...given: Parameters<Quorate["outcome"]>): Promise<MutationOutcome> {
+  transact<Result>(...args: [work: TransactionWork<Result>, options?: MutationOptions]): Promise<Result> {
     return attempt(() => {
-      const [mutation, taken] = clientCalls.outcome(...given);
-      return outcomeOf(mutation, this.#session, this.#unary, taken);
+      const [, options] = clientCalls.transact(...args);
+      this.#routes.checkFence("transact", options);
+      return transact(this.#routes, args[0], options);
     });
   }
 
-  async lease(...given: Parameters<Quorate["lease"]>): Promise<Lease> {
-    const [ttl, taken] = clientCalls.lease(...given);
-    this.#routes.checkFence("lease", taken);
-    const lease = await Lease.grant(this.#routes.runner, this.#routes.renewer, ttl, taken, (ended) =>
-      this.#leases.delete(ended),
-    );
-    if (this.#closed === undefined) this.#leases.add(lease);
-    else lease.end(new Closed("the client is closed"));
-    return lease;
+  ids(...args: Parameters<Quorate["ids"]>): IdAllocator {
+    return new IdAllocator(this.#routes, ...clientCalls.ids(...args));
   }
 
-  leases(...given: Parameters<Quorate["leases"]>): AsyncIterableIterator<LeaseInfo> {
-    return this.#reporting(allLeases(this.#unary, ...clientCalls.leases(...given)));
+  until(...args: Parameters<Quorate["until"]>): Promise<Entry | undefined> {
+    return attempt(() => {
+      const [path, , options] = clientCalls.until(...args);
+      return untilHolds(this.#routes.acrossSessions, path, args[1], options);
+    });
   }
 
-  leaseStatus(...given: Parameters<Quorate["leaseStatus"]>): Promise<LeaseStatus | undefined> {
-    return attempt(() => leaseStatus(this.#routes.runner, ...clientCalls.leaseStatus(...given)));
+  // Leases
+
+  async lease(...args: Parameters<Quorate["lease"]>): Promise<Lease> {
+    const [ttlMs, options] = clientCalls.lease(...args);
+    this.#routes.checkFence("lease", options);
+    return await this.#parts.leases.grant(ttlMs, options);
   }
 
-  leaseKeys(...given: Parameters<Quorate["leaseKeys"]>): AsyncIterableIterator<string> {
-    return leaseKeys(this.#routes.runner, ...clientCalls.leaseKeys(...given));
+  leases(...args: Parameters<Quorate["leases"]>): AsyncIterableIterator<LeaseInfo> {
+    return allLeases(this.#routes.unary, ...clientCalls.leases(...args));
+  }
+
+  leaseStatus(...args: Parameters<Quorate["leaseStatus"]>): Promise<LeaseStatus | undefined> {
+    return attempt(() => leaseStatus(this.#routes.runner, ...clientCalls.leaseStatus(...args)));
+  }
+
+  leaseKeys(...args: Parameters<Quorate["leaseKeys"]>): AsyncIterableIterator<string> {
+    return leaseKeys(this.#routes.runner, ...clientCalls.leaseKeys(...args));
   }
 
   grantLease(
-    ...given: Parameters<Quorate["grantLease"]>
+    ...args: Parameters<Quorate["grantLease"]>
   ): Promise<{ readonly id: number; readonly ttlMs: number }> {
-    return attempt(() => grantLease(this.#routes.runner, ...clientCalls.grantLease(...given)));
+    return attempt(() => grantLease(this.#routes.runner, ...clientCalls.grantLease(...args)));
   }
 
-  saveLeases(...given: Parameters<Quorate["saveLeases"]>): Promise<SavedLease[]> {
-    return attempt(() => saveLeases(this.#unary, ...clientCalls.saveLeases(...given)));
+  keepLeaseAlive(...args: Parameters<Quorate["keepLeaseAlive"]>): Promise<number> {
+    return attempt(() => this.#routes.keepLeaseAlive(...clientCalls.keepLeaseAlive(...args)));
   }
 
-  restoreLease(...given: Parameters<Quorate["restoreLease"]>): Promise<void> {
-    return attempt(() => restoreLease(this.#routes.runner, ...clientCalls.restoreLease(...given)));
+  revokeLease(...args: Parameters<Quorate["revokeLease"]>): Promise<void> {
+    return attempt(() => revokeLease(this.#routes.runner, ...clientCalls.revokeLease(...args)));
   }
 
-  keepLeaseAlive(...given: Parameters<Quorate["keepLeaseAlive"]>): Promise<number> {
-    return attempt(() => {
-      const [lease, { timeoutMs = this.#options.requestTimeoutMs, signal }] = clientCalls.keepLeaseAlive(
-        ...given,
-      );
-      return keepLeaseAlive(this.#routes.renewer, lease, {
-        timeoutMs,
-        signal,
-        hedgeDelayMs: bounds.silenceTimeoutMs,
-      }).catch(this.#fail);
-    });
+  saveLeases(...args: Parameters<Quorate["saveLeases"]>): Promise<SavedLease[]> {
+    return attempt(() => saveLeases(this.#parts.unary, ...clientCalls.saveLeases(...args)));
   }
 
-  revokeLease(...given: Parameters<Quorate["revokeLease"]>): Promise<void> {
-    return attempt(() => revokeLease(this.#routes.runner, ...clientCalls.revokeLease(...given)));
+  restoreLease(...args: Parameters<Quorate["restoreLease"]>): Promise<void> {
+    return attempt(() => restoreLease(this.#routes.runner, ...clientCalls.restoreLease(...args)));
   }
 
-  async everyCron(...given: Parameters<Quorate["everyCron"]>): Promise<void> {
-    const [key, pattern, , { timezone = "UTC", ...taken }] = clientCalls.everyCron(...given);
-    const schedule = new CronSchedule(pattern, timezone);
-    return everyCron(this.#routes, this, key, schedule, given[2], taken);
-  }
+  // Locks and semaphores
 
-  queue(...given: Parameters<Quorate["queue"]>): MessageQueue {
-    const taken = clientCalls.queue(...given);
-    return new MessageQueue(this, this.#routes, this.#cluster.clock, ...taken);
-  }
-
-  async register(...given: Parameters<Quorate["register"]>): Promise<Registration> {
-    return Registration.register(this.#registrations, ...clientCalls.register(...given));
-  }
-
-  discover(...given: Parameters<Quorate["discover"]>): Promise<DiscoveredService> {
-    return attempt(() => DiscoveredService.open(this, ...clientCalls.discover(...given)));
-  }
-
-  async lockDetached(...given: Parameters<Quorate["lockDetached"]>): Promise<DetachedLock> {
-    const [key, ttlMs, taken] = clientCalls.lockDetached(...given);
-    const lock = await this.#routes.toOwn("lockDetached", withWaitLimit(taken), (client, left) =>
-      Lock.acquire(client, key, left),
+  async lock(...args: Parameters<Quorate["lock"]>): Promise<Lock> {
+    const [key, options] = clientCalls.lock(...args);
+    return this.#routes.routeAcquire("lock", options, (session, remaining) =>
+      Lock.acquire(session, key, remaining),
     );
-    return this.#detach(lock, ttlMs, taken);
   }
 
-  async tryLockDetached(...given: Parameters<Quorate["tryLockDetached"]>): Promise<DetachedLock | undefined> {
-    const [key, ttlMs, taken] = clientCalls.tryLockDetached(...given);
-    const lock = await this.#routes.toOwn("tryLockDetached", withWaitLimit(taken), (client, left) =>
-      Lock.tryAcquire(client, key, left),
+  async tryLock(...args: Parameters<Quorate["tryLock"]>): Promise<Lock | undefined> {
+    const [key, options] = clientCalls.tryLock(...args);
+    return this.#routes.routeTryAcquire("tryLock", options, (session, remaining) =>
+      Lock.tryAcquire(session, key, remaining),
     );
-    return lock && this.#detach(lock, ttlMs, taken);
+  }
+
+  async withLock<Result>(
+    ...args: [key: string, work: OwnedWork<Lock, Result>, options?: WithLockOptions]
+  ): Promise<Result> {
+    const [key, , { holdMaxMs, ...options }] = clientCalls.withLock(...args);
+    const lock = await this.#routes.routeAcquire("withLock", withWaitLimit(options), (session, remaining) =>
+      Lock.acquire(session, key, remaining),
+    );
+    return runOnce(lock, args[1], { signal: options.signal, holdMaxMs });
+  }
+
+  async runWhileLocked<Result>(
+    ...args: [key: string, work: OwnedWork<Lock, Result>, options?: RunLockedOptions]
+  ): Promise<Result | undefined> {
+    const [key, , options] = clientCalls.runWhileLocked(...args);
+    return runWhileLocked(this.#routes, key, args[1], options);
+  }
+
+  async readLock(...args: Parameters<Quorate["readLock"]>): Promise<Lock> {
+    const [key, options] = clientCalls.readLock(...args);
+    return this.#routes.routeAcquire("readLock", options, (session, remaining) =>
+      acquireReadLock(session, key, remaining),
+    );
+  }
+
+  async writeLock(...args: Parameters<Quorate["writeLock"]>): Promise<Lock> {
+    const [key, options] = clientCalls.writeLock(...args);
+    return this.#routes.routeAcquire("writeLock", options, (session, remaining) =>
+      acquireWriteLock(session, key, remaining),
+    );
+  }
+
+  async lockAll(...args: Parameters<Quorate["lockAll"]>): Promise<MultiLock> {
+    const [keys, options] = clientCalls.lockAll(...args);
+    return this.#routes.routeAcquire("lockAll", options, (session, remaining) =>
+      MultiLock.acquire(session, keys, remaining),
+    );
+  }
+
+  async semaphore(...args: Parameters<Quorate["semaphore"]>): Promise<Permit> {
+    const [key, permits, options] = clientCalls.semaphore(...args);
+    return this.#routes.routeAcquire("semaphore", options, (session, remaining) =>
+      Permit.acquire(session, key, permits, remaining),
+    );
+  }
+
+  async trySemaphore(...args: Parameters<Quorate["trySemaphore"]>): Promise<Permit | undefined> {
+    const [key, permits, options] = clientCalls.trySemaphore(...args);
+    return this.#routes.routeTryAcquire("trySemaphore", options, (session, remaining) =>
+      Permit.tryAcquire(session, key, permits, remaining),
+    );
+  }
+
+  lockManager(...args: Parameters<Quorate["lockManager"]>): LockManager {
+    const [directory] = clientCalls.lockManager(...args);
+    const routeAcquire = this.#routes.routeAcquire.bind(this.#routes);
+    const walk = (path: string): Walk => walkSubtree(this, path, { keysOnly: true });
+    return new LockManager({ requestTimeoutMs: this.requestTimeoutMs, routeAcquire, walk }, directory);
+  }
+
+  who(...args: Parameters<Quorate["who"]>): Promise<LockContenders> {
+    return attempt(() => who(this.#routes.contenderReader, ...clientCalls.who(...args)));
+  }
+
+  requestRelease(...args: Parameters<Quorate["requestRelease"]>): Promise<boolean> {
+    return attempt(() => requestRelease(this, ...clientCalls.requestRelease(...args)));
+  }
+
+  fenced(...args: Parameters<Quorate["fenced"]>): FencedWrites {
+    return new FencedWrites(this, ...clientCalls.fenced(...args));
+  }
+
+  // Detached locks, which a session acquires and then hands over to a lease
+
+  async lockDetached(...args: Parameters<Quorate["lockDetached"]>): Promise<DetachedLock> {
+    const [key, ttlMs, options] = clientCalls.lockDetached(...args);
+    const lock = await this.#routes.routeAcquire(
+      "lockDetached",
+      withWaitLimit(options),
+      (session, remaining) => Lock.acquire(session, key, remaining),
+    );
+    return this.#detach(lock, ttlMs, options);
+  }
+
+  async tryLockDetached(...args: Parameters<Quorate["tryLockDetached"]>): Promise<DetachedLock | undefined> {
+    const [key, ttlMs, options] = clientCalls.tryLockDetached(...args);
+    const lock = await this.#routes.routeTryAcquire(
+      "tryLockDetached",
+      withWaitLimit(options),
+      (session, remaining) => Lock.tryAcquire(session, key, remaining),
+    );
+    return lock && this.#detach(lock, ttlMs, options);
   }
 
   #detach(lock: Lock, ttlMs: number, options: DetachedLockOptions): Promise<DetachedLock> {
-    const revoke = (lease: number): Promise<void> => revokeLease(this.#unary, lease, {});
-    return detachLock(this, lock, ttlMs, options, { revoke, closed: this.#ended.signal });
+    const { unary, closed } = this.#parts;
+    // If the hand-over fails, the new lease is revoked without the session, which may have ended.
+    const revoke = (lease: number): Promise<void> => revokeLease(unary, lease, {});
+    return detachLock(this, lock, ttlMs, options, { revoke, closed });
   }
 
-  renewLock(...given: Parameters<Quorate["renewLock"]>): Promise<number> {
-    return attempt(() => renewLock(this, ...clientCalls.renewLock(...given)));
+  renewLock(...args: Parameters<Quorate["renewLock"]>): Promise<number> {
+    return attempt(() => renewLock(this, ...clientCalls.renewLock(...args)));
   }
 
-  releaseLock(...given: Parameters<Quorate["releaseLock"]>): Promise<boolean> {
-    return attempt(() => releaseLock(this, ...clientCalls.releaseLock(...given)));
+  releaseLock(...args: Parameters<Quorate["releaseLock"]>): Promise<boolean> {
+    return attempt(() => releaseLock(this, ...clientCalls.releaseLock(...args)));
   }
 
-  requestRelease(...given: Parameters<Quorate["requestRelease"]>): Promise<boolean> {
-    return attempt(() => requestRelease(this, ...clientCalls.requestRelease(...given)));
+  // Elections
+
+  async campaign(...args: Parameters<Quorate["campaign"]>): Promise<Leadership> {
+    const [key, candidate, options] = clientCalls.campaign(...args);
+    return this.#routes.routeAcquire("campaign", options, (session, remaining) =>
+      Leadership.campaign(session, key, candidate, remaining),
+    );
   }
 
-  who(...given: Parameters<Quorate["who"]>): Promise<LockContenders> {
-    return attempt(() => who(this.#reader, ...clientCalls.who(...given)));
+  async runWhileLeading<Result>(
+    ...args: [key: string, name: string, work: OwnedWork<Leadership, Result>, options?: RunOptions]
+  ): Promise<Result | undefined> {
+    const [key, name, , options] = clientCalls.runWhileLeading(...args);
+    return runWhileLeading(this.#routes, key, name, args[2], options);
   }
 
-  lockManager(...given: Parameters<Quorate["lockManager"]>): LockManager {
-    const [directory] = clientCalls.lockManager(...given);
-    const toOwn = this.#routes.toOwn.bind(this.#routes);
-    const walk = (path: string): Walk => walkSubtree(this, path, { keysOnly: true });
-    return new LockManager({ requestTimeoutMs: this.requestTimeoutMs, toOwn, walk }, directory);
+  leader(...args: Parameters<Quorate["leader"]>): Promise<Leader | undefined> {
+    return attempt(() => leaderOf(this, ...clientCalls.leader(...args)));
   }
 
-  fenced(...given: Parameters<Quorate["fenced"]>): FencedWrites {
-    return new FencedWrites(this, ...clientCalls.fenced(...given));
+  observe(...args: Parameters<Quorate["observe"]>): AsyncGenerator<Leader | undefined, void, undefined> {
+    return observeLeader(this.#routes.acrossSessions, ...clientCalls.observe(...args));
   }
 
-  leader(...given: Parameters<Quorate["leader"]>): Promise<Leader | undefined> {
-    return attempt(() => leaderOf(this, ...clientCalls.leader(...given)));
+  // Sharing work
+
+  async barrier(...args: Parameters<Quorate["barrier"]>): Promise<Barrier> {
+    const [key, parties, options] = clientCalls.barrier(...args);
+    return this.#routes.routeAcquire("barrier", options, (session, remaining) =>
+      Barrier.enter(session, this.#follower, key, parties, remaining),
+    );
   }
 
-  observe(...given: Parameters<Quorate["observe"]>): AsyncGenerator<Leader | undefined, void, undefined> {
-    return observeLeader(this.#routes.lasting, ...clientCalls.observe(...given));
+  async partitions(...args: Parameters<Quorate["partitions"]>): Promise<PartitionWorker> {
+    const [root, count, , options] = clientCalls.partitions(...args);
+    return PartitionWorker.join(this.#follower, this.#routes, root, count, args[2], options);
   }
 
-  status(...given: Parameters<Quorate["status"]>): Promise<NodeStatus> {
-    return attempt(() => this.#cluster.status(...clientCalls.status(...given)));
+  queue(...args: Parameters<Quorate["queue"]>): MessageQueue {
+    return new MessageQueue(this, this.#routes, this.#cluster.clock, ...clientCalls.queue(...args));
   }
 
-  report(...given: Parameters<Quorate["report"]>): ReturnType<Quorate["report"]> {
-    return attempt(() => this.#cluster.report(...clientCalls.report(...given)));
+  async everyCron(...args: Parameters<Quorate["everyCron"]>): Promise<void> {
+    const [key, pattern, , { timezone = "UTC", ...options }] = clientCalls.everyCron(...args);
+    const schedule = new CronSchedule(pattern, timezone);
+    return everyCron(this.#routes, this, key, schedule, args[2], options);
   }
 
-  logLevel(...given: Parameters<Quorate["logLevel"]>): ReturnType<Quorate["logLevel"]> {
-    return attempt(() => this.#cluster.logLevel(...clientCalls.logLevel(...given)));
+  // Caches, configuration and discovery, which continue in a rebuilt cluster
+
+  cache(...args: Parameters<Quorate["cache"]>): Promise<Cache> {
+    return attempt(() => Cache.open(this.#follower, ...clientCalls.cache(...args)));
   }
 
-  timeline(...given: Parameters<Quorate["timeline"]>): ReturnType<Quorate["timeline"]> {
-    return attempt(() => this.#cluster.timeline(...clientCalls.timeline(...given)));
+  config<Of extends Schemas>(
+    ...args: [path: string, schemas: Of, options?: ConfigOptions]
+  ): Promise<Config<Of>> {
+    return attempt(() => {
+      const [path, , options] = clientCalls.config(...args);
+      const client = { source: this.#follower, writer: this, boundary: this.#parts.boundary };
+      return Config.open(client, path, { ...args[1] }, options);
+    });
   }
 
-  members(...given: Parameters<Quorate["members"]>): Promise<Member[]> {
-    return attempt(() => this.#cluster.members(...clientCalls.members(...given)));
+  discover(...args: Parameters<Quorate["discover"]>): Promise<DiscoveredService> {
+    return attempt(() => DiscoveredService.open(this.#follower, ...clientCalls.discover(...args)));
   }
 
-  addMember(...given: Parameters<Quorate["addMember"]>): Promise<Member> {
-    return attempt(() => this.#cluster.addMember(...clientCalls.addMember(...given)));
+  async register(...args: Parameters<Quorate["register"]>): Promise<Registration> {
+    return Registration.register(this.#follower.registrations, ...clientCalls.register(...args));
   }
 
-  promoteMember(...given: Parameters<Quorate["promoteMember"]>): Promise<Member> {
-    return attempt(() => this.#cluster.promoteMember(...clientCalls.promoteMember(...given)));
+  // Operating the cluster
+
+  status(...args: Parameters<Quorate["status"]>): Promise<NodeStatus> {
+    return attempt(() => this.#cluster.status(...clientCalls.status(...args)));
   }
 
-  updateMember(...given: Parameters<Quorate["updateMember"]>): Promise<Member> {
-    return attempt(() => this.#cluster.updateMember(...clientCalls.updateMember(...given)));
+  report(...args: Parameters<Quorate["report"]>): ReturnType<Quorate["report"]> {
+    return attempt(() => this.#cluster.report(...clientCalls.report(...args)));
   }
 
-  replaceMember(...given: Parameters<Quorate["replaceMember"]>): Promise<Member> {
-    return attempt(() => this.#cluster.replaceMember(...clientCalls.replaceMember(...given)));
+  logLevel(...args: Parameters<Quorate["logLevel"]>): ReturnType<Quorate["logLevel"]> {
+    return attempt(() => this.#cluster.logLevel(...clientCalls.logLevel(...args)));
   }
 
-  removeMember(...given: Parameters<Quorate["removeMember"]>): Promise<void> {
-    return attempt(() => this.#cluster.removeMember(...clientCalls.removeMember(...given)));
+  timeline(...args: Parameters<Quorate["timeline"]>): ReturnType<Quorate["timeline"]> {
+    return attempt(() => this.#cluster.timeline(...clientCalls.timeline(...args)));
   }
 
-  transferLeadership(...given: Parameters<Quorate["transferLeadership"]>): Promise<Member> {
-    return attempt(() => this.#cluster.transferLeadership(...clientCalls.transferLeadership(...given)));
+  members(...args: Parameters<Quorate["members"]>): Promise<Member[]> {
+    return attempt(() => this.#cluster.members(...clientCalls.members(...args)));
   }
 
-  importBatch(...given: Parameters<Quorate["importBatch"]>): Promise<number> {
-    return attempt(() => this.#cluster.importBatch(...clientCalls.importBatch(...given)));
+  addMember(...args: Parameters<Quorate["addMember"]>): Promise<Member> {
+    return attempt(() => this.#cluster.addMember(...clientCalls.addMember(...args)));
   }
 
-  saveSnapshot(...given: Parameters<Quorate["saveSnapshot"]>): ReturnType<Quorate["saveSnapshot"]> {
-    return this.#cluster.saveSnapshot(...clientCalls.saveSnapshot(...given));
+  promoteMember(...args: Parameters<Quorate["promoteMember"]>): Promise<Member> {
+    return attempt(() => this.#cluster.promoteMember(...clientCalls.promoteMember(...args)));
   }
 
-  raiseRevision(...given: Parameters<Quorate["raiseRevision"]>): Promise<number> {
-    return attempt(() => this.#cluster.raiseRevision(...clientCalls.raiseRevision(...given)));
+  updateMember(...args: Parameters<Quorate["updateMember"]>): Promise<Member> {
+    return attempt(() => this.#cluster.updateMember(...clientCalls.updateMember(...args)));
   }
+
+  replaceMember(...args: Parameters<Quorate["replaceMember"]>): Promise<Member> {
+    return attempt(() => this.#cluster.replaceMember(...clientCalls.replaceMember(...args)));
+  }
+
+  removeMember(...args: Parameters<Quorate["removeMember"]>): Promise<void> {
+    return attempt(() => this.#cluster.removeMember(...clientCalls.removeMember(...args)));
+  }
+
+  transferLeadership(...args: Parameters<Quorate["transferLeadership"]>): Promise<Member> {
+    return attempt(() => this.#cluster.transferLeadership(...clientCalls.transferLeadership(...args)));
+  }
+
+  importBatch(...args: Parameters<Quorate["importBatch"]>): Promise<number> {
+    return attempt(() => this.#cluster.importBatch(...clientCalls.importBatch(...args)));
+  }
+
+  saveSnapshot(...args: Parameters<Quorate["saveSnapshot"]>): ReturnType<Quorate["saveSnapshot"]> {
+    return this.#cluster.saveSnapshot(...clientCalls.saveSnapshot(...args));
+  }
+
+  raiseRevision(...args: Parameters<Quorate["raiseRevision"]>): Promise<number> {
+    return attempt(() => this.#cluster.raiseRevision(...clientCalls.raiseRevision(...args)));
+  }
+
+  // Closing
 
   close(): Promise<void> {
-    this.#closed ??= this.#close();
-    return this.#closed;
-  }
-
-  async #close(): Promise<void> {
-    const reason = new Closed("the client was closed");
-    this.#ended.abort(reason);
-    this.#watches.close(reason);
-    for (const lease of [...this.#leases]) lease.end(reason);
-    if (this.#sessions !== undefined) await this.#sessions.close();
-    this.#keepAlives.close();
-    this.#unary.close();
-    const historiesClosed = this.histories.close();
-    // The registrar's session needs the connections to end.
-    if (this.#registrar !== undefined) await (await this.#registrar.catch(() => undefined))?.close();
-    this.#setup.connections.close();
-    await historiesClosed;
+    return this.#parts.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

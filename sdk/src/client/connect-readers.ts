@@ -75,17 +75,17 @@ function tlsResult(value: unknown): TlsOptions {
 const tokenSource: Reader<string | (() => string | Promise<string>)> = (given) => {
   if (typeof given !== "function") return token(given);
   const give = callable<() => unknown>(given);
-  const taken = (value: unknown): string => (value === "" ? value : token(value));
+  const validated = (value: unknown): string => (value === "" ? value : token(value));
   return () => {
     let value: unknown;
     try {
       value = give();
-      if (typeof value === "string") return taken(value);
+      if (typeof value === "string") return validated(value);
     } catch (error) {
       value = Promise.reject(error);
     }
     return Promise.resolve(value)
-      .then(taken)
+      .then(validated)
       .catch((cause: unknown) => {
         if (cause instanceof QuorateError) throw cause;
         throw new Unavailable(`options.token: ${cause instanceof Error ? cause.message : cause}`, { cause });

@@ -7,10 +7,11 @@ import { HistoryBinding } from "../endpoints/history-binding.js";
 import { TlsSource } from "../endpoints/tls-source.js";
 import { withCallers } from "../errors/callers.js";
 import { type ConnectOptions, resolveOptions } from "../options/options.js";
+import { CredentialCheck } from "../rebuilt-cluster/credential-check.js";
 import { SessionSuccession } from "../session/session-succession.js";
 import { connectCall } from "./arguments.js";
-import { type ClientSetup, QuorateClient } from "./client.js";
-import { CredentialCheck } from "./credential-check.js";
+import { QuorateClient } from "./client.js";
+import { ClientParts, type ClientSetup } from "./client-parts.js";
 import type { Quorate } from "./quorate.js";
 
 /**
@@ -26,39 +27,48 @@ export async function connect(
   endpoints: string | readonly string[],
   options?: ConnectOptions,
 ): Promise<Quorate> {
-  const [given, taken] = connectCall(endpoints, options);
-  const setup = setUp(given, taken, taken.tls ? new TlsSource(taken.tls) : undefined);
-  const sessions =
-    taken.session === false
-      ? undefined
-      : await SessionSuccession.open(setup.connections, setup.options, taken.signal).catch(
-          (error: unknown) => {
-            setup.connections.close();
-            throw withCallers(error);
-          },
-        );
-  return new QuorateClient(setup, sessions);
+  const [validEndpoints, validOptions] = connectCall(endpoints, options);
+  const tls = validOptions.tls ? new TlsSource(validOptions.tls) : undefined;
+  const setup = setUp(validEndpoints, validOptions, tls);
+  const sessions = validOptions.session === false ? undefined : await openSession(setup, validOptions.signal);
+  return new QuorateClient(new ClientParts(setup, sessions));
 }
 
-function setUp(given: readonly string[], taken: ConnectOptions, tls: TlsSource | undefined): ClientSetup {
-  const resolved = resolveOptions(taken);
-  const history = new HistoryBinding(taken.history);
-  const tokens = tokensOf(taken, (user, password, last) =>
+async function openSession(
+  { connections, options }: ClientSetup,
+  signal: AbortSignal | undefined,
+): Promise<SessionSuccession> {
+  try {
+    return await SessionSuccession.open(connections, options, signal);
+  } catch (error) {
+    connections.close();
+    throw withCallers(error);
+  }
+}
+
+function setUp(
+  endpoints: readonly string[],
+  options: ConnectOptions,
+  tls: TlsSource | undefined,
+): ClientSetup {
+  const resolved = resolveOptions(options);
+  const history = new HistoryBinding(options.history);
+  const tokens = tokensOf(options, (user, password, last) =>
     fetchToken(connections, resolved, user, password, last),
   );
   const security = channelSecurity(tls, tokens);
-  const pool = new EndpointPool(given, Math.random, resolved.followLeader, history, security);
+  const pool = new EndpointPool(endpoints, Math.random, resolved.followLeader, history, security);
   const connections: Connections = new Connections(pool);
-  const { busyForMs = 0 } = taken;
+  const { busyForMs = 0 } = options;
   const busy = busyForMs === 0 ? undefined : { busyForMs, tls, tokens };
-  const mayHaveCertificate = typeof taken.tls === "function" || Object(taken.tls).cert !== undefined;
+  const mayHaveCertificate = typeof options.tls === "function" || Object(options.tls).cert !== undefined;
   return {
     connections,
     options: { ...resolved, busy },
-    isPinned: taken.history !== undefined,
+    isPinned: options.history !== undefined,
     credentials:
       tokens !== undefined || mayHaveCertificate ? new CredentialCheck(tokens !== undefined) : undefined,
-    unbound: () => setUp(pool.endpoints, { ...taken, history: undefined }, tls),
+    unbound: () => setUp(pool.endpoints, { ...options, history: undefined }, tls),
   };
 }
 

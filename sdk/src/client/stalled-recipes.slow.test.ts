@@ -134,3 +134,16 @@ describe("a recipe that begins in an outage", () => {
     await lasting.return();
   });
 });
+
+it.for([
+  ["history", (client, options) => client.history("/a", options)],
+  ["leases", (client, options) => client.leases(options)],
+])("leaving %s during an outage ends its pending read", async ([, iterate]) => {
+  const node = await startNode();
+  const client = await open(node, { session: false });
+  node.stop();
+  const items = iterate(client, { timeoutMs: 3_600_000 });
+  const pending = items.next();
+  await items.return();
+  expect((await pending).done).toBe(true);
+});

@@ -56,11 +56,11 @@ export class QuorateProvider implements Provider {
   #following = new AbortController();
   #snapshot: string;
 
-  constructor(...given: [quorate: Pick<Quorate, "config">, path: string, options?: FallbackOptions]) {
-    const [quorate, path, taken] = providerCall(...given);
+  constructor(...args: [quorate: Pick<Quorate, "config">, path: string, options?: FallbackOptions]) {
+    const [quorate, path, options] = providerCall(...args);
     this.#quorate = quorate;
     this.#path = path;
-    this.#snapshot = taken.fallback ?? "";
+    this.#snapshot = options.fallback ?? "";
   }
 
   /** The current flags as text, to save for a later `fallback`; "" until there are any. */

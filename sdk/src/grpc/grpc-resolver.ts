@@ -117,9 +117,9 @@ const registerCall = call(
  * const orders = new Client("quorate:///orders", credentials.createInsecure());
  */
 export function registerResolver(
-  ...given: [grpc: GrpcExperimental, quorate: Discoverer, options?: ResolverOptions]
+  ...args: [grpc: GrpcExperimental, quorate: Discoverer, options?: ResolverOptions]
 ): void {
-  const [grpc, quorate, { root = "/services", keepLastMs = 0 }] = registerCall(...given);
+  const [grpc, quorate, { root = "/services", keepLastMs = 0 }] = registerCall(...args);
   const parent = root.replace(/\/+$/, "");
   grpc.registerResolver(
     "quorate",

@@ -22,8 +22,8 @@ type NumberAttribute = Exclude<CompareTarget["attribute"], "value">;
 function numberCompare(attribute: NumberAttribute, path: string, recursive: boolean): NumberCompare {
   const related =
     (relation: Relation, { number: take }: (typeof relationCalls)["equals"]) =>
-    (...given: [number: number]): TxnCompare => {
-      const [taken] = take(...given);
+    (...args: [number: number]): TxnCompare => {
+      const [taken] = take(...args);
       return { path, recursive, relation, target: { attribute, number: taken } };
     };
   return {
@@ -37,8 +37,8 @@ function numberCompare(attribute: NumberAttribute, path: string, recursive: bool
 function valueCompare(path: string, recursive: boolean): ValueCompare {
   const related =
     (relation: Relation, { value: take }: (typeof relationCalls)["equals"]) =>
-    (...given: [value: string | Uint8Array]): TxnCompare => {
-      const [bytes] = take(...given);
+    (...args: [value: string | Uint8Array]): TxnCompare => {
+      const [bytes] = take(...args);
       return { path, recursive, relation, target: { attribute: "value", bytes } };
     };
   return {
@@ -50,8 +50,8 @@ function valueCompare(path: string, recursive: boolean): ValueCompare {
 }
 
 function numberComparer(attribute: NumberAttribute) {
-  return (...given: [path: string, options?: CompareOptions]): NumberCompare => {
-    const [key, { recursive = false }] = compareCalls[attribute](...given);
+  return (...args: [path: string, options?: CompareOptions]): NumberCompare => {
+    const [key, { recursive = false }] = compareCalls[attribute](...args);
     return numberCompare(attribute, key, recursive);
   };
 }
@@ -62,8 +62,8 @@ function numberComparer(attribute: NumberAttribute) {
  */
 export const compare = {
   /** The value of a key. */
-  value: (...given: [path: string, options?: CompareOptions]): ValueCompare => {
-    const [key, { recursive = false }] = compareCalls.value(...given);
+  value: (...args: [path: string, options?: CompareOptions]): ValueCompare => {
+    const [key, { recursive = false }] = compareCalls.value(...args);
     return valueCompare(key, recursive);
   },
   /** The version of a key: 1 when it is created, incremented by each change; 0 if it does not exist. */
@@ -75,13 +75,13 @@ export const compare = {
   /** The lease that a key is attached to; 0 for none. */
   lease: numberComparer("lease"),
   /** True if the key exists or, with `recursive`, if it or any key below it does. */
-  exists: (...given: [path: string, options?: CompareOptions]): TxnCompare => {
-    const [key, { recursive = false }] = compareCalls.exists(...given);
+  exists: (...args: [path: string, options?: CompareOptions]): TxnCompare => {
+    const [key, { recursive = false }] = compareCalls.exists(...args);
     return numberCompare("version", key, recursive).notEquals(0);
   },
   /** True if the key does not exist and, with `recursive`, no key below it does either. */
-  missing: (...given: [path: string, options?: CompareOptions]): TxnCompare => {
-    const [key, { recursive = false }] = compareCalls.missing(...given);
+  missing: (...args: [path: string, options?: CompareOptions]): TxnCompare => {
+    const [key, { recursive = false }] = compareCalls.missing(...args);
     return numberCompare("version", key, recursive).equals(0);
   },
 };

@@ -1,6 +1,6 @@
 import { EventKind, grpcServiceDefinition, type HistoryResponse, KVService } from "@quorate/proto";
 import { bounds } from "../bounds.js";
-import type { UnaryRunner } from "../calls/unary-runner.js";
+import type { UnaryCalls } from "../calls/unary-runner.js";
 import { Compacted, Internal } from "../errors/quorate-error.js";
 import type { CallOptions } from "../process/call-options.js";
 import { interruptible } from "../process/interruptible-generator.js";
@@ -29,7 +29,7 @@ export type Version =
 
 /** Reads the changes of a key, oldest first, fetching each page only when it is needed. */
 export function readHistory(
-  unary: UnaryRunner,
+  unary: UnaryCalls,
   path: string,
   options: HistoryOptions,
 ): AsyncGenerator<Version, void, undefined> {
@@ -37,7 +37,7 @@ export function readHistory(
 }
 
 async function* versions(
-  unary: UnaryRunner,
+  unary: UnaryCalls,
   path: string,
   options: HistoryOptions,
 ): AsyncGenerator<Version, void, undefined> {
@@ -56,7 +56,7 @@ async function* versions(
 }
 
 async function readPage(
-  unary: UnaryRunner,
+  unary: UnaryCalls,
   path: string,
   fromRevision: bigint,
   toRevision: bigint,

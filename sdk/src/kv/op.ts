@@ -8,28 +8,28 @@ import { putOperation, type TxnListOptions, type TxnOp, type TxnSpec } from "./t
  */
 export const op = {
   /** Reads a key. */
-  get: (...given: [path: string, options?: { readonly revision?: number | undefined }]): TxnOp => {
-    const [key, { revision = 0 }] = opCalls.get(...given);
+  get: (...args: [path: string, options?: { readonly revision?: number | undefined }]): TxnOp => {
+    const [key, { revision = 0 }] = opCalls.get(...args);
     return { kind: "get", path: key, revision };
   },
   /** Reads the children of a path or, with `recursive`, everything below it. */
-  list: (...given: [path: string, options?: TxnListOptions]): TxnOp => {
-    const [key, listed] = opCalls.list(...given);
+  list: (...args: [path: string, options?: TxnListOptions]): TxnOp => {
+    const [key, listed] = opCalls.list(...args);
     return { kind: "list", path: key, options: listed };
   },
   /** Writes a key. */
-  put: (...given: [path: string, value: string | Uint8Array, options?: PutFields]): TxnOp => {
-    const [key, content, fields] = opCalls.put(...given);
+  put: (...args: [path: string, value: string | Uint8Array, options?: PutFields]): TxnOp => {
+    const [key, content, fields] = opCalls.put(...args);
     return putOperation(key, content, fields);
   },
   /** Deletes a key or, with `recursive`, it and everything below it. */
-  delete: (...given: [path: string, options?: DeleteFields]): TxnOp => {
-    const [key, fields] = opCalls.delete(...given);
+  delete: (...args: [path: string, options?: DeleteFields]): TxnOp => {
+    const [key, fields] = opCalls.delete(...args);
     return { kind: "delete", path: key, options: fields };
   },
   /** A nested transaction. Its compares are evaluated before anything is applied. */
-  txn: (...given: [spec: TxnSpec]): TxnOp => {
-    const [branches] = opCalls.txn(...given);
+  txn: (...args: [spec: TxnSpec]): TxnOp => {
+    const [branches] = opCalls.txn(...args);
     return { kind: "txn", spec: branches };
   },
 };

@@ -152,8 +152,8 @@ const specAndOptions = call("txn", argument("spec", txnSpec), options(mutationOp
 
 /** The options of `txn` may be given in its spec or as a second argument, which takes precedence. */
 export const txnCall: Call<[spec: TxnBranches, options: MutationOptions]> = Object.assign(
-  (...given: readonly unknown[]): [TxnBranches, MutationOptions] => {
-    const [{ compares, then, otherwise, ...inside }, behind] = specAndOptions(...given);
+  (...args: readonly unknown[]): [TxnBranches, MutationOptions] => {
+    const [{ compares, then, otherwise, ...inside }, behind] = specAndOptions(...args);
     const taken = { ...inside, ...behind };
     // An undefined fence in the second argument must not override the spec's fence.
     if (inside.fence !== undefined) taken.fence = behind.fence ?? inside.fence;

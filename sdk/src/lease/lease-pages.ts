@@ -6,7 +6,7 @@ import {
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { type OperationRunner, unexpectedResponse } from "../calls/operation.js";
-import type { UnaryRunner } from "../calls/unary-runner.js";
+import type { UnaryCalls } from "../calls/unary-runner.js";
 import { exactLeaseId, type LeaseId } from "../kv/lease-id.js";
 import { int64, wirePath } from "../kv/request.js";
 import type { CallOptions } from "../process/call-options.js";
@@ -18,13 +18,13 @@ const { leases: method } = grpcServiceDefinition(LeaseService);
 
 /** Iterates over all leases, fetching one page at a time. */
 export function allLeases(
-  unary: UnaryRunner,
+  unary: UnaryCalls,
   options: CallOptions,
 ): AsyncGenerator<LeaseInfo, void, undefined> {
   return interruptible((signal) => leases(unary, { ...options, signal }), options.signal);
 }
 
-async function* leases(unary: UnaryRunner, options: CallOptions): AsyncGenerator<LeaseInfo, void, undefined> {
+async function* leases(unary: UnaryCalls, options: CallOptions): AsyncGenerator<LeaseInfo, void, undefined> {
   for await (const { leaseId: id, leaseAlias, grantedTtlMs, session, keyCount, client } of listed(
     unary,
     false,
@@ -52,7 +52,7 @@ function idFields(id: bigint, alias: bigint | undefined): Pick<LeaseInfo, "id" |
 }
 
 /** Returns all leases except sessions, with their remaining TTLs. */
-export async function saveLeases(unary: UnaryRunner, options: CallOptions): Promise<SavedLease[]> {
+export async function saveLeases(unary: UnaryCalls, options: CallOptions): Promise<SavedLease[]> {
   const saved: SavedLease[] = [];
   for await (const { leaseId: id, grantedTtlMs, remainingMs, session, user, shared } of listed(
     unary,
@@ -71,7 +71,7 @@ export async function saveLeases(unary: UnaryRunner, options: CallOptions): Prom
 }
 
 async function* listed(
-  unary: UnaryRunner,
+  unary: UnaryCalls,
   remaining: boolean,
   options: CallOptions,
 ): AsyncGenerator<LeaseMessage> {

@@ -101,10 +101,10 @@ export class Lease extends Handle implements AsyncDisposable {
    * OutcomeUnknown the client stops renewing it and aborts `signal`, so the lease expires within about one
    * TTL. It is safe to call `revoke` again.
    */
-  async revoke(...given: [options?: MutationOptions]): Promise<void> {
-    const [taken] = leaseCalls.revoke(...given);
+  async revoke(...args: [options?: MutationOptions]): Promise<void> {
+    const [options] = leaseCalls.revoke(...args);
     try {
-      await revokeLease(this.#runner, this.id, taken);
+      await revokeLease(this.#runner, this.id, options);
     } catch (error) {
       if (!(error instanceof LeaseNotFound)) {
         if (!revokeHadNoEffect(error)) this.end(new LeaseNotFound(`lease ${this.id} may have been revoked`));

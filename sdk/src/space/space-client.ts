@@ -1,5 +1,5 @@
 import { grpcServiceDefinition, type Quota as QuotaMessage, SpaceService } from "@quorate/proto";
-import type { UnaryRunner } from "../calls/unary-runner.js";
+import type { UnaryCalls, UnaryRunner } from "../calls/unary-runner.js";
 import type { MutationOptions } from "../kv/options.js";
 import { fenceOf, int64, wirePath } from "../kv/request.js";
 import type { CallOptions } from "../process/call-options.js";
@@ -16,8 +16,8 @@ export class SpaceClient implements Quotas {
     this.#unary = unary;
   }
 
-  async set(...given: Parameters<Quotas["set"]>): Promise<Quota | undefined> {
-    return this.#set(...quotaCalls.set(...given));
+  async set(...args: Parameters<Quotas["set"]>): Promise<Quota | undefined> {
+    return this.#set(...quotaCalls.set(...args));
   }
 
   async #set(path: string, limits: QuotaLimits, options: MutationOptions): Promise<Quota | undefined> {
@@ -39,8 +39,8 @@ export class SpaceClient implements Quotas {
     return quotaOf(quota);
   }
 
-  async get(...given: Parameters<Quotas["get"]>): Promise<Quota | undefined> {
-    const [subtree, taken] = quotaCalls.get(...given);
+  async get(...args: Parameters<Quotas["get"]>): Promise<Quota | undefined> {
+    const [subtree, options] = quotaCalls.get(...args);
     const { quota } = await this.#unary.call(
       {
         method: service.getQuota,
@@ -48,13 +48,13 @@ export class SpaceClient implements Quotas {
         mutation: false,
         needsQuorum: true,
       },
-      taken,
+      options,
     );
     return quotaOf(quota);
   }
 
-  async list(...given: Parameters<Quotas["list"]>): Promise<Quota[]> {
-    const [taken] = quotaCalls.list(...given);
+  async list(...args: Parameters<Quotas["list"]>): Promise<Quota[]> {
+    const [options] = quotaCalls.list(...args);
     const { quotas } = await this.#unary.call(
       {
         method: service.listQuotas,
@@ -62,20 +62,20 @@ export class SpaceClient implements Quotas {
         mutation: false,
         needsQuorum: true,
       },
-      taken,
+      options,
     );
     return quotas.map(toQuota);
   }
 
-  async delete(...given: Parameters<Quotas["delete"]>): Promise<void> {
-    const [subtree, taken] = quotaCalls.delete(...given);
-    await this.#set(subtree, {}, taken);
+  async delete(...args: Parameters<Quotas["delete"]>): Promise<void> {
+    const [subtree, options] = quotaCalls.delete(...args);
+    await this.#set(subtree, {}, options);
   }
 }
 
 /** Counts the keys and bytes in a subtree. */
 export async function subtreeStat(
-  unary: UnaryRunner,
+  unary: UnaryCalls,
   path: string,
   options: CallOptions,
 ): Promise<SubtreeStat> {

@@ -24,7 +24,6 @@ const ignored = [
   /^QuorateProvider\.events$/,
   /^fenceGate\.transaction\(callback\)/,
   // Members that only other parts of the SDK use.
-  /^QuorateClient\.(?:routes|histories|readers)$/,
   /^(?:CacheIndex\.take|Held\.giveUp|Lease\.end|Transaction\.(?:end|spec))$/,
   /^Watcher\.(?:tryRestart|created?|end|events|initial|progress|served|setHistory|turn|unserved)$/,
 ];

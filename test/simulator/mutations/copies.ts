@@ -53,8 +53,8 @@ export const copyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/config/config.ts",
-        find: "if (stored.revision > ifRevision) {",
-        replace: "if (stored.revision > ifRevision && stored.revision < 0) {",
+        find: "if (revision <= ifRevision) return;",
+        replace: "if (revision >= 0) return;",
       },
     ],
   },

@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-const replacedCluster = "sdk/src/client/replaced-cluster.ci.test.ts";
+const replacedCluster = "sdk/src/rebuilt-cluster/replaced-cluster.ci.test.ts";
 
 /** Bugs by which discovery and configuration act on a guess. */
 export const successorMutations: readonly Mutation[] = [
@@ -12,8 +12,8 @@ export const successorMutations: readonly Mutation[] = [
     tests: [replacedCluster],
     edits: [
       {
-        file: "sdk/src/client/registration-sessions.ts",
-        find: "    if (this.#client.latest !== this.#client) PersistentKey.releaseAll(this, error);\n",
+        file: "sdk/src/rebuilt-cluster/registration-sessions.ts",
+        find: "      if (this.#hasMoved) PersistentKey.releaseAll(this, error);\n",
         replace: "",
       },
     ],
@@ -25,7 +25,7 @@ export const successorMutations: readonly Mutation[] = [
     caughtBy: "unit tests",
     tests: [replacedCluster],
     edits: [
-      { file: "sdk/src/client/registration-sessions.ts", find: "    this.#failure = error;\n", replace: "" },
+      { file: "sdk/src/rebuilt-cluster/call-boundary.ts", find: "    this.#failure = error;\n", replace: "" },
     ],
   },
   {
@@ -36,7 +36,7 @@ export const successorMutations: readonly Mutation[] = [
     tests: [replacedCluster],
     edits: [
       {
-        file: "sdk/src/client/credential-check.ts",
+        file: "sdk/src/rebuilt-cluster/credential-check.ts",
         find: ">= (this.#own ?? this.#assumed)",
         replace: ">= 0",
       },
@@ -50,7 +50,7 @@ export const successorMutations: readonly Mutation[] = [
     tests: [replacedCluster],
     edits: [
       {
-        file: "sdk/src/client/credential-check.ts",
+        file: "sdk/src/rebuilt-cluster/credential-check.ts",
         find: "this.#own === REQUIRED",
         replace: "this.#own !== undefined",
       },
@@ -64,8 +64,8 @@ export const successorMutations: readonly Mutation[] = [
     tests: [replacedCluster],
     edits: [
       {
-        file: "sdk/src/client/client.ts",
-        find: "        if (setup.isPinned) return candidate.historyId === this.historyId;\n",
+        file: "sdk/src/rebuilt-cluster/cluster-follower.ts",
+        find: "    if (isPinned) return candidate.historyId === this.historyId;\n",
         replace: "",
       },
     ],
@@ -75,10 +75,10 @@ export const successorMutations: readonly Mutation[] = [
     wrong: "a client stays with another cluster long after its own is back",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/client/history-succession.test.ts"],
+    tests: ["sdk/src/rebuilt-cluster/history-succession.test.ts"],
     edits: [
       {
-        file: "sdk/src/client/history-succession.ts",
+        file: "sdk/src/rebuilt-cluster/history-succession.ts",
         find: "jitteredMs(bounds.historyRecheckMaxMs)",
         replace: "jitteredMs(1_000 * bounds.historyRecheckMaxMs)",
       },
@@ -121,8 +121,8 @@ export const successorMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/cache/freshness.ts",
-        find: "[history, this.homeHistory].includes",
-        replace: "[history].includes",
+        find: " || this.#cache.history === this.homeHistory",
+        replace: "",
       },
     ],
   },

@@ -6,7 +6,7 @@ const historyScan = "server/src/node/watches/history-scan.ts";
 const watcher = "sdk/src/watch/watcher.ts";
 const relistingWatch = "sdk/src/watch/relisting-watch.ts";
 
-const client = "sdk/src/client/client.ts";
+const client = "sdk/src/client/client-parts.ts";
 
 /** Server and client bugs in watches, and other client bugs. */
 export const watchMutations: readonly Mutation[] = [
@@ -18,8 +18,8 @@ export const watchMutations: readonly Mutation[] = [
     edits: [
       {
         file: client,
-        find: 'if (sessions?.current.state !== "connected") this.#cluster.served(endpoint);',
-        replace: 'if (sessions?.current.state === "suspended") this.#cluster.served(endpoint);',
+        find: 'if (this.#sessions?.current.state !== "connected") this.cluster.served(endpoint);',
+        replace: 'if (this.#sessions?.current.state === "suspended") this.cluster.served(endpoint);',
       },
     ],
   },

@@ -102,8 +102,8 @@ export class Barrier extends Handle implements AsyncDisposable {
    * Leaves, and resolves once all parties of the round have left or are gone. `timeoutMs` bounds the wait; by
    * default it is unbounded.
    */
-  async leave(...given: [options?: AcquireOptions]): Promise<void> {
-    const [options] = barrierCalls.leave(...given);
+  async leave(...args: [options?: AcquireOptions]): Promise<void> {
+    const [options] = barrierCalls.leave(...args);
     if (this.#isOver) return;
     void this.#depart(new Closed(`${this.key}: left`));
     const empty = firstSeen(this.#cache, () => (this.#isEmpty() ? true : undefined));

@@ -117,14 +117,14 @@ export class Cache extends Handle implements AsyncDisposable {
    * not modify its bytes. Like every read of the cache, this throws the reason of `signal` once that is
    * aborted.
    */
-  get(...given: [path: string]): Entry | undefined {
-    const [key] = cacheCalls.get(...given);
+  get(...args: [path: string]): Entry | undefined {
+    const [key] = cacheCalls.get(...args);
     return this.#current.get(key);
   }
 
   /** All entries, in no particular order. */
-  entries(...given: []): Entry[] {
-    cacheCalls.entries(...given);
+  entries(...args: []): Entry[] {
+    cacheCalls.entries(...args);
     return [...this.#current.values()];
   }
 
@@ -133,9 +133,9 @@ export class Cache extends Handle implements AsyncDisposable {
    * The index is kept up to date as long as the cache is. An entry for which `keysOf` throws is not in the
    * index. Keys are compared as those of a Map.
    */
-  index<Key>(...given: [keysOf: KeysOf<Key>]): CacheIndex<Key> {
-    cacheCalls.index(...given);
-    const index = new CacheIndex(given[0]);
+  index<Key>(...args: [keysOf: KeysOf<Key>]): CacheIndex<Key> {
+    cacheCalls.index(...args);
+    const index = new CacheIndex(args[0]);
     index.take(
       [...this.#current.values()].map((entry) => ({ path: entry.path, entry, previous: undefined })),
     );
@@ -148,8 +148,8 @@ export class Cache extends Handle implements AsyncDisposable {
    * that unsubscribes it. An error from `listener` becomes an uncaught exception and does not affect the
    * cache.
    */
-  onChange(...given: [listener: (update: CacheUpdate) => void]): () => void {
-    const [callback] = cacheCalls.onChange(...given);
+  onChange(...args: [listener: (update: CacheUpdate) => void]): () => void {
+    const [callback] = cacheCalls.onChange(...args);
     this.#listeners.add(callback);
     return () => this.#listeners.delete(callback);
   }
@@ -159,8 +159,8 @@ export class Cache extends Handle implements AsyncDisposable {
    * a few seconds if that revision did not change the cached subtree. Rejects with HistoryChanged if the
    * history ID changes first.
    */
-  async reach(...given: [revision: number, options?: CallOptions]): Promise<void> {
-    const [revision, { timeoutMs = this.#client.requestTimeoutMs, signal }] = cacheCalls.reach(...given);
+  async reach(...args: [revision: number, options?: CallOptions]): Promise<void> {
+    const [revision, { timeoutMs = this.#client.requestTimeoutMs, signal }] = cacheCalls.reach(...args);
     this.#ended.signal.throwIfAborted();
     if (revision <= this.revision) return;
     const what = `cache ${this.#path}: waiting for revision ${revision}`;

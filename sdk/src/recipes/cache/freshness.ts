@@ -24,12 +24,15 @@ export class Freshness {
    */
   detectReturn(history: string | undefined): void {
     if (this.#formerHistory === undefined || this.#cache.history !== this.#formerHistory) return;
-    [this.homeHistory, this.#formerHistory] = [this.#formerHistory, this.homeHistory ?? history];
+    const leftHistory = this.homeHistory ?? history;
+    this.homeHistory = this.#formerHistory;
+    this.#formerHistory = leftHistory;
   }
 
   /** The history ID that the reader left for `history`, if any. */
   formerOf(history: string | undefined): string | undefined {
-    return (this.homeHistory ?? history) === history ? this.#formerHistory : this.homeHistory;
+    const isHome = this.homeHistory === undefined || this.homeHistory === history;
+    return isHome ? this.#formerHistory : this.homeHistory;
   }
 
   /**
@@ -39,14 +42,15 @@ export class Freshness {
    */
   continues(history: string | undefined): boolean {
     this.homeHistory ??= history;
-    return (
-      this.isLoaded && (history === undefined || [history, this.homeHistory].includes(this.#cache.history))
-    );
+    if (!this.isLoaded) return false;
+    if (history === undefined) return true;
+    return this.#cache.history === history || this.#cache.history === this.homeHistory;
   }
 
   /** Records whether the reader keeps anything that the cache does not have. */
   setKeeping(isKeeping: boolean): void {
-    this.#keptSinceMs = isKeeping ? (this.#keptSinceMs ?? performance.now()) : undefined;
+    if (isKeeping) this.#keptSinceMs ??= performance.now();
+    else this.#keptSinceMs = undefined;
   }
 
   /** Whether the cache has been read from a cluster. */

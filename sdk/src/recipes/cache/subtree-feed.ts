@@ -5,18 +5,18 @@ import type { ProgressWatchOptions, Watch, WatchEvent, WatchProgress } from "../
 import type { CacheLimits } from "./cache-options.js";
 import { CachedEntries } from "./cached-entries.js";
 
-/** The client methods that a cache uses. */
+/** Where a cache gets its watches. It implements the move to a rebuilt cluster. */
 export interface CacheSource {
   /** Unlike the client's own `watch`, this one accepts internal options. */
-  readonly readers: { watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress> };
+  watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
   readonly historyId: string | undefined;
-  /** The client of the history that readers follow: this one, unless its cluster has been replaced. */
+  /** The source for the history that readers follow: this one, unless its cluster has been replaced. */
   readonly latest: CacheSource;
   /**
-   * `consider` reports that this client met another history, and resolves once `latest` is decided:
-   * with true if the client rejects that history.
+   * Reports that this source has met another history, and resolves once `latest` is decided: with true if
+   * the client rejects that history.
    */
-  readonly histories: { consider(error: HistoryChanged): Promise<boolean> };
+  considerMove(error: HistoryChanged): Promise<boolean>;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;
 }
@@ -71,11 +71,7 @@ export async function* feedSubtree(
         : { fromRevision: position.revision + 1, history: position.history };
     try {
       const options = { unservedTimeoutMs, signal, recursive: true, progress: true, mayMove: true } as const;
-      for await (const update of grouped(
-        source.readers.watch(path, { ...options, ...start }),
-        path,
-        limits,
-      )) {
+      for await (const update of grouped(source.watch(path, { ...options, ...start }), path, limits)) {
         position = update;
         backoff.reset();
         yield update;
@@ -84,7 +80,7 @@ export async function* feedSubtree(
     } catch (error) {
       if (source !== client.latest) continue;
       if (error instanceof HistoryChanged) {
-        const isRejected = await source.histories.consider(error);
+        const isRejected = await source.considerMove(error);
         // A reader with a fallback has no timeout, and opens without the cluster.
         if (isRejected && !isOpen() && unservedTimeoutMs !== Number.POSITIVE_INFINITY) throw error;
       } else if (!isOpen() || isFinal(error)) throw error;

@@ -3,7 +3,7 @@ import { valuesAfter } from "#common/recipes/config-publication";
 import { keptValues, readStoredState, type StoredState, type Values } from "#common/recipes/config-state";
 import { ConfigPaths } from "#common/recipes/configurations";
 import type { ReaderSnapshot } from "#common/recipes/reader-snapshots";
-import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
+import { type DocumentIssue, HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { notifyAll } from "../../process/notify-all.js";
 import { warn } from "../../process/warning.js";
@@ -51,11 +51,9 @@ export class ConfigReader<Of extends Schemas> {
 
   /** Reads the first state, and rejects if there is none to show. `history` is the client's own. */
   async start(history: string | undefined): Promise<void> {
-    if (
-      this.#current === undefined &&
-      !this.freshness.continues(history) &&
-      this.stored.documents.size === 0
-    ) {
+    const hasFallback = this.#current !== undefined;
+    const needsDocuments = !hasFallback && !this.freshness.continues(history);
+    if (needsDocuments && this.stored.documents.size === 0) {
       throw new HistoryChanged(
         `config ${this.#path}: the cluster was replaced, and has no documents there yet; restore or publish them`,
       );
@@ -102,65 +100,88 @@ export class ConfigReader<Of extends Schemas> {
   }
 
   async #readState(stored: StoredState, history: string | undefined): Promise<void> {
-    const { revision, versions } = stored;
-    const before = this.#current;
     if (!this.freshness.isLoaded) return;
     this.#updateKept(stored, history);
-    if (this.#kept.size > 0 && stored.documents.size === 0) return;
+    const isEmptyNewHistory = this.#kept.size > 0 && stored.documents.size === 0;
+    if (isEmptyNewHistory) return;
     const values = new Map([...this.#kept, ...valuesAfter(stored)]);
     const { documents, issues } = await validated(this.#schemas, values, stored.issues);
     if (issues === undefined) {
-      // Ignore changes to keys in the directory that are not documents.
-      const isSame =
-        before !== undefined &&
-        before.history === history &&
-        revision <= before.revision &&
-        diff(before.documents, documents).length === 0;
-      if (isSame && this.#hasRead && this.problem === undefined) return;
-      this.problem = undefined;
-      this.#warnOfDeletes(stored, documents);
-      this.#setCurrent({ documents, revision, history, values });
+      this.#acceptValid(stored, { documents, revision: stored.revision, history, values });
       return;
     }
+    this.#reportProblem(stored.revision, issues);
+    if (!this.#hasRead) await this.#useNewestValidVersion(stored, history);
+  }
+
+  #acceptValid(stored: StoredState, state: ReadState<Of>): void {
+    // Ignore changes to keys in the directory that are not documents.
+    const isUnchanged =
+      this.#hasReached(state.revision, state.history) &&
+      diff(this.current.documents, state.documents).length === 0;
+    if (isUnchanged && this.#hasRead && this.problem === undefined) return;
+    this.problem = undefined;
+    this.#warnOfDeletes(stored, state.documents);
+    this.#setCurrent(state);
+  }
+
+  #reportProblem(revision: number, issues: readonly DocumentIssue[]): void {
     const message = `config ${this.#path}: the version at revision ${revision} is not valid: ${issuesShown(issues)}`;
     this.problem = new InvalidDocument(message, issues, revision);
     notifyAll(this.problemListeners, this.problem);
-    // A newly started client has no previous valid state, so fall back to the newest valid published version.
-    for (const version of this.#hasRead ? [] : versions) {
-      if (before !== undefined && before.history === history && version.revision <= before.revision) return;
-      const earlier = new Map([...this.#kept, ...Object.entries(version.documents)]);
-      const { documents: valid } = await validated(this.#schemas, earlier);
-      if (valid === undefined) continue;
+  }
+
+  /** A reader that starts at an invalid version takes an earlier one, unless its fallback is as new. */
+  async #useNewestValidVersion(stored: StoredState, history: string | undefined): Promise<void> {
+    for (const version of stored.versions) {
+      if (this.#hasReached(version.revision, history)) return;
+      const values = new Map([...this.#kept, ...Object.entries(version.documents)]);
+      const { documents } = await validated(this.#schemas, values);
+      if (documents === undefined) continue;
       // A version that was copied from another cluster can have a higher revision than this one has reached.
-      this.#setCurrent({
-        documents: valid,
-        revision: Math.min(version.revision, revision),
-        history,
-        values: earlier,
-      });
+      const revision = Math.min(version.revision, stored.revision);
+      this.#setCurrent({ documents, revision, history, values });
       return;
     }
+  }
+
+  /** Whether the current state is from `history`, and at least as new as `revision`. */
+  #hasReached(revision: number, history: string | undefined): boolean {
+    const current = this.#current;
+    return current !== undefined && current.history === history && revision <= current.revision;
   }
 
   /** Updates `#kept`, and warns when the reader starts to keep a value. */
   #updateKept({ documents }: StoredState, history: string | undefined): void {
     // An empty cluster is no evidence of a return.
     if (documents.size > 0) this.freshness.detectReturn(this.#current?.history);
-    const isNewHistory = !this.freshness.continues(this.#current?.history);
-    const stillKept = history === this.freshness.homeHistory ? undefined : this.#kept;
-    const kept = keptValues(isNewHistory ? this.#current?.values : stillKept, documents);
-    const lacks = `history ID ${history} lacks ${[...kept.keys()]}; the last values stay until you publish them`;
-    if (kept.size > 0 && this.#kept.size === 0)
-      warn("QUORATE_DOCUMENT_MISSING", `config ${this.#path}: ${lacks}`);
+    const kept = keptValues(this.#valuesToKeep(history), documents);
+    if (kept.size > 0 && this.#kept.size === 0) {
+      warn(
+        "QUORATE_DOCUMENT_MISSING",
+        `config ${this.#path}: history ID ${history} lacks ${[...kept.keys()]}; the last values stay until you publish them`,
+      );
+    }
     this.freshness.setKeeping(kept.size > 0);
     this.#kept = kept;
+  }
+
+  /** Returns the values that may stand in for documents that `history` lacks. */
+  #valuesToKeep(history: string | undefined): Values | undefined {
+    const isNewHistory = !this.freshness.continues(this.#current?.history);
+    if (isNewHistory) return this.#current?.values;
+    // In the reader's own history, a missing document has been deleted.
+    if (history === this.freshness.homeHistory) return undefined;
+    return this.#kept;
   }
 
   /** Warns of each document that a default replaces, although no publication has removed it. */
   #warnOfDeletes({ documents: stored, versions: [last] }: StoredState, documents: Documents<Of>): void {
     for (const name of this.#current?.values.keys() ?? []) {
       const isIntended = last !== undefined && !Object.hasOwn(last.documents, name);
-      if (stored.has(name) || this.#kept.has(name) || isIntended || documents[name] === undefined) continue;
+      const isMissing = !stored.has(name) && !this.#kept.has(name);
+      const hasDefault = documents[name] !== undefined;
+      if (!isMissing || isIntended || !hasDefault) continue;
       warn("QUORATE_DOCUMENT_DELETED", `${this.#path}: the key of ${name} was deleted; its default applies`);
     }
   }
@@ -168,10 +189,9 @@ export class ConfigReader<Of extends Schemas> {
   #setCurrent(state: ReadState<Of>): void {
     if (this.#cache.signal.aborted) return;
     const { documents, history } = state;
-    const before = this.#hasRead ? this.#current : undefined;
     // Never lower the revision: after a document is deleted directly, the remaining ones may all be older.
-    const revision =
-      before?.history === history ? Math.max(before?.revision ?? 0, state.revision) : state.revision;
+    const isOlder = this.#hasRead && this.#hasReached(state.revision, history);
+    const revision = isOlder ? this.current.revision : state.revision;
     const values = new Map([...state.values].filter(([name]) => Object.hasOwn(this.#schemas, name)));
     this.#current = { documents, revision, history, values };
     this.#hasRead = true;

@@ -11,6 +11,7 @@ import { compileSchema } from "#common/recipes/config-schema";
 import type { ConfigVersion, StoredState } from "#common/recipes/config-state";
 import { ConfigPaths } from "#common/recipes/configurations";
 import { snapshotText } from "#common/recipes/reader-snapshots";
+import type { ErrorBoundary } from "../../errors/error-boundary.js";
 import {
   Compacted,
   type DocumentIssue,
@@ -40,11 +41,11 @@ import { ConfigReader, type ConfigState, type ReadState } from "./config-reader.
 import type { JsonSchema } from "./schemas.js";
 import { type Documents, issuesShown, type PublishedDocuments, type Schemas, validated } from "./schemas.js";
 
-/** The client methods that a configuration uses. */
-export interface ConfigClient extends CacheSource {
-  /** `fail` reports and throws the error of a call that cannot follow a new history. */
-  readonly readers: CacheSource["readers"] & { fail(error: unknown): never };
-  txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
+/** The parts of a client that a configuration uses. */
+interface ConfigClient {
+  readonly source: CacheSource;
+  readonly writer: { txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome> };
+  readonly boundary: ErrorBoundary;
 }
 
 /** A value that differs between two states of a configuration. */
@@ -101,10 +102,10 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     options: ConfigOptions,
   ): Promise<Config<Of>> {
     const fallback = await validFallback(path, schemas, options);
-    const cache = await Cache.open(client, path, options, fallback !== undefined);
+    const cache = await Cache.open(client.source, path, options, fallback !== undefined);
     const config = new Config(client, cache, path, schemas, fallback);
     try {
-      await config.#reader.start(client.historyId);
+      await config.#reader.start(client.source.historyId);
       return config;
     } catch (error) {
       await cache.close();
@@ -164,15 +165,15 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   /** Calls `listener` with every new valid state; the returned function unsubscribes it. */
-  onChange(...given: [listener: (state: ConfigState<Of>) => void]): () => void {
-    const [callback] = configCalls.onChange(...given);
+  onChange(...args: [listener: (state: ConfigState<Of>) => void]): () => void {
+    const [callback] = configCalls.onChange(...args);
     this.#reader.changeListeners.add(callback);
     return () => this.#reader.changeListeners.delete(callback);
   }
 
   /** Calls `listener` with every new `problem`; the returned function unsubscribes it. */
-  onProblem(...given: [listener: (problem: InvalidDocument) => void]): () => void {
-    const [callback] = configCalls.onProblem(...given);
+  onProblem(...args: [listener: (problem: InvalidDocument) => void]): () => void {
+    const [callback] = configCalls.onProblem(...args);
     this.#reader.problemListeners.add(callback);
     return () => this.#reader.problemListeners.delete(callback);
   }
@@ -184,9 +185,9 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
    * first, TooLarge, or any error of a transaction.
    */
   async publish(
-    ...given: [documents: PublishedDocuments<Of>, options?: PublishOptions]
+    ...args: [documents: PublishedDocuments<Of>, options?: PublishOptions]
   ): Promise<{ readonly revision: number }> {
-    const [documents, options] = configCalls.publish(...given);
+    const [documents, options] = configCalls.publish(...args);
     const unknown = Object.keys(documents).find((name) => !Object.hasOwn(this.#schemas, name));
     if (unknown !== undefined) {
       const names = Object.keys(this.#schemas).join(", ");
@@ -215,9 +216,9 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
    * await config.keepSchema(z.toJSONSchema(z.object({ limits: z.object({ requests: z.number() }) })));
    */
   async keepSchema(
-    ...given: [schema: JsonSchema | undefined, options?: MutationOptions]
+    ...args: [schema: JsonSchema | undefined, options?: MutationOptions]
   ): Promise<{ readonly revision: number }> {
-    const [schema, options] = configCalls.keepSchema(...given);
+    const [schema, options] = configCalls.keepSchema(...args);
     const stored = this.#stored;
     if (schema === undefined && stored.schema === undefined) return { revision: stored.revision };
     if (schema !== undefined) {
@@ -233,8 +234,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   /** The retained versions, newest first: the current one, and up to twenty earlier published ones. */
-  versions(...given: []): ConfigVersion[] {
-    configCalls.versions(...given);
+  versions(...args: []): ConfigVersion[] {
+    configCalls.versions(...args);
     const stored = this.#stored;
     const { revision, versions } = stored;
     const documents = Object.fromEntries(valuesAfter(stored));
@@ -248,8 +249,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
    * Returns the differences between two versions, given by their revisions. The later one defaults to the
    * current version. Like `rollback`, throws Compacted for a version that is no longer retained.
    */
-  diff(...given: [from: number, to?: number]): ConfigDifference[] {
-    const [from, to] = configCalls.diff(...given);
+  diff(...args: [from: number, to?: number]): ConfigDifference[] {
+    const [from, to] = configCalls.diff(...args);
     const later = to === undefined ? this.versions()[0] : this.#version(to);
     return diff(this.#version(from).documents, later?.documents ?? {}).map((each) => ({
       path: each.path,
@@ -263,9 +264,9 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
    * changed since the newest version, valid or not, that this client has seen.
    */
   async rollback(
-    ...given: [revision: number, options?: PublishOptions]
+    ...args: [revision: number, options?: PublishOptions]
   ): Promise<{ readonly revision: number }> {
-    const [revision, options] = configCalls.rollback(...given);
+    const [revision, options] = configCalls.rollback(...args);
     const { documents } = this.#version(revision);
     const change = rollbackChange(this.#stored, documents);
     const ifRevision = this.problem?.revision ?? this.revision;
@@ -293,10 +294,12 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
 
   /** Commits a change, whose conditions are valid only in the history that the cache has read. */
   #commit(change: ConfigTransaction, options: MutationOptions): Promise<TxnOutcome> {
-    const { history = this.#client.historyId } = this.#cache;
-    if (history === this.#client.historyId) return this.#client.txn(txnSpecOf(change), options);
+    const { source, writer, boundary } = this.#client;
+    const { history } = this.#cache;
+    const hasCacheMoved = history !== undefined && history !== source.historyId;
+    if (!hasCacheMoved) return writer.txn(txnSpecOf(change), options);
     const message = `config ${this.#path}: the cluster was replaced; publish with a new client`;
-    return this.#client.readers.fail(new HistoryChanged(message));
+    return boundary.rethrow(new HistoryChanged(message));
   }
 
   #version(revision: number): ConfigVersion {
@@ -311,21 +314,37 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
 
   async #publish(change: Change, options: PublishOptions): Promise<{ readonly revision: number }> {
     const { ifRevision = this.revision, note, ...mutation } = options;
-    const left = timeLeft({ timeoutMs: mutation.timeoutMs ?? this.#client.requestTimeoutMs });
+    const remaining = timeLeft({ timeoutMs: mutation.timeoutMs ?? this.#client.source.requestTimeoutMs });
     const stored = this.#stored;
-    if (stored.revision > ifRevision) {
-      const isKnown = this.problem?.revision === stored.revision;
-      const way = isKnown
-        ? `, which is not valid: pass ifRevision ${stored.revision} to replace it, or roll back`
-        : "";
-      this.#conflict("publish", ifRevision, `the current revision is ${stored.revision}${way}`);
-    }
+    this.#assertNotNewer(stored, ifRevision);
+    await this.#validateChange(stored, change, mutation);
+    const published = publication(this.#paths, stored, change, note);
+    if ("tooLarge" in published) throw new TooLarge(`publish: ${published.tooLarge}`);
+    const outcome = await this.#commit(published, { ...mutation, ...remaining() });
+    const { revision } = outcome;
+    if (!outcome.succeeded) this.#conflict("publish", ifRevision, "another client published first");
+    await this.#shownAt(revision, { signal: mutation.signal, ...remaining() });
+    return { revision };
+  }
+
+  /** Throws CompareFailed if the stored state is newer than the one that a publication is based on. */
+  #assertNotNewer({ revision }: StoredState, ifRevision: number): void {
+    if (revision <= ifRevision) return;
+    const isInvalid = this.problem?.revision === revision;
+    const advice = isInvalid
+      ? `, which is not valid: pass ifRevision ${revision} to replace it, or roll back`
+      : "";
+    this.#conflict("publish", ifRevision, `the current revision is ${revision}${advice}`);
+  }
+
+  /** Throws InvalidDocument unless the client's schemas and the stored one accept the result of `change`. */
+  async #validateChange(stored: StoredState, change: Change, options: CallOptions): Promise<void> {
     const unreadable = stored.issues.filter(({ document }) => !change.has(document));
     const { issues } = await within(
       validated(this.#schemas, valuesAfter(stored, change), unreadable),
       `publish ${this.#path}: schema validation did not finish`,
-      mutation,
-      this.#client.requestTimeoutMs,
+      options,
+      this.#client.source.requestTimeoutMs,
     );
     if (issues !== undefined) {
       throw new InvalidDocument(`publish ${this.#path}: ${issuesShown(issues)}`, issues, undefined);
@@ -334,18 +353,11 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       const check = await compileSchema(parsed(stored.schema.text));
       this.#assertValid("publish", check(Object.fromEntries(valuesAfter(stored, change))));
     }
-    const published = publication(this.#paths, stored, change, note);
-    if ("tooLarge" in published) throw new TooLarge(`publish: ${published.tooLarge}`);
-    const outcome = await this.#commit(published, { ...mutation, ...left() });
-    const { revision } = outcome;
-    if (!outcome.succeeded) this.#conflict("publish", ifRevision, "another client published first");
-    await this.#shownAt(revision, { signal: mutation.signal, ...left() });
-    return { revision };
   }
 
   /** Waits until the cache shows a change, or until the timeout. The change is committed in either case. */
   async #shownAt(revision: number, options: CallOptions): Promise<void> {
-    const { requestTimeoutMs } = this.#client;
+    const { requestTimeoutMs } = this.#client.source;
     const shown = this.#cache.reach(revision, options).then(() => this.#reader.catchingUp);
     await within(shown, "publish", options, requestTimeoutMs).catch(() => undefined);
   }

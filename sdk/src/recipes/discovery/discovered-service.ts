@@ -148,8 +148,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * Picks an available instance, round-robin by default, or returns undefined if there is none. Throws the
    * reason of `signal` once that is aborted.
    */
-  pick(...given: [options?: PickOptions]): ServiceInstance | undefined {
-    const [options] = discoveredServiceCalls.pick(...given);
+  pick(...args: [options?: PickOptions]): ServiceInstance | undefined {
+    const [options] = discoveredServiceCalls.pick(...args);
     if ((options.strategy === "rendezvous") !== (options.key !== undefined)) {
       throw new InvalidArgument(
         'pick: options.key is required with the strategy "rendezvous", and not allowed with any other',
@@ -163,8 +163,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * and for longer after each further failure, up to 30 seconds, unless it is the only one left. Do not call
    * this for errors that every instance would return.
    */
-  reportFailure(...given: [instance: Pick<ServiceInstance, "id" | "address">]): void {
-    const [{ id, address }] = discoveredServiceCalls.reportFailure(...given);
+  reportFailure(...args: [instance: Pick<ServiceInstance, "id" | "address">]): void {
+    const [{ id, address }] = discoveredServiceCalls.reportFailure(...args);
     // An instance whose address has changed since counts as a different one.
     const isKnown = [...this.instances, ...this.available].some(
       (each) => each.id === id && each.address === address,
@@ -176,8 +176,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * Calls `listener` with all instances after every change. Returns a function that unsubscribes it. An error
    * from `listener` becomes an uncaught exception and does not affect discovery.
    */
-  onChange(...given: [listener: (instances: readonly ServiceInstance[]) => void]): () => void {
-    const [callback] = discoveredServiceCalls.onChange(...given);
+  onChange(...args: [listener: (instances: readonly ServiceInstance[]) => void]): () => void {
+    const [callback] = discoveredServiceCalls.onChange(...args);
     this.#listeners.add(callback);
     return () => this.#listeners.delete(callback);
   }

@@ -115,8 +115,8 @@ export class Registration extends Handle implements AsyncDisposable {
    * Updates the instance's details; omitted fields are unchanged. Resolves once the change is written, which
    * may have to wait for a new session. Rejects with the server's error, or with the reason of `signal`.
    */
-  async update(...given: [update: InstanceUpdate]): Promise<void> {
-    const [update] = registrationCalls.update(...given);
+  async update(...args: [update: InstanceUpdate]): Promise<void> {
+    const [update] = registrationCalls.update(...args);
     this.#publish(update);
     const published = this.#details;
     try {
@@ -136,8 +136,8 @@ export class Registration extends Handle implements AsyncDisposable {
    * already picked it, and then deletes it. Rejects with OutcomeUnknown if no node responds in time; the
    * deletion then continues in the background, and another call waits for it again.
    */
-  async leave(...given: [options?: LeaveOptions]): Promise<void> {
-    const [{ drainMs = this.#drainMs }] = registrationCalls.leave(...given);
+  async leave(...args: [options?: LeaveOptions]): Promise<void> {
+    const [{ drainMs = this.#drainMs }] = registrationCalls.leave(...args);
     this.#drained ??= this.#drain(drainMs);
     await this.#drained;
     await this.#key.leave();

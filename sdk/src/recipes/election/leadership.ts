@@ -33,8 +33,8 @@ export class Leadership extends Held {
   }
 
   /** Announces a new value to observers. Throws Fenced when the leadership was lost. */
-  async proclaim(...given: [value: string]): Promise<void> {
-    const [announced] = leadershipCalls.proclaim(...given);
+  async proclaim(...args: [value: string]): Promise<void> {
+    const [announced] = leadershipCalls.proclaim(...args);
     await this.#client.put(this.path, announced, { lease: "session", fence: this });
   }
 

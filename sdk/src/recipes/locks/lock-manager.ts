@@ -50,7 +50,11 @@ export interface WebLockSnapshot {
 interface ManagerClient {
   readonly requestTimeoutMs: number;
   /** Starts an acquisition on the current session, in the order of the calls. */
-  toOwn<T>(action: string, options: CallOptions, begin: (client: QueueClient) => Promise<T>): Promise<T>;
+  routeAcquire<T>(
+    action: string,
+    options: CallOptions,
+    begin: (client: QueueClient) => Promise<T>,
+  ): Promise<T>;
   /** Reads the names of all keys below a path. */
   walk(path: string): AsyncIterable<Entry>;
 }
@@ -143,7 +147,7 @@ export class LockManager {
     const rules: Partial<Turn> = { blocking: !ifAvailable, onQueued, onLeave: (left) => this.#track(left) };
     // A request that must not wait for the lock must not wait indefinitely for a new session either.
     const timeoutMs = ifAvailable ? this.#client.requestTimeoutMs : undefined;
-    const acquiring = this.#client.toOwn("request", { signal, timeoutMs }, (client) =>
+    const acquiring = this.#client.routeAcquire("request", { signal, timeoutMs }, (client) =>
       contendReadWrite(client, key, mode === "shared", { signal }, rules),
     );
     this.#track(Promise.race([queued, acquiring]));

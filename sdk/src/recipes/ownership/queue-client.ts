@@ -1,4 +1,5 @@
 import type { TimelineMark } from "../../cluster/cluster.js";
+import type { ErrorBoundary } from "../../errors/error-boundary.js";
 import type { QuorateError } from "../../errors/quorate-error.js";
 import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
 import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
@@ -27,8 +28,7 @@ export interface QueueClient {
    */
   standBy?(): () => void;
   readonly reader: ContenderReader;
-  /** Reports and throws the error of a call. */
-  readonly fail: (error: unknown) => never;
+  readonly boundary: ErrorBoundary;
   readonly state: ConnectionState;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;

@@ -57,7 +57,7 @@ export async function whileWaiting<T>(
       throw withCallers(await account.explain(client, late, timeoutMs, signal));
     }
     // After an abort, throw the abort reason instead of the error that the abort caused.
-    return client.fail(withCallers(stop.signal.aborted ? stop.signal.reason : error));
+    return client.boundary.rethrow(withCallers(stop.signal.aborted ? stop.signal.reason : error));
   } finally {
     deadline.cancel();
     lapse();

@@ -159,8 +159,8 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
    * work's error if that stopped the worker. If the work itself calls this, it resolves immediately, because
    * the handover waits for the work to return.
    */
-  leave(...given: []): Promise<void> {
-    partitionWorkerCalls.leave(...given);
+  leave(...args: []): Promise<void> {
+    partitionWorkerCalls.leave(...args);
     this.#left ??= this.#leave();
     if (!this.#ownWork.isCalling) return this.#left;
     // Avoid an unhandled rejection. The error is also available as the reason of `signal`.

@@ -96,9 +96,9 @@ export class MessageQueue extends Handle {
    * duplicate it.
    */
   async send(
-    ...given: [value: string | Uint8Array, options?: SendOptions]
+    ...args: [value: string | Uint8Array, options?: SendOptions]
   ): Promise<{ readonly path: string }> {
-    const [value, { priority = 0, delayMs = 0, ...mutation }] = queueCalls.send(...given);
+    const [value, { priority = 0, delayMs = 0, ...mutation }] = queueCalls.send(...args);
     const left = timeLeft({ timeoutMs: await this.#admit(mutation) });
     const lane =
       delayMs === 0
@@ -119,14 +119,14 @@ export class MessageQueue extends Handle {
    *   then: [op.put("/orders/7", order), mail.sendOp("order 7")],
    * });
    */
-  sendOp(...given: [value: string | Uint8Array, options?: MessageOptions]): TxnOp {
-    const [value, { priority = 0 }] = queueCalls.sendOp(...given);
+  sendOp(...args: [value: string | Uint8Array, options?: MessageOptions]): TxnOp {
+    const [value, { priority = 0 }] = queueCalls.sendOp(...args);
     return op.put(this.#paths.readyLane(priority), value, { sequential: true });
   }
 
   /** Waits for a message. `timeoutMs` limits the wait, which is unlimited by default. */
-  async receive(...given: [options?: AcquireOptions]): Promise<Message> {
-    const [options] = queueCalls.receive(...given);
+  async receive(...args: [options?: AcquireOptions]): Promise<Message> {
+    const [options] = queueCalls.receive(...args);
     return this.#receive("queue.receive", options);
   }
 
@@ -161,14 +161,14 @@ export class MessageQueue extends Handle {
    * first message is received (receiving writes two keys). If that happens later, the call waits and emits a
    * process warning.
    */
-  async consume(...given: [work: OwnedWork<Message, unknown>, options?: ConsumeOptions]): Promise<void> {
+  async consume(...args: [work: OwnedWork<Message, unknown>, options?: ConsumeOptions]): Promise<void> {
     const [, { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY, ...failing }] =
-      queueCalls.consume(...given);
+      queueCalls.consume(...args);
     const { signal: stopped } = signal === undefined ? new AbortController() : { signal };
     const { departures } = this.#sessions;
     const warning = new RejectionWarning(`queue.consume ${this.#paths.root}: cannot receive messages`);
     const shared = { stopped, failing, departures, warning };
-    const consuming = { ...shared, work: given[0], hasBegun: false, left: countMax };
+    const consuming = { ...shared, work: args[0], hasBegun: false, left: countMax };
     const consumers = Array.from({ length: concurrency }, () => this.#consume(consuming));
     const ends = await Promise.allSettled(consumers);
     const failed = ends.find((end) => end.status === "rejected");
@@ -179,8 +179,8 @@ export class MessageQueue extends Handle {
    * Counts the messages at one revision. This reads the key of every message, which takes about 10 ms per
    * thousand.
    */
-  async count(...given: [options?: CallOptions]): Promise<QueueCount> {
-    const [options] = queueCalls.count(...given);
+  async count(...args: [options?: CallOptions]): Promise<QueueCount> {
+    const [options] = queueCalls.count(...args);
     const left = timeLeft(options);
     let nowMs: number | undefined;
     const count = { ready: 0, delayed: 0, taken: 0, dead: 0 };
@@ -214,8 +214,8 @@ export class MessageQueue extends Handle {
    * Returns all dead letters to the queue, as new messages with the same priorities. Resolves with their
    * number.
    */
-  async redrive(...given: [options?: CallOptions]): Promise<number> {
-    const [options] = queueCalls.redrive(...given);
+  async redrive(...args: [options?: CallOptions]): Promise<number> {
+    const [options] = queueCalls.redrive(...args);
     const left = timeLeft(options);
     const { dead } = this.#paths;
     let count = 0;

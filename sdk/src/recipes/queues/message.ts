@@ -129,16 +129,16 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    * was already reported. Rejects with OutcomeUnknown if there was no response; the message may then be
    * redelivered.
    */
-  done(...given: [options?: CallOptions]): Promise<void> {
-    return this.#settle([], ...messageCalls.done(...given));
+  done(...args: [options?: CallOptions]): Promise<void> {
+    return this.#settle([], ...messageCalls.done(...args));
   }
 
   /**
    * Returns the message to the queue for redelivery. After the last permitted delivery, it becomes a dead
    * letter instead.
    */
-  retry(...given: [options?: RetryOptions]): Promise<void> {
-    const [{ delayMs = 0, reason = "", ...call }] = messageCalls.retry(...given);
+  retry(...args: [options?: RetryOptions]): Promise<void> {
+    const [{ delayMs = 0, reason = "", ...call }] = messageCalls.retry(...args);
     const { attempt, priority, path } = this;
     if (attempt >= this.#attemptsMax) {
       const letter = this.#paths.deadLetter(path);

@@ -40,8 +40,8 @@ export class IdAllocator extends Handle {
    * Returns the next number, starting at 1. Throws InvalidArgument if the key does not hold a number,
    * TooLarge if the numbers are exhausted, and otherwise the errors of a read. It is always safe to retry.
    */
-  async next(...given: [options?: CallOptions]): Promise<number> {
-    const [options] = idAllocatorCalls.next(...given);
+  async next(...args: [options?: CallOptions]): Promise<number> {
+    const [options] = idAllocatorCalls.next(...args);
     // Other callers that waited for the same block may have used it up.
     while (this.#next >= this.#end) {
       this.#taking ??= this.#take().finally(() => {

@@ -65,9 +65,9 @@ export class Transaction extends Handle {
    * Reads a key; undefined when it does not exist. An entry that the transaction itself has put has revisions
    * and version 0, since they are not known yet.
    */
-  get(...given: [path: string]): Promise<Entry | undefined> {
+  get(...args: [path: string]): Promise<Entry | undefined> {
     return started(() => {
-      const [path] = transactionCalls.get(...given);
+      const [path] = transactionCalls.get(...args);
       this.#checkOpen("get", path);
       const written = this.#writes.get(path);
       if (written !== undefined) return Promise.resolve(written.entry);
@@ -83,8 +83,8 @@ export class Transaction extends Handle {
   }
 
   /** Writes a key when the transaction commits. */
-  put(...given: [path: string, value: string | Uint8Array, options?: TransactionPutOptions]): void {
-    const [path, value, options] = transactionCalls.put(...given);
+  put(...args: [path: string, value: string | Uint8Array, options?: TransactionPutOptions]): void {
+    const [path, value, options] = transactionCalls.put(...args);
     this.#checkOpen("put", path);
     this.#writes.set(path, {
       operation: putOperation(path, value, options),
@@ -93,8 +93,8 @@ export class Transaction extends Handle {
   }
 
   /** Deletes a key, if it exists, when the transaction commits. */
-  delete(...given: [path: string]): void {
-    const [path] = transactionCalls.delete(...given);
+  delete(...args: [path: string]): void {
+    const [path] = transactionCalls.delete(...args);
     this.#checkOpen("delete", path);
     this.#writes.set(path, { operation: op.delete(path), entry: undefined });
   }
@@ -103,8 +103,8 @@ export class Transaction extends Handle {
    * Adds an operation, such as one from `queue.sendOp`, to run after the transaction's own writes when it
    * commits. Reads in the transaction do not see its effect.
    */
-  add(...given: [operation: TxnOp]): void {
-    const [operation] = transactionCalls.add(...given);
+  add(...args: [operation: TxnOp]): void {
+    const [operation] = transactionCalls.add(...args);
     this.#checkOpen("add", operation.kind);
     this.#added.push(operation);
   }

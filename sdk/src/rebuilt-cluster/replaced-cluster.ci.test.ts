@@ -5,9 +5,9 @@ import { collectWarnings } from "../../../test/warnings.js";
 import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeStore } from "../../test-support/fake-store.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
+import type { Quorate } from "../client/quorate.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
 import type { ConnectOptions } from "../options/options.js";
-import type { Quorate } from "./quorate.js";
 
 steadyClock();
 const { startNode, open } = fakeCluster();

@@ -1,8 +1,14 @@
 import type { Identity } from "../auth/auth.js";
 
-/** How strictly a cluster treats credentials: it ignores them (0), recognizes them (1), or requires them. */
-const strictnessOf = ({ user, enabled }: Identity): number => (user === "" ? 0 : enabled ? REQUIRED : 1);
+/** How strictly a cluster treats credentials, in ascending order. */
+const IGNORED = 0;
+const RECOGNIZED = 1;
 const REQUIRED = 2;
+
+function strictnessOf({ user, enabled }: Identity): number {
+  if (user === "") return IGNORED;
+  return enabled ? REQUIRED : RECOGNIZED;
+}
 
 /**
  * Remembers whether a client's own cluster checks its credentials. They survive a recovery and a restore, so
@@ -18,14 +24,19 @@ export class CredentialCheck {
   readonly #assumed: number;
 
   constructor(hasToken: boolean) {
-    this.#assumed = hasToken ? REQUIRED : 0;
+    this.#assumed = hasToken ? REQUIRED : IGNORED;
   }
 
   /** Asks the client's own cluster, once for each watch stream: enabling authentication breaks those. */
   async learn(stream: object, whoAmI: () => Promise<Identity>): Promise<void> {
     if (this.#queried.has(stream) || this.#own === REQUIRED) return;
     this.#queried.add(stream);
-    this.#own = (await whoAmI().then(strictnessOf, () => void this.#queried.delete(stream))) ?? this.#own;
+    try {
+      this.#own = strictnessOf(await whoAmI());
+    } catch {
+      // The next watch that this stream serves asks again.
+      this.#queried.delete(stream);
+    }
   }
 
   /** Whether the cluster that reported `identity` is at least as strict as the client's own. */

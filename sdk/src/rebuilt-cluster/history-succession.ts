@@ -69,33 +69,42 @@ export class HistorySuccession<Client extends { historyId: string | undefined; c
   }
 
   async #decide(error: HistoryChanged): Promise<boolean> {
-    const { history, reachNode, create, admits, closed } = this.#parts;
+    const { history, create, admits, closed } = this.#parts;
     if (this.#successor !== undefined) return false;
     // A cluster that has lost writes keeps its history ID, so probes cannot tell it from the original.
-    const mayReturn = !isRollback(error);
-    for (let probe = 0; mayReturn && probe < PROBES; probe += 1) {
-      if (probe > 0) await pauseUnlessAborted(PROBE_PAUSE_MS, closed);
-      if (!((await reachNode().catch((failure: unknown) => failure)) instanceof HistoryChanged)) return false;
-    }
+    const hasLostWrites = isRollback(error);
+    if (!hasLostWrites && !(await this.#probesFindOnlyOtherHistory())) return false;
     const candidate = create();
     const isAdmitted = await admits(candidate).catch(() => false);
     // A candidate without a history ID could still be bound to a cluster that nobody has examined.
     const { historyId: id } = candidate;
-    const isOther = !closed.aborted && id !== undefined && !(mayReturn && id === history.id);
-    if (isOther && isAdmitted) {
+    const isReplacement = !closed.aborted && id !== undefined && (hasLostWrites || id !== history.id);
+    if (isReplacement && isAdmitted) {
       this.#successor = candidate;
       warnOfMove(history.id, id);
-      if (mayReturn) this.#checkLater(id);
+      if (!hasLostWrites) this.#checkLater(id);
       return false;
     }
     await candidate.close();
-    if (!isOther || id === this.#rejected) return id !== history.id;
-    this.#rejected = id;
-    const why = "the option `history` forbids it, or it does not check the client's credentials";
-    warn("QUORATE_HISTORY_REJECTED", `history ID ${id} responds for ${history.id}, but is not used: ${why}`);
+    if (isReplacement && id !== this.#rejected) {
+      this.#rejected = id;
+      warnOfRejection(history.id, id);
+      return true;
+    }
+    return id !== history.id;
+  }
+
+  async #probesFindOnlyOtherHistory(): Promise<boolean> {
+    const { reachNode, closed } = this.#parts;
+    for (let probe = 0; probe < PROBES; probe += 1) {
+      if (probe > 0) await pauseUnlessAborted(PROBE_PAUSE_MS, closed);
+      const result = await reachNode().catch((failure: unknown) => failure);
+      if (!(result instanceof HistoryChanged)) return false;
+    }
     return true;
   }
 
+  /** Probes the client's own history until it has a leader, and then closes the successor. */
   #checkLater(followed: string): void {
     if (this.#parts.closed.aborted) return;
     const check = (): Promise<void> =>
@@ -109,4 +118,9 @@ export class HistorySuccession<Client extends { historyId: string | undefined; c
 
 function warnOfMove(from: string, to: string): void {
   warn("QUORATE_HISTORY_MOVED", `registrations and readers have moved from history ID ${from} to ${to}`);
+}
+
+function warnOfRejection(own: string, other: string): void {
+  const why = "the option `history` forbids it, or it does not check the client's credentials";
+  warn("QUORATE_HISTORY_REJECTED", `history ID ${other} responds for ${own}, but is not used: ${why}`);
 }

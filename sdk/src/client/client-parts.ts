@@ -1,0 +1,146 @@
+import { AuthClient } from "../auth/auth-client.js";
+import { bounds } from "../bounds.js";
+import { UnaryRunner } from "../calls/unary-runner.js";
+import { ClusterClient } from "../cluster/cluster-client.js";
+import type { Connections } from "../connection/connections.js";
+import { Closed } from "../errors/quorate-error.js";
+import { KeepAlives } from "../lease/keep-alives.js";
+import { RenewedLeases } from "../lease/renewed-leases.js";
+import type { ClientOptions } from "../options/options.js";
+import { CallBoundary } from "../rebuilt-cluster/call-boundary.js";
+import { ClusterFollower, type InternalClient } from "../rebuilt-cluster/cluster-follower.js";
+import type { CredentialCheck } from "../rebuilt-cluster/credential-check.js";
+import { SessionSuccession } from "../session/session-succession.js";
+import { SpaceClient } from "../space/space-client.js";
+import { WatchConnections } from "../watch/watch-connections.js";
+import { CallRoutes } from "./call-routes.js";
+import { ClientWatches } from "./client-watches.js";
+
+/** What `connect` derives from its arguments. */
+export interface ClientSetup {
+  readonly connections: Connections;
+  readonly options: ClientOptions;
+  /** Whether the application specified the history ID. */
+  readonly isPinned: boolean;
+  /** Undefined for a client without credentials. */
+  readonly credentials: CredentialCheck | undefined;
+  /** Creates a setup with the same endpoints and credentials, and no history ID. */
+  readonly unbound: () => ClientSetup;
+}
+
+/** Constructs the parts of a client, each from those before it, and closes them. */
+export class ClientParts implements InternalClient {
+  /** Makes calls that bypass `routes` and `boundary`: those of operators, and the SDK's own. */
+  readonly unary: UnaryRunner;
+  readonly cluster: ClusterClient;
+  readonly quota: SpaceClient;
+  readonly auth: AuthClient;
+  readonly boundary = new CallBoundary();
+  readonly watches: ClientWatches;
+  readonly routes: CallRoutes;
+  readonly leases: RenewedLeases;
+  readonly follower: ClusterFollower;
+  readonly #setup: ClientSetup;
+  readonly #sessions: SessionSuccession | undefined;
+  readonly #keepAlives: KeepAlives;
+  readonly #watchStreams: WatchConnections;
+  readonly #closed = new AbortController();
+  #closing: Promise<void> | undefined;
+
+  /** `sessions` is undefined for a client without a session. */
+  constructor(setup: ClientSetup, sessions: SessionSuccession | undefined) {
+    this.#setup = setup;
+    this.#sessions = sessions;
+    const { connections, options, isPinned, credentials } = setup;
+    const { pool } = connections;
+    const { boundary, closed } = this;
+    const served = (endpoint: string): void => this.#learnMembersFrom(endpoint);
+
+    this.unary = new UnaryRunner(connections, options, served);
+    this.cluster = new ClusterClient(this.unary, pool);
+    this.quota = new SpaceClient(this.unary);
+    this.auth = new AuthClient(this.unary);
+    this.#keepAlives = new KeepAlives(connections, options.backoff);
+
+    // Without a session, an idle stream would keep a finished process alive.
+    const idleMs = sessions === undefined ? 0 : bounds.idleWatchStreamMs;
+    this.#watchStreams = new WatchConnections({ connections, options, served, idleMs });
+    this.watches = new ClientWatches({
+      streams: this.#watchStreams,
+      unary: this.unary,
+      auth: this.auth,
+      boundary,
+      credentials,
+      requestTimeoutMs: options.requestTimeoutMs,
+      closed,
+    });
+
+    this.routes = new CallRoutes({
+      history: pool.history,
+      requestTimeoutMs: options.requestTimeoutMs,
+      sessions,
+      unary: this.unary,
+      cluster: this.cluster,
+      keepAlives: this.#keepAlives,
+      watches: this.watches,
+      boundary,
+      closed,
+    });
+    this.leases = new RenewedLeases(this.routes.runner, this.routes.renewer);
+
+    this.follower = new ClusterFollower({
+      pool,
+      options,
+      isPinned,
+      credentials,
+      unary: this.unary,
+      routes: this.routes,
+      boundary,
+      watch: (path, watchOptions) => this.watches.watch(path, watchOptions),
+      createUnboundClient: () => new ClientParts({ ...setup.unbound(), isPinned }, undefined),
+      openSessionClient: () => openSessionClient(setup, closed),
+      closed,
+    });
+  }
+
+  /** Aborted as soon as the client starts to close. */
+  get closed(): AbortSignal {
+    return this.#closed.signal;
+  }
+
+  get historyId(): string | undefined {
+    return this.follower.historyId;
+  }
+
+  /** Closes the parts once, however often it is called. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    const reason = new Closed("the client was closed");
+    this.#closed.abort(reason);
+    this.#watchStreams.close(reason);
+    this.leases.close(reason);
+    if (this.#sessions !== undefined) await this.#sessions.close();
+    this.#keepAlives.close();
+    this.unary.close();
+    const successorClosed = this.follower.closeSuccessor();
+    if (this.follower.hasSessionClient) await this.follower.closeSessionClient();
+    this.#setup.connections.close();
+    await successorClosed;
+  }
+
+  /** Called when an endpoint has served a unary call or a watch. */
+  #learnMembersFrom(endpoint: string): void {
+    // A connected session's stream already reports every change of the members.
+    if (this.#sessions?.current.state !== "connected") this.cluster.served(endpoint);
+  }
+}
+
+/** The application did not ask for this session, so it is not told of its states. */
+async function openSessionClient(setup: ClientSetup, signal: AbortSignal): Promise<ClientParts> {
+  const options = { ...setup.options, onStateChange: () => undefined };
+  return new ClientParts(setup, await SessionSuccession.open(setup.connections, options, signal));
+}

@@ -1,0 +1,71 @@
+import type { AuthClient } from "../auth/auth-client.js";
+import type { UnaryRunner } from "../calls/unary-runner.js";
+import { KvClient } from "../kv/kv-client.js";
+import type { CallBoundary } from "../rebuilt-cluster/call-boundary.js";
+import type { CredentialCheck } from "../rebuilt-cluster/credential-check.js";
+import { type RelistedClient, RelistingWatch } from "../watch/relisting-watch.js";
+import type { WatchConnections } from "../watch/watch-connections.js";
+import type {
+  RecipeWatchOptions,
+  Watch,
+  WatchEvent,
+  WatcherOptions,
+  WatchProgress,
+} from "../watch/watch-event.js";
+
+/** The dependencies of {@link ClientWatches}. */
+interface ClientWatchParts {
+  readonly streams: WatchConnections;
+  readonly unary: UnaryRunner;
+  readonly auth: AuthClient;
+  readonly boundary: CallBoundary;
+  /** Undefined for a client without credentials. */
+  readonly credentials: CredentialCheck | undefined;
+  readonly requestTimeoutMs: number;
+  /** Aborted once the client is closed. */
+  readonly closed: AbortSignal;
+}
+
+/** Starts the watches of the application and of recipes. It accepts internal options, and validates none. */
+export class ClientWatches {
+  readonly #parts: ClientWatchParts;
+
+  constructor(parts: ClientWatchParts) {
+    this.#parts = parts;
+  }
+
+  /** Without the option `progress`, a watch delivers only events. */
+  watch(path: string, options: RecipeWatchOptions & { readonly progress?: undefined }): Watch;
+  watch(path: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress>;
+  watch(path: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress> {
+    const { streams } = this.#parts;
+    // A contender handles the errors of the watch on its own entry. They are not those of a call.
+    if (options.isOfLock) return streams.watch(path, options);
+    const observed = this.#withObserver(options);
+    if (options.onCompacted === "relist") return new RelistingWatch(this.#relistedClient(), path, observed);
+    return streams.watch(path, observed);
+  }
+
+  /**
+   * An ordinary watch passes its error to the boundary. One that may move to a rebuilt cluster prepares that
+   * decision instead: it learns whether the client's own cluster checks credentials, while that still exists.
+   */
+  #withObserver(options: WatcherOptions): WatcherOptions {
+    const { auth, boundary, credentials, closed } = this.#parts;
+    if (!options.mayMove) return { ...options, onEnd: (error) => boundary.observe(error) };
+    const whoAmI = () => auth.whoAmI({ signal: closed });
+    return { ...options, onServed: (stream) => void credentials?.learn(stream, whoAmI) };
+  }
+
+  /** A relisting watch reads without the session, because watches outlive sessions. */
+  #relistedClient(): RelistedClient {
+    const { unary, streams, requestTimeoutMs } = this.#parts;
+    const kv = new KvClient(unary);
+    return {
+      get: (path, options = {}) => kv.get(path, options),
+      list: (path, options = {}) => kv.list(path, options),
+      plainWatch: (path, options) => streams.watch(path, options),
+      requestTimeoutMs,
+    };
+  }
+}

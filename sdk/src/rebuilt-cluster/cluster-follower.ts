@@ -1,0 +1,166 @@
+import type { AuthClient } from "../auth/auth-client.js";
+import type { UnaryRunner } from "../calls/unary-runner.js";
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { HistoryChanged } from "../errors/quorate-error.js";
+import { KvClient } from "../kv/kv-client.js";
+import { leaseStatus } from "../lease/lease-pages.js";
+import type { ClientOptions } from "../options/options.js";
+import type { CacheSource } from "../recipes/cache/subtree-feed.js";
+import type { CallBoundary } from "./call-boundary.js";
+import type { CredentialCheck } from "./credential-check.js";
+import { HistorySuccession } from "./history-succession.js";
+import { type ClientSessions, RegistrationSessions } from "./registration-sessions.js";
+
+/** How long a probe for the client's own history waits: enough to get past an endpoint that hangs. */
+const PROBE_TIMEOUT_MS = 2_000;
+
+/** A further client, which a follower creates for itself. The application never sees it. */
+export interface InternalClient {
+  readonly historyId: string | undefined;
+  readonly auth: AuthClient;
+  readonly routes: ClientSessions;
+  readonly follower: ClusterFollower;
+  close(): Promise<void>;
+}
+
+/** The parts of its own client that a follower uses. */
+interface FollowerParts {
+  readonly pool: EndpointPool;
+  readonly options: ClientOptions;
+  /** Whether the application passed a history ID to `connect`, and so accepts no other. */
+  readonly isPinned: boolean;
+  /** Knows whether the client's own cluster checks its credentials. Undefined for a client that has none. */
+  readonly credentials: CredentialCheck | undefined;
+  readonly unary: UnaryRunner;
+  readonly routes: ClientSessions;
+  readonly boundary: CallBoundary;
+  readonly watch: CacheSource["watch"];
+  /** Creates a client with the same endpoints and credentials, but without a history ID or a session. */
+  readonly createUnboundClient: () => InternalClient;
+  /** Opens a session on this client's connections, and creates a client that uses it. */
+  readonly openSessionClient: () => Promise<InternalClient>;
+  /** Aborted once the client is closed. */
+  readonly closed: AbortSignal;
+}
+
+/**
+ * Owns what a client does when its cluster has been rebuilt: restored from a backup, recovered from one
+ * survivor, or created anew at the same addresses. Such a cluster has a new history ID.
+ *
+ * A client stays bound to its first history ID, so its calls, locks and watches fail with HistoryChanged.
+ * Only its readers (the recipes that cache a subtree, such as `config` and `discover`) and its registrations
+ * (`register`) move. They then use the *successor*, an internal client that is bound to the new history.
+ * The successor has a follower too, in case the cluster is rebuilt again.
+ *
+ * Usually there is no successor, and this class only lends the client's watches to the readers and its
+ * session to the registrations. `HistorySuccession` decides when to move, with the probes defined here.
+ */
+export class ClusterFollower implements CacheSource {
+  /** Watches this follower's own history. A reader calls it on `latest`. */
+  readonly watch: CacheSource["watch"];
+  /** Gives registrations a session in the history of `latest`. */
+  readonly registrations: RegistrationSessions;
+  readonly #parts: FollowerParts;
+  readonly #succession: HistorySuccession<InternalClient>;
+  /** Holds the session for registrations if the client has none. The first registration opens it. */
+  #sessionClient: Promise<InternalClient> | undefined;
+
+  constructor(parts: FollowerParts) {
+    this.#parts = parts;
+    this.watch = parts.watch;
+    this.#succession = new HistorySuccession({
+      history: parts.pool.history,
+      reachNode: () => this.#reachOwnNode(),
+      reachLeader: () => this.#reachOwnLeader(),
+      create: parts.createUnboundClient,
+      admits: (candidate) => this.#mayFollow(candidate),
+      closed: parts.closed,
+    });
+    this.registrations = new RegistrationSessions({
+      follower: this,
+      ownSessions: parts.routes,
+      latestSessions: () => this.latest.#sessionsForRegistrations(),
+      boundary: parts.boundary,
+      // A registration that moves needs a new session, which `reopenSession: false` forbids.
+      mayMove: parts.options.reopenSession && !parts.isPinned,
+    });
+  }
+
+  /** The history ID of this follower's own client; undefined until it is known. */
+  get historyId(): string | undefined {
+    const { id } = this.#parts.pool.history;
+    return id === "" ? undefined : id;
+  }
+
+  get requestTimeoutMs(): number {
+    return this.#parts.options.requestTimeoutMs;
+  }
+
+  /** The follower that readers and registrations use: the last successor's, or else this one. */
+  get latest(): ClusterFollower {
+    return this.#succession.successor?.follower.latest ?? this;
+  }
+
+  /**
+   * Called by a reader or a registration that has met another history. Resolves once `latest` is decided:
+   * with true if another cluster responds in place of the client's own, but must not be followed.
+   */
+  considerMove(error: HistoryChanged): Promise<boolean> {
+    return this.#succession.consider(error);
+  }
+
+  /** Closes the successor, which has connections of its own. */
+  closeSuccessor(): Promise<void> {
+    return this.#succession.close();
+  }
+
+  get hasSessionClient(): boolean {
+    return this.#sessionClient !== undefined;
+  }
+
+  /** Ends the session that was opened for registrations. The client's connections must still be open. */
+  async closeSessionClient(): Promise<void> {
+    const client = await this.#sessionClient?.catch(() => undefined);
+    await client?.close();
+  }
+
+  /** The probe before a move. Nothing moves while any node of the client's own history responds. */
+  #reachOwnNode(): Promise<unknown> {
+    const kv = new KvClient(this.#parts.unary);
+    return kv.get("/probe", { timeoutMs: PROBE_TIMEOUT_MS, consistency: "serializable" });
+  }
+
+  /** The periodic probe after a move. Everything moves back once the client's own history has a leader. */
+  async #reachOwnLeader(): Promise<unknown> {
+    const { routes, options, pool, unary } = this.#parts;
+    const usesSessions = routes.session !== undefined;
+    const isSearchingForSession = usesSessions && options.reopenSession && pool.session === undefined;
+    // That search already dials every endpoint, so the probe waits for its result.
+    if (isSearchingForSession) await pool.next("session");
+    // Looking up a lease that does not exist needs a leader, but no permission.
+    return leaseStatus(unary, Number.MAX_SAFE_INTEGER, { timeoutMs: PROBE_TIMEOUT_MS });
+  }
+
+  /** Binds `candidate` to the cluster that responds, and returns whether it may become the successor. */
+  async #mayFollow(candidate: InternalClient): Promise<boolean> {
+    const { isPinned, credentials, closed } = this.#parts;
+    const identity = await candidate.auth.whoAmI({ signal: closed });
+    // The IDs are equal if the cluster has lost writes, which also causes HistoryChanged.
+    if (isPinned) return candidate.historyId === this.historyId;
+    if (credentials === undefined) return true;
+    // A cluster that checks credentials less strictly than the client's own may be a stranger's.
+    return credentials.admits(identity);
+  }
+
+  /** A successor has no session of its own, nor has a client that connected with `session: false`. */
+  async #sessionsForRegistrations(): Promise<ClientSessions> {
+    const { routes, openSessionClient } = this.#parts;
+    if (routes.session !== undefined) return routes;
+    this.#sessionClient ??= openSessionClient().catch((error: unknown) => {
+      // The next attempt of a registration opens it again.
+      this.#sessionClient = undefined;
+      throw error;
+    });
+    return (await this.#sessionClient).routes;
+  }
+}

@@ -1,0 +1,19 @@
+import { RejectionWarning } from "../../process/rejection-warning.js";
+import type { AcquireOptions, RunOptions } from "../ownership/options.js";
+import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
+import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
+import { Leadership } from "./leadership.js";
+
+/** Runs `work` whenever the candidate `name` leads; see `Quorate.runWhileLeading`. */
+export function runWhileLeading<Result>(
+  sessions: SessionSource,
+  key: string,
+  name: string,
+  work: OwnedWork<Leadership, Result>,
+  options: RunOptions,
+): Promise<Result | undefined> {
+  const warning = new RejectionWarning(`runWhileLeading ${key}: cannot campaign`);
+  const lead = (client: SessionClient, waiting: AcquireOptions): Promise<Leadership> =>
+    warning.of(Leadership.campaign(client, key, name, waiting));
+  return runWhileOwned(sessions, "runWhileLeading", lead, work, options);
+}

@@ -1,0 +1,18 @@
+import { RejectionWarning } from "../../process/rejection-warning.js";
+import type { AcquireOptions, RunLockedOptions } from "../ownership/options.js";
+import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
+import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
+import { Lock } from "./lock.js";
+
+/** Runs `work` whenever the client holds the lock; see `Quorate.runWhileLocked`. */
+export function runWhileLocked<Result>(
+  sessions: SessionSource,
+  key: string,
+  work: OwnedWork<Lock, Result>,
+  { value, ...options }: RunLockedOptions,
+): Promise<Result | undefined> {
+  const warning = new RejectionWarning(`runWhileLocked ${key}: cannot acquire the lock`);
+  const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
+    warning.of(Lock.acquire(client, key, { ...waiting, value }));
+  return runWhileOwned(sessions, "runWhileLocked", lock, work, options);
+}
