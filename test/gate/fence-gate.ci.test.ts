@@ -44,9 +44,18 @@ const programs = postgresPrograms();
 if (programs === undefined) console.warn("PostgreSQL is not installed: the gate is not tested on it");
 
 const manual = readFileSync(join(root, "docs/recipes/locks.md"), "utf8");
-const [recipe = "", inDrizzle = "", create = "", prune = ""] = codeBlocks(
-  manual.slice(manual.indexOf("## Fencing writes to a database")),
-).map(({ code }) => code.trim());
+
+/** Returns the manual's code block that contains `text`. */
+function blockWith(text: string): string {
+  const block = codeBlocks(manual).find(({ code }) => code.includes(text));
+  if (block === undefined) throw new Error(`the manual has no code block with "${text}"`);
+  return block.code.trim();
+}
+
+const recipe = blockWith("fenceGate.transaction(");
+const inDrizzle = blockWith("drizzle(pool)");
+const create = blockWith("CREATE TABLE");
+const prune = blockWith("DELETE FROM");
 const fenced = { code: "FENCED" };
 
 describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
