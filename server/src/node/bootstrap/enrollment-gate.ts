@@ -23,7 +23,7 @@ export interface EnrollmentGateParts {
 
 /**
  * Decides, on the leader, whether a node without data may replace the member with the same name. The
- * conditions are listed under "Replacing a member" in docs/operations.md.
+ * conditions are listed under "Automatic replacement" in docs/operations.md.
  *
  * Invariant: the request itself is not trusted. The leader acts only on the response from the member's own
  * address, and never adds a name that is not already a member.
