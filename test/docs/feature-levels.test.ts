@@ -10,5 +10,5 @@ const path = fileURLToPath(new URL("../../docs/compatibility.md", import.meta.ur
 it("the compatibility page lists every feature level", async () => {
   const rows = describeLevels().map(({ level, feature }) => [String(level), feature]);
   const table = markdownTable([["Level", "Enables"], ...rows]);
-  await expect(withTable(readFileSync(path, "utf8"), "## Feature levels", table)).toMatchFileSnapshot(path);
+  await expect(withTable(readFileSync(path, "utf8"), "### Feature levels", table)).toMatchFileSnapshot(path);
 });
