@@ -20,6 +20,7 @@ const isPage = (path: string): boolean => path.endsWith(".md");
 const documents = filesBelow("docs").filter(isPage);
 const pages = [
   "README.md",
+  "CHANGELOG.md",
   "CONTRIBUTING.md",
   "SECURITY.md",
   "jepsen-style/MANUAL.md",
@@ -43,26 +44,45 @@ function linksOf(page: string): { readonly file: string; readonly heading: strin
   );
 }
 
+function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N} _-]/gu, "")
+    .replaceAll(" ", "-");
+}
+
 /** The anchors of a page's headings. */
 function headingsOf(page: string): string[] {
-  return [...textOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N} _-]/gu, "")
-      .replaceAll(" ", "-"),
-  );
+  return [...textOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) => anchorOf(heading));
+}
+
+function isDead({ file, heading }: { readonly file: string; readonly heading: string }): boolean {
+  return !existsSync(join(root, file)) || (heading !== "" && !headingsOf(file).includes(heading));
 }
 
 it("every link points to an existing file and heading", () => {
   const dead = pages.flatMap((page) =>
     linksOf(page)
-      .filter(
-        ({ file, heading }) =>
-          !existsSync(join(root, file)) || (heading !== "" && !headingsOf(file).includes(heading)),
-      )
+      .filter(isDead)
       .map(({ file, heading }) => `${page}: ${file}#${heading}`),
   );
   expect(dead).toEqual([]);
+});
+
+// The links in the advice for server options are checked above, as part of docs/configuration.md.
+it("every page and heading that a message or a deployment file names exists", () => {
+  const sources = ["cli", "common", "deploy", "jepsen-style", "proto", "sdk", "server"]
+    .flatMap(filesBelow)
+    .filter((file) => !isPage(file) && !file.endsWith(".test.ts"));
+  // Matches `docs/page.md`, `docs/page.md#anchor` and `"Heading" in docs/page.md`, also across comment lines.
+  const mention = /(?:"([^"\n]+)"[\s#*]+in[\s#*]+)?((?:docs|jepsen-style)\/[\w/-]+\.md)(?:#([\w-]+))?/g;
+  const named = [...sources, "compose.yaml", "Dockerfile"].flatMap((source) =>
+    [...readFileSync(join(root, source), "utf8").matchAll(mention)].map(
+      ([, title = "", file = "", heading = anchorOf(title)]) => ({ source, file, heading }),
+    ),
+  );
+  expect(named.filter(({ heading }) => heading !== "").length).toBeGreaterThan(3);
+  expect(named.filter(isDead)).toEqual([]);
 });
 
 it("every document is reachable from the README", () => {
