@@ -97,7 +97,9 @@ function checkMemory(nodes: string | undefined, dataDir: string | undefined): vo
 }
 
 async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors): Promise<void> {
-  const display = displayFor(terminal, "q or Ctrl-C stops the cluster; r restarts nodes that exited", colors);
+  const killing = plan.nodes.length > 1 ? `1-${plan.nodes.length} kills a node; ` : "";
+  const footer = `q or Ctrl-C stops the cluster; ${killing}r restarts nodes that exited`;
+  const display = displayFor(terminal, footer, colors);
   const call = commandCall(terminal.env, process.argv[1] ?? "quorate");
   const cluster = new LocalCluster(plan, display, call, () => introduce(plan, display, call));
   let stopped: Promise<void> | undefined;
@@ -109,7 +111,11 @@ async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors)
     stopped ??= announceStop(cluster, display, plan.inMemory);
   };
   const interruption = listenForInterruption(quit);
-  const keys = listenForKeys({ quit, restart: () => cluster.restartEnded() });
+  const keys = listenForKeys({
+    quit,
+    restart: () => cluster.restartEnded(),
+    killNode: (position) => cluster.killNode(position),
+  });
   try {
     const data = plan.inMemory ? "data in memory: nothing is kept" : `data and logs in ${plan.dataDir}`;
     display.print(`quorate: ${count(plan.nodes.length, "node")}, ${data}`);

@@ -7,6 +7,8 @@ export interface Keys {
 export interface KeyActions {
   readonly quit: () => void;
   readonly restart: () => void;
+  /** Receives the digit that was pressed: 1 stands for the first node. */
+  readonly killNode?: (position: number) => void;
 }
 
 /** Starts listening. */
@@ -14,7 +16,10 @@ export function listenForKeys(actions: KeyActions): Keys {
   const { stdin } = process;
   if (stdin.isTTY !== true) return { close: () => {} };
   const listener = (data: Buffer): void => {
-    for (const key of data.toString("utf8")) {
+    const keys = data.toString("utf8");
+    // Only a single digit counts. Pasted text and the sequences of keys such as Delete also contain digits.
+    if (/^[1-9]$/.test(keys)) actions.killNode?.(Number(keys));
+    for (const key of keys) {
       if (key === "q" || key === "\u0003") actions.quit();
       else if (key === "r") actions.restart();
     }

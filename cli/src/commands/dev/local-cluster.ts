@@ -82,6 +82,14 @@ export class LocalCluster {
     }
   }
 
+  /**
+   * Kills the node at a position counted from 1, to show a crash. A single node is never killed, since it may
+   * keep its data in memory.
+   */
+  killNode(position: number): void {
+    if (this.#nodes.size > 1) [...this.#nodes.values()][position - 1]?.kill();
+  }
+
   /** Stops every node gracefully. Resolves when no process is left. */
   async stop(): Promise<void> {
     this.#stopping.abort();
