@@ -11,7 +11,7 @@ const sections = {
   "@quorate/sdk": ["A tour", "Limits"],
   "@quorate/server": ["Three nodes", "Limits"],
   "@quorate/testing": ["Testing your application"],
-  "@quorate/jepsen-style": ["Running real servers under faults", "Checking a history, of whatever system"],
+  "@quorate/jepsen-style": ["Running real servers under faults", "The check command"],
 };
 
 const { name, description } = JSON.parse(readFileSync("package.json", "utf8"));
@@ -22,6 +22,7 @@ const [introduction = "", ...parts] = [
   "docs/deployment.md",
   "docs/kubernetes.md",
   "jepsen-style/MANUAL.md",
+  "docs/checker.md",
 ].flatMap((file) => readFileSync(join(root, file), "utf8").split(/^(?=## )/m));
 const [, about = ""] = introduction.split("\n\n");
 const own = (sections[name] ?? []).map((heading) => {

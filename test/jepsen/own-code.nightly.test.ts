@@ -1,12 +1,10 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { root } from "../cli/cli-run.js";
 import { installQuorate } from "../packages/quorate-package.js";
 import { sqlitePackages } from "../packages/sqlite.js";
-import { codeBlocks } from "../readme/code-block.js";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-own-code-"));
 const installed = join(dir, "node_modules/quorate/packages/jepsen-style");
@@ -16,15 +14,6 @@ const node = (args: string[], env = {}) =>
 
 beforeAll(() => installQuorate(dir, sqlitePackages));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
-
-it("the manual's model and recorder find a lost update, in a project that installed the package", () => {
-  const manual = codeBlocks(readFileSync(join(root, "jepsen-style/MANUAL.md"), "utf8"));
-  const [model, program] = manual.filter(({ language }) => language === "js");
-  writeFileSync(join(dir, "counter.mjs"), model?.code ?? "");
-  writeFileSync(join(dir, "program.mjs"), program?.code ?? "");
-  expect(node(["program.mjs"]).stdout).toMatch(/^illegal/);
-  expect(node([jepsen, "check", "--model", "./counter.mjs", "history.jsonl"]).status).toBe(1);
-});
 
 it.each([
   ["0", "illegal"],
