@@ -71,7 +71,7 @@ describe("the package quorate", () => {
     );
     expect([...named, ...folders].filter((path) => !existsSync(join(installed, path)))).toEqual([]);
     expect(readdirSync(installed).sort()).toEqual(
-      ["CHANGELOG.md", "LICENSE", "README.md", "package.json", "packages"].sort(),
+      ["CHANGELOG.md", "LICENSE", "README.md", "docs", "package.json", "packages"].sort(),
     );
     const files = readdirSync(join(installed, "packages"), { recursive: true, encoding: "utf8" });
     expect(files.filter((path) => /\.map$|\.tsbuildinfo$|\.test[.-]/.test(path))).toEqual([]);
