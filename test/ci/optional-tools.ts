@@ -50,6 +50,7 @@ export const optionalTools: readonly OptionalTool[] = [
     { path: "test/cli/screen.ci.test.ts" },
     { path: "test/cli/login.ci.test.ts", title: "on a terminal" },
     { path: "test/cli/operators.ci.test.ts", title: "on a terminal" },
+    { path: "test/walkthroughs/walkthroughs.ci.test.ts", title: "on a terminal" },
   ),
   tool("less", () => hasLess, { path: "test/cli/screen.ci.test.ts", title: "a page at a time" }),
   tool("zsh", () => hasShell("zsh")),

@@ -1,0 +1,83 @@
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect } from "@quorate/sdk";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { root } from "../cli/cli-run.js";
+import { hasTmux } from "../cli/screen.js";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
+import { installQuorate } from "../packages/quorate-package.js";
+import { sqlitePackages } from "../packages/sqlite.js";
+import { examplesOf } from "../readme/code-block.js";
+import { Reader } from "./reader.js";
+import { stepsOf } from "./transcript.js";
+
+const tutorial = readFileSync(join(root, "docs/tutorial.md"), "utf8");
+const checker = readFileSync(join(root, "docs/checker.md"), "utf8");
+const dir = mkdtempSync(join(tmpdir(), "quorate-walkthrough-"));
+const installed = join(dir, "node_modules/quorate");
+
+beforeAll(async () => {
+  await installQuorate(dir, sqlitePackages);
+  mkdirSync(join(dir, "node_modules/.bin"));
+  const { bin } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
+  for (const [name, path] of Object.entries<string>(bin)) {
+    chmodSync(join(installed, path), 0o755);
+    symlinkSync(join(installed, path), join(dir, "node_modules/.bin", name));
+  }
+});
+afterAll(() => rmSync(dir, { recursive: true, force: true, maxRetries: 10 }));
+
+/** Hides the nodes' ports, roles and counters, and the schedulers' host, process IDs and times. */
+function maskedTutorial(text: string): string {
+  return text
+    .replace(/127\.0\.0\.1:\d+/g, "address")
+    .replace(/on \S+ \(PID \d+\).*/g, "on a host")
+    .replace(/\(n\d leads\)/g, "(a node leads)")
+    .replace(/(?:leader|follower)(?: +\d+){3} +[0-9a-f]{16}/g, "running");
+}
+
+it("the tutorial quotes the scheduler that the package contains", () => {
+  const program = readFileSync(join(installed, "docs/examples/scheduler.mjs"), "utf8").replace(/^ +/gm, "");
+  const excerpts = examplesOf(tutorial, "js");
+  expect(excerpts).not.toEqual([]);
+  for (const excerpt of excerpts) expect(program).toContain(excerpt);
+});
+
+it.runIf(hasTmux)("on a terminal, the tutorial loses a job without the fence, and none with it", async () => {
+  const steps = stepsOf(tutorial.replace(/^\$ quorate dev .*/m, "$& --port 0"));
+  expect(steps.flatMap(({ output }) => output).join("\n")).toMatch(/bob saved: .*bob failed with FENCED/s);
+
+  const env: Record<string, string> = { QUORATE_TIMEOUT: "60s" };
+  using reader = new Reader({ dir, env, masked: maskedTutorial, polled: /^quorate status|--timeout 5s$/ });
+  for (const step of steps) {
+    const shown = await reader.follow(step);
+    const [, endpoints] = /^ready: (\S+)/m.exec(shown) ?? [];
+    if (endpoints !== undefined) env.QUORATE_ENDPOINTS = endpoints;
+    // A scheduler announces its campaign before the cluster has queued it. Unlike a person, this test could
+    // overtake it with the next step, which would change the tokens.
+    if (/^\w+ is a candidate$|^bob lost/.test(step.output.at(-1) ?? "")) {
+      await untilBothCampaign(env.QUORATE_ENDPOINTS);
+    }
+  }
+});
+
+async function untilBothCampaign(endpoints: string): Promise<void> {
+  await using quorate = await connect(endpoints, { session: false, requestTimeoutMs: WAIT_TIMEOUT_MS });
+  await eventually(async () => (await quorate.who("/tutorial/leader")).waiters.length === 1);
+}
+
+it.runIf(hasTmux)("on a terminal, the checker's page gives the verdicts that it shows", async () => {
+  for (const program of examplesOf(checker, "js")) {
+    const [, name] = /^\/\/ (\S+\.mjs)\n/.exec(program) ?? expect.unreachable(`no file name in ${program}`);
+    writeFileSync(join(dir, name), program);
+  }
+  const steps = stepsOf(checker);
+  expect(steps.flatMap(({ output }) => output).join("\n")).toMatch(/^illegal: .*^ok: /ms);
+
+  using reader = new Reader({ dir, env: {}, masked: (text) => text.replace(/"time":\d+/g, "time") });
+  for (const step of steps) await reader.follow(step);
+  expect(readFileSync(join(dir, "report.html"), "utf8")).toContain(
+    "The 3 operations that show the violation",
+  );
+});
