@@ -94,14 +94,9 @@ export type { Registration } from "./recipes/discovery/registration.js";
 export type { CampaignOptions, Leadership } from "./recipes/election/leadership.js";
 export type { Leader, ObserveOptions } from "./recipes/election/observe.js";
 export type { DetachedLock } from "./recipes/locks/detached-lock.js";
-export { fenceGate } from "./recipes/locks/fence-gate.js";
-export type { GateOptions } from "./recipes/locks/gated-transaction.js";
 export type { Lock } from "./recipes/locks/lock.js";
-export type { LockManager, WebLock, WebLockInfo, WebLockSnapshot } from "./recipes/locks/lock-manager.js";
 export type { MultiLock } from "./recipes/locks/multi-lock.js";
 export type { Permit } from "./recipes/locks/semaphore.js";
-export type { SqlClient, SqlPool } from "./recipes/locks/sql-connection.js";
-export type { WebLockMode, WebLockOptions } from "./recipes/locks/web-lock-request.js";
 export type { FencedWrites } from "./recipes/ownership/fenced-writes.js";
 export type {
   AcquireOptions,
@@ -117,6 +112,9 @@ export type { LockContenders } from "./recipes/ownership/who.js";
 export type { PartitionsOptions } from "./recipes/partitions/options.js";
 export type { Partition } from "./recipes/partitions/partition.js";
 export type { PartitionWorker } from "./recipes/partitions/partition-worker.js";
+export { fenceGate } from "./recipes/postgres-gate/fence-gate.js";
+export type { GateOptions } from "./recipes/postgres-gate/gated-transaction.js";
+export type { SqlClient, SqlPool } from "./recipes/postgres-gate/sql-connection.js";
 export type { Message } from "./recipes/queues/message.js";
 export type { MessageQueue } from "./recipes/queues/message-queue.js";
 export type {
@@ -134,6 +132,8 @@ export type { IdAllocator } from "./recipes/stm/id-allocator.js";
 export type { IdOptions, TransactionPutOptions } from "./recipes/stm/options.js";
 export type { TransactionWork } from "./recipes/stm/transact.js";
 export type { Transaction } from "./recipes/stm/transaction.js";
+export type { LockManager, WebLock, WebLockInfo, WebLockSnapshot } from "./recipes/web-locks/lock-manager.js";
+export type { WebLockMode, WebLockOptions } from "./recipes/web-locks/web-lock-request.js";
 export type { MutationOutcome, MutationResult } from "./session/mutation-outcome.js";
 export type { Quota, QuotaLimits, Quotas, SubtreeStat } from "./space/space.js";
 export type {

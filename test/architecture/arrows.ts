@@ -94,7 +94,9 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     [
       ...["bounds", "errors", "process", "arguments", "endpoints", "connection", "options", "calls"],
       ...["kv", "auth", "space", "cluster", "watch", "lease", "session"],
-      ...["cache", "ownership", "locks", "election", "barriers", "stm"].map(inRecipes),
+      ...["cache", "ownership", "locks", "web-locks", "postgres-gate", "election", "barriers", "stm"].map(
+        inRecipes,
+      ),
       ...["config", "discovery", "partitions", "queues", "schedule"].map(inRecipes),
       ...["rebuilt-cluster", "client", "flags", "grpc", "telemetry", "index"],
     ],

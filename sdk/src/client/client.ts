@@ -28,7 +28,6 @@ import { type Leader, leaderOf, observeLeader } from "../recipes/election/observ
 import { runWhileLeading } from "../recipes/election/run-while-leading.js";
 import { type DetachedLock, detachLock, releaseLock, renewLock } from "../recipes/locks/detached-lock.js";
 import { Lock } from "../recipes/locks/lock.js";
-import { LockManager } from "../recipes/locks/lock-manager.js";
 import { MultiLock } from "../recipes/locks/multi-lock.js";
 import { acquireReadLock, acquireWriteLock } from "../recipes/locks/read-write-lock.js";
 import { requestRelease } from "../recipes/locks/request-release.js";
@@ -50,6 +49,7 @@ import { CronSchedule } from "../recipes/schedule/cron-schedule.js";
 import { everyCron } from "../recipes/schedule/every-cron.js";
 import { IdAllocator } from "../recipes/stm/id-allocator.js";
 import { type TransactionWork, transact } from "../recipes/stm/transact.js";
+import { LockManager } from "../recipes/web-locks/lock-manager.js";
 import { type MutationOutcome, outcomeOf } from "../session/mutation-outcome.js";
 import type { SubtreeStat } from "../space/space.js";
 import { type SpaceClient, subtreeStat } from "../space/space-client.js";

@@ -24,9 +24,9 @@ import type { DiscoveredService } from "../recipes/discovery/discovered-service.
 import type { Registration } from "../recipes/discovery/registration.js";
 import { leadershipCalls } from "../recipes/election/arguments.js";
 import type { Leadership } from "../recipes/election/leadership.js";
-import { fenceGateCalls } from "../recipes/locks/arguments.js";
-import { fenceGate } from "../recipes/locks/fence-gate.js";
 import type { Lock } from "../recipes/locks/lock.js";
+import { fenceGateCalls } from "../recipes/postgres-gate/arguments.js";
+import { fenceGate } from "../recipes/postgres-gate/fence-gate.js";
 import { messageCalls, queueCalls } from "../recipes/queues/arguments.js";
 import type { Message } from "../recipes/queues/message.js";
 import type { MessageQueue } from "../recipes/queues/message-queue.js";

@@ -32,7 +32,6 @@ import type { CampaignOptions, Leadership } from "../recipes/election/leadership
 import type { Leader, ObserveOptions } from "../recipes/election/observe.js";
 import type { DetachedLock } from "../recipes/locks/detached-lock.js";
 import type { Lock } from "../recipes/locks/lock.js";
-import type { LockManager } from "../recipes/locks/lock-manager.js";
 import type { MultiLock } from "../recipes/locks/multi-lock.js";
 import type { Permit } from "../recipes/locks/semaphore.js";
 import type { FencedWrites } from "../recipes/ownership/fenced-writes.js";
@@ -57,6 +56,7 @@ import type { CronOptions } from "../recipes/schedule/options.js";
 import type { IdAllocator } from "../recipes/stm/id-allocator.js";
 import type { IdOptions } from "../recipes/stm/options.js";
 import type { TransactionWork } from "../recipes/stm/transact.js";
+import type { LockManager } from "../recipes/web-locks/lock-manager.js";
 import type { MutationOutcome } from "../session/mutation-outcome.js";
 import type { Quotas, SubtreeStat } from "../space/space.js";
 import type {

@@ -54,7 +54,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "a request with ifAvailable that fails makes a compatible one fail too",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/locks/lock-manager.slow.test.ts"],
+    tests: ["sdk/src/recipes/web-locks/lock-manager.slow.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/locks/read-write-lock.ts",
@@ -68,8 +68,8 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "two names of the Web Locks interface share a lock",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/locks/lock-manager.slow.test.ts"],
-    edits: [{ file: "sdk/src/recipes/locks/web-lock-names.ts", find: "/[%/", replace: "/[/" }],
+    tests: ["sdk/src/recipes/web-locks/lock-manager.slow.test.ts"],
+    edits: [{ file: "sdk/src/recipes/web-locks/web-lock-names.ts", find: "/[%/", replace: "/[/" }],
   },
   {
     name: "web-lock-ignores-the-other-mode",

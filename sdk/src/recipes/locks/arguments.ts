@@ -1,14 +1,9 @@
-import { BadArgument, unexpected } from "../../arguments/bad-argument.js";
-import { argument, call, options } from "../../arguments/call.js";
-import { fieldsOf, optionsOf } from "../../arguments/option-reader.js";
-import { queueKey, work } from "../../arguments/parameters.js";
-import { durationOrInfinity, listOf, positiveNumber, type Reader } from "../../arguments/readers.js";
+import { BadArgument } from "../../arguments/bad-argument.js";
+import { fieldsOf } from "../../arguments/option-reader.js";
+import { queueKey } from "../../arguments/parameters.js";
+import { listOf, positiveNumber, type Reader } from "../../arguments/readers.js";
 import { bounds } from "../../bounds.js";
-import { propertyOf } from "../../errors/property.js";
-import { ownership } from "../../kv/option-readers.js";
-import type { Ownership } from "../../kv/options.js";
 import type { DetachedLock } from "./detached-lock.js";
-import type { GateOptions } from "./gated-transaction.js";
 
 /** Validates a list of distinct lock keys. Acquiring the same key twice would deadlock. */
 export const distinctKeys: Reader<string[]> = (given) => {
@@ -25,37 +20,3 @@ export const detachedLock = fieldsOf<Omit<DetachedLock, "shared">>({
   token: positiveNumber,
   lease: positiveNumber,
 });
-
-const database: Reader<unknown> = (given) => {
-  if (typeof propertyOf(given, "query") === "function") return given;
-  throw unexpected("a Pool or a Client of the package pg", given);
-};
-
-/** An ownership, with its signal if it has one. */
-type GatedLock = Ownership & { readonly signal: AbortSignal | undefined };
-
-const gatedLock: Reader<GatedLock> = (given) => {
-  const signal = propertyOf(given, "signal");
-  return { ...ownership(given), signal: signal instanceof AbortSignal ? signal : undefined };
-};
-
-const gatedLocks: Reader<GatedLock[]> = (given) => {
-  const several = propertyOf(given, "locks") ?? given;
-  if (!Array.isArray(several)) return [gatedLock(given)];
-  if (several.length === 0) throw new BadArgument("expected at least one lock, got none");
-  return listOf(gatedLock, bounds.lockedKeysMax)(several);
-};
-
-const anything: Reader<unknown> = (given) => given;
-
-/** Argument validators for `fenceGate`. */
-export const fenceGateCalls = {
-  check: call("fenceGate.check", argument("ownership", ownership), argument("rows", listOf(anything, 1))),
-  transaction: call(
-    "fenceGate.transaction",
-    argument("database", database),
-    argument("ownership", gatedLocks),
-    work,
-    options(optionsOf<GateOptions>({ idleTimeoutMs: durationOrInfinity })),
-  ),
-};

@@ -3,8 +3,8 @@ import { duration } from "../../errors/duration.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { warn } from "../../process/warning.js";
+import { runOnce } from "../locks/with-lock.js";
 import { Held } from "../ownership/held.js";
-import { runOnce } from "./with-lock.js";
 
 /**
  * How long a callback may outlast its lock without a warning, in milliseconds. It exceeds the default

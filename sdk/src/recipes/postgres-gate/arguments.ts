@@ -1,0 +1,44 @@
+import { BadArgument, unexpected } from "../../arguments/bad-argument.js";
+import { argument, call, options } from "../../arguments/call.js";
+import { optionsOf } from "../../arguments/option-reader.js";
+import { work } from "../../arguments/parameters.js";
+import { durationOrInfinity, listOf, type Reader } from "../../arguments/readers.js";
+import { bounds } from "../../bounds.js";
+import { propertyOf } from "../../errors/property.js";
+import { ownership } from "../../kv/option-readers.js";
+import type { Ownership } from "../../kv/options.js";
+import type { GateOptions } from "./gated-transaction.js";
+
+const database: Reader<unknown> = (given) => {
+  if (typeof propertyOf(given, "query") === "function") return given;
+  throw unexpected("a Pool or a Client of the package pg", given);
+};
+
+/** An ownership, with its signal if it has one. */
+type GatedLock = Ownership & { readonly signal: AbortSignal | undefined };
+
+const gatedLock: Reader<GatedLock> = (given) => {
+  const signal = propertyOf(given, "signal");
+  return { ...ownership(given), signal: signal instanceof AbortSignal ? signal : undefined };
+};
+
+const gatedLocks: Reader<GatedLock[]> = (given) => {
+  const several = propertyOf(given, "locks") ?? given;
+  if (!Array.isArray(several)) return [gatedLock(given)];
+  if (several.length === 0) throw new BadArgument("expected at least one lock, got none");
+  return listOf(gatedLock, bounds.lockedKeysMax)(several);
+};
+
+const anything: Reader<unknown> = (given) => given;
+
+/** Argument validators for `fenceGate`. */
+export const fenceGateCalls = {
+  check: call("fenceGate.check", argument("ownership", ownership), argument("rows", listOf(anything, 1))),
+  transaction: call(
+    "fenceGate.transaction",
+    argument("database", database),
+    argument("ownership", gatedLocks),
+    work,
+    options(optionsOf<GateOptions>({ idleTimeoutMs: durationOrInfinity })),
+  ),
+};
