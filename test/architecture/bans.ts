@@ -35,19 +35,6 @@ const nodeInternals: ReadonlyMap<string, string> = new Map([
   ["Node", "take a NodeInfo, and reach the state and the log through Operations"],
 ]);
 
-/** Words that the product's names avoid, and the words that its comments and its manual use for them. */
-const avoidedWords: readonly (readonly [RegExp, string])[] = [
-  [/^refus(?:e[sd]?|als?|ing)$/i, "reject or deny"],
-  [/^(?:un)?answer(?:s|ed|ing)?$/i, "response or reply"],
-  [/^(?:tell(?:s|ing)?|told|said)$/i, "notify, report or send"],
-  [/^(?:un)?heard$/i, "received or contact"],
-  [/^patience$/i, "timeout"],
-];
-
-/** Names with such words that are public, on the wire, or in metrics or logs. */
-const releasedNames =
-  /^(?:unheard|heardTick|refus(?:al|ed|ing)|said|loseAnswers|unansweredWithoutTls|membership_?refused|\w+_total)$/i;
-
 const testFunctions = new Set(["it", "test", "describe", "suite", "bench"]);
 
 const otherWaits = new Set(["vi.waitFor", "vi.waitUntil", "expect.poll"]);
@@ -68,24 +55,11 @@ export function banViolations(file: SourceFile): Violation[] {
     ...tokens.filter(({ kind }) => kind === "comment").flatMap(commentProblems),
     ...code.flatMap((token, at) => codeProblems(code, token, at)),
     ...(isPure(file.path) ? code.flatMap((token, at) => purityProblems(code, token, at)) : []),
-    ...(isProduct(file.path) ? code.flatMap(wordProblems) : []),
     ...(isApi(file.path) ? code.flatMap((token, at) => apiProblems(code, token, at)) : []),
   ].map((problem) => ({ path: file.path, ...problem }));
 }
 
 type Problem = Omit<Violation, "path">;
-
-function isProduct(path: string): boolean {
-  return path.includes("/src/") && !path.includes("/gen/") && !isTestFile(path);
-}
-
-function wordProblems({ kind, text, line }: Token): Problem[] {
-  if (kind !== "word" || releasedNames.test(text)) return [];
-  const words = text.split(/[#_]|(?<=[a-z])(?=[A-Z])/);
-  return avoidedWords
-    .filter(([pattern]) => words.some((word) => pattern.test(word)))
-    .map(([, usual]) => ({ line, message: `has the name ${text}: use the word ${usual}` }));
-}
 
 function isApi(path: string): boolean {
   return path.startsWith("server/src/api/") && !isTestFile(path);

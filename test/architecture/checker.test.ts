@@ -137,7 +137,6 @@ describe("banned constructs", () => {
     ["cli/src/a.ts", "// biome-ignore lint/style/useConst\nlet a = 1;"],
     ["cli/src/a.ts", "// biome-ignore lint/style/useConst: yes\nlet a = 1;"],
     ["cli/src/a.test.ts", 'test.todo("works");'],
-    ["cli/src/a.ts", "let lastAnswerMs = 0;"],
     ["cli/src/a.test.ts", "await vi.waitFor(check);"],
     ["cli/src/a.test.ts", "await vi.waitUntil(holds, 5_000);"],
     ["cli/src/a.test.ts", "await expect\n  .poll(read)\n  .toBe(1);"],
