@@ -2,7 +2,7 @@ import type { SessionReply, SessionWelcome } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import type { Connection } from "../connection/connection.js";
 import type { Connections } from "../connection/connections.js";
-import { Dialler } from "../connection/dialler.js";
+import { Dialler, type Evidence } from "../connection/dialler.js";
 import { traffic } from "../connection/traffic.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { Fleet } from "../endpoints/fleet-pacing.js";
@@ -10,19 +10,20 @@ import { Rejections } from "../endpoints/rejections.js";
 import { isRollback } from "../errors/classification.js";
 import { QuorateError, Unavailable } from "../errors/quorate-error.js";
 import type { ClientOptions } from "../options/options.js";
-import { backoffMs } from "../process/backoff.js";
+import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import { Deadline } from "../process/deadline.js";
 import { LightAbortController } from "../process/light-abort-controller.js";
 import { SessionPlacement } from "./session-placement.js";
 import { type Hello, type OpenedStream, SessionStream, type StreamHandlers } from "./session-stream.js";
 
-/** The session that owns a connection. */
+/** The session for which a {@link SessionConnection} opens streams. */
 export interface ConnectionOwner {
   readonly handlers: StreamHandlers;
+  /** Returns the first message for a new stream. */
   hello(): Hello;
-  /** Makes the stream the current one. */
+  /** Makes the stream the current one, and ends the previous one. */
   adopt(opened: OpenedStream): void;
-  /** Called when an attempt fails or is slow while the session is disconnected. */
+  /** Called when an attempt fails or is slow while the session has no open stream. */
   reportError(endpoint: string, error: QuorateError): void;
   /** Called when the session cannot be opened or resumed. */
   fail(error: QuorateError): void;
@@ -40,8 +41,15 @@ const SILENT_MS = 1.5 * bounds.silenceTimeoutMs;
 const ELECTION_SHARE = 1 / 6;
 
 /**
- * Decides when a session needs another stream, and opens it. `update` searches for a node while one of these
- * reasons holds. The first that applies counts, so that a failure takes precedence over an optional move:
+ * Decides when a session needs another stream, and opens it. It owns that search and its deadlines. The
+ * session (`#owner`) sends requests and keepalives on the stream, and ends it. `Connections` owns the
+ * sockets, which the session shares with the client's calls and watches.
+ *
+ * A stream starts with the client's *hello*, which creates or resumes the session. The node responds with a
+ * *welcome*, which renews the session as a keepalive does.
+ *
+ * A search runs while one of these reasons holds. The first that applies counts, so that a failure takes
+ * precedence over an optional move:
  *
  * - `opening`: the session has never had a stream.
  * - `disconnected`: its stream has ended. A node's sessions lose their streams together, so the search starts
@@ -54,74 +62,82 @@ const ELECTION_SHARE = 1 / 6;
  * The first three try all nodes, and the last two only selected ones. A search has three steps:
  *
  * 1. `Dialler` connects to the endpoints from `#targets`, in rounds with pauses between them.
- * 2. `#sendHello` sends a hello, which creates or resumes the session. The next node gets one if this fails
- *    or takes longer than `#hedgeDelayMs`. Hellos are staggered because each creates a session while
- *    `opening`.
+ * 2. `#sendHello` sends a hello. The next node gets one too if this fails or takes longer than
+ *    `#hedgeDelayMs`. Hellos are staggered because each creates a session while `opening`.
  * 3. The first node to respond with a welcome wins. `#adopt` cancels the other attempts, and then passes the
  *    stream to the session. The old stream stays in use until then, so a false alarm interrupts nothing.
  *
  * A search also stops when its reason no longer holds. A permanent error (`#isFatal`) ends the session.
  */
 export class SessionConnection {
+  /** The known endpoints. Its `pacing` scales delays with the number of sessions on the node. */
   readonly #pool: EndpointPool;
   readonly #owner: ConnectionOwner;
   readonly #connections: Connections;
+  readonly #backoff: BackoffOptions;
   readonly #dialler: Dialler;
+  /** The latest error of each endpoint in the current search. */
   readonly #rejections: Rejections;
+  /** Ranks the nodes by distance and leadership. A node that it avoids is tried only to fail over. */
   readonly #placement: SessionPlacement;
   readonly #subscriptions: readonly (() => void)[];
   /** The latest stream, which may have ended. */
   #stream: SessionStream | undefined;
+  /** A `closing` session still replaces its stream, but does not move to a `better` node. */
   #state: "open" | "closing" | "ended" = "open";
+  /** The reason for the current search; undefined while there is none. */
   #reason: SearchReason | undefined;
   /** Cancels the pending hellos. */
   #helloAbort = new LightAbortController();
   #pendingHellos = 0;
+  /** When the latest successful keepalive or hello was sent. */
   #renewedAtMs = Number.NEGATIVE_INFINITY;
-  /** When the session leaves its node for lack of a renewal, and when because of a stop or a flood. */
+  /** When the stream starts `failing` unless the session is renewed again. */
   #renewByMs = NEVER;
+  /** When the stream starts `failing` because its node is stopping or its connection is flooded. */
   #leaveByMs = NEVER;
-  /** The earliest time for the next move to a better node. */
+  /** The earliest time for the next move to a `better` node. */
   #nextMoveAtMs = 0;
-  /** A move would repeat or delay a slow operation, so an optional one waits for its response. */
+  /** Whether a move to a `better` node must wait for a slow operation, which it would repeat or delay. */
   #isMovePostponed = false;
-  #timer: Deadline | undefined;
+  /** Calls `update` at the next of `#renewByMs`, `#leaveByMs` and `#nextMoveAtMs`. */
+  #updateTimer: Deadline | undefined;
 
   constructor(connections: Connections, { backoff, followLeader }: ClientOptions, owner: ConnectionOwner) {
     const { pool } = connections;
     this.#pool = pool;
     this.#owner = owner;
     this.#connections = connections;
-    this.#rejections = new Rejections(pool, () => this.#reason !== "opening");
+    this.#backoff = backoff;
+    // It takes more rejections to end an existing session than to fail the opening of one.
+    const hasSession = (): boolean => this.#reason !== "opening";
+    this.#rejections = new Rejections(pool, hasSession);
     this.#placement = new SessionPlacement(connections, followLeader);
     this.#subscriptions = [
+      // The distances to the nodes have been measured, so another node may be `better`.
       pool.on("survey", () => this.update()),
+      // The users of some connection may be delaying each other.
       pool.on("sharing", () => this.#leaveIfFlooded()),
     ];
     this.#dialler = new Dialler(connections, {
       traffic: traffic.hellos,
-      // A second wait of `CREATION_MS` at a failed node would exceed the recovery time.
-      evidence: ({ roundTripMs }) =>
-        this.#reason === "opening" && this.#pendingHellos > 0 && !isVeryDistant(roundTripMs)
-          ? "quorum"
-          : "none",
+      evidence: (connection) => this.#evidenceBeforeHello(connection),
       leaving: () => (this.#isConnected ? this.#stream?.connection : undefined),
+      // Endpoints that seem to belong to another cluster come last.
       targets: () => this.#rejections.sorted(this.#targets()),
       headStartMs: () => pool.pacing.headStartMs(this.#ttlLeftMs),
       seeksNearest: () => this.#reason === "opening",
       send: (connection) => {
         this.#pendingHellos += 1;
-        return this.#sendHello(connection).then(() => void this.#pendingHellos--);
+        return this.#sendHello(connection).then(() => {
+          this.#pendingHellos -= 1;
+        });
       },
       hedgeDelayMs: (connection) => this.#hedgeDelayMs(connection),
-      pauseMs: (round, spentMs) => {
-        if (this.#reason === "better") return bounds.moveIntervalMs;
-        const pacedMs = this.#state === "closing" ? 0 : Math.random() * pool.pacing.reconnectWindowMs;
-        return backoffMs(round, backoff, Math.random) + pacedMs - spentMs;
-      },
+      pauseMs: (round, spentMs) => this.#pauseAfterRoundMs(round, spentMs),
       onError: (endpoint, error, isPending) => {
-        if (!isPending) this.#attemptFailed(endpoint, error);
-        else if (!this.#isConnected) owner.reportError(endpoint, error);
+        if (isPending) this.#attemptIsSlow(endpoint, error);
+        else this.#attemptFailed(endpoint, error);
       },
     });
   }
@@ -131,22 +147,22 @@ export class SessionConnection {
     return this.#reason === "disconnected" || this.#reason === "failing";
   }
 
-  /** Starts or stops the search. Called first to open the session, then whenever a reason may change. */
+  /**
+   * Starts, restarts or stops the search if its reason has changed. The session calls this to get its first
+   * stream, and then whenever that stream ends or its health changes.
+   */
   update(): void {
-    const nowMs = performance.now();
-    const times = [this.#renewByMs, this.#leaveByMs, this.#nextMoveAtMs].filter((atMs) => atMs > nowMs);
-    this.#timer?.cancel();
     if (this.#state === "ended") return;
-    this.#timer = new Deadline(Math.ceil(Math.min(...times) - nowMs), () => this.update());
-    this.#isMovePostponed = this.#reason !== "better" && this.#stream?.hasSlowOperation === true;
+    const nowMs = performance.now();
+    this.#scheduleUpdate(nowMs);
+
+    const isAlreadyMoving = this.#reason === "better";
+    this.#isMovePostponed = !isAlreadyMoving && this.#stream?.hasSlowOperation === true;
+
     const reason = this.#reasonAt(nowMs);
     if (reason === this.#reason) return;
-    this.#reason = reason;
-    if (this.isFailingOver) this.#connections.disturbed();
-    const { pacing } = this.#pool;
-    const isPaced = reason === "disconnected" && this.#state === "open";
     if (reason === undefined) this.#stopSearch();
-    else this.#dialler.start(isPaced ? pacing.reconnectMs(this.#ttlLeftMs) : 0);
+    else this.#startSearch(reason);
   }
 
   /** Reports the slow attempts to the owner without waiting for the end of their round. */
@@ -154,7 +170,10 @@ export class SessionConnection {
     this.#dialler.reportSlow(bounds.redialMs);
   }
 
-  /** Handles a reply on the current stream. */
+  /**
+   * Handles a reply on the current stream, which may announce a new leader or that the node is stopping.
+   * `hasServed` is whether it completed an operation: an active session gains more by moving to the leader.
+   */
   received(reply: SessionReply, hasServed: boolean): void {
     if (reply.sessions !== undefined) this.#pool.pacing.resized(fleetOf(reply));
     if (reply.stopping) this.#leaveByMs = performance.now() + this.#pool.pacing.leaveMs;
@@ -173,24 +192,29 @@ export class SessionConnection {
     this.update();
   }
 
-  /** Called when the session may have expired, by the client's clock. */
+  /**
+   * Called when a whole TTL has passed without a renewal. The search normally continues, since the cluster
+   * may still have the session. It ends if there is no stream and the cluster seems to have been replaced.
+   */
   onLapse(): void {
+    if (this.#isConnected) return;
     const error = this.#rejections.find("HISTORY_CHANGED");
-    if (!this.#isConnected && error !== undefined && this.#isHistoryLost(error)) this.end(error);
+    if (error !== undefined && this.#isHistoryLost(error)) this.end(error);
   }
 
   /** Called when the application closes the session, which needs a stream at once to release its locks. */
   beginClose(): void {
     if (this.#state === "ended") return;
     this.#state = "closing";
+    // Restarting the search skips the delay or the pause that it may be in.
     if (this.#reason === "disconnected") this.#dialler.start();
     this.update();
   }
 
-  /** Cancels all attempts, and starts no more. */
+  /** Cancels all attempts, and starts no more. With an `error`, it also fails the session. */
   end(error?: QuorateError): void {
     this.#state = "ended";
-    this.#timer?.cancel();
+    this.#updateTimer?.cancel();
     for (const unsubscribe of this.#subscriptions) unsubscribe();
     this.#stopSearch();
     if (error !== undefined) this.#owner.fail(error);
@@ -206,7 +230,10 @@ export class SessionConnection {
     return isStray ? new Unavailable(error.message, { cause: error }) : error;
   }
 
-  /** The events that the node has already sent would delay the session even after the watches have left. */
+  /**
+   * Fails over if the events of the application's watches are delaying the session's responses. Moving the
+   * watches would not suffice, because the events that the node has already sent cannot be overtaken.
+   */
   #leaveIfFlooded(): void {
     const connection = this.#stream?.connection;
     if (!this.#isConnected || !connection?.isFlooded) return;
@@ -215,111 +242,38 @@ export class SessionConnection {
     this.update();
   }
 
+  #scheduleUpdate(nowMs: number): void {
+    const futureTimesMs = [this.#renewByMs, this.#leaveByMs, this.#nextMoveAtMs].filter(
+      (atMs) => atMs > nowMs,
+    );
+    const nextAtMs = Math.min(NEVER, ...futureTimesMs);
+    this.#updateTimer?.cancel();
+    this.#updateTimer = new Deadline(Math.ceil(nextAtMs - nowMs), () => this.update());
+  }
+
   #reasonAt(nowMs: number): SearchReason | undefined {
     const stream = this.#stream;
     if (stream === undefined) return "opening";
     if (stream.ended) return "disconnected";
-    if (stream.health.isFailing || nowMs >= Math.min(this.#renewByMs, this.#leaveByMs)) return "failing";
+
+    const isRenewalOverdue = nowMs >= this.#renewByMs;
+    const mustLeave = nowMs >= this.#leaveByMs;
+    if (stream.health.isFailing || isRenewalOverdue || mustLeave) return "failing";
     if (stream.isStalled) return "stalled";
+
     const mayMove = this.#state === "open" && nowMs >= this.#nextMoveAtMs && !this.#isMovePostponed;
-    return mayMove && this.#placement.betterThan(stream.endpoint).length > 0 ? "better" : undefined;
+    if (mayMove && this.#placement.betterThan(stream.endpoint).length > 0) return "better";
+    return undefined;
   }
 
-  #targets(): string[] {
-    const current = this.#stream?.endpoint;
-    const placement = this.#placement;
-    if (current === undefined) return this.#connections.candidates(traffic.hellos);
-    if (this.isFailingOver) return placement.replacementsOf(current);
-    // The session works, so it does not add to the load of a slow cluster.
-    if (this.#dialler.hasAttempts) return [];
-    return this.#reason === "better" ? placement.betterThan(current) : placement.alternativesTo(current);
-  }
-
-  #hedgeDelayMs({ roundTripMs }: Connection): number {
-    // Each hello creates a session, so a node gets time to commit it.
-    if (this.#stream === undefined) return isVeryDistant(roundTripMs) ? 0 : CREATION_MS;
-    // A silent node was often the leader, so the next node holds the hello until the election ends.
-    const isSilent = this.#isConnected && performance.now() - this.#stream.receivedAtMs > SILENT_MS;
-    const electionMs = isSilent ? bounds.silenceTimeoutMs - bounds.dialHeadStartMs : 0;
-    const spareMs = Math.max(0, ELECTION_SHARE * this.#ttlLeftMs);
-    return this.#pool.pacing.headStartMs(this.#ttlLeftMs) + Math.min(electionMs, spareMs);
-  }
-
-  async #sendHello(connection: Connection): Promise<void> {
-    const { endpoint } = connection;
-    const { signal } = this.#helloAbort;
-    const owner = this.#owner;
-    // The dial has measured the node, which may no longer look better.
-    if (this.#reason === "better") this.update();
-    if (signal.aborted) return;
-    let opened: OpenedStream | undefined;
-    try {
-      opened = await SessionStream.open(connection, owner.hello(), owner.handlers, this.#connections, signal);
-      const { ended, isStopping } = opened.stream;
-      if (signal.aborted || ended || (isStopping && this.#isConnected))
-        throw new Unavailable(`${endpoint}: the stream ended after its welcome`);
-    } catch (cause) {
-      opened?.stream.discard();
-      const error =
-        cause instanceof QuorateError ? cause : new Unavailable(`${endpoint}: ${String(cause)}`, { cause });
-      if (signal.aborted) return;
-      if (error.code === "NO_QUORUM") connection.responded();
-      connection.rejected(error);
-      if (error.code === "UNAVAILABLE") this.#pool.failed(endpoint, performance.now());
-      this.#attemptFailed(endpoint, error);
-      return;
-    }
-    this.#adopt(opened, connection);
-  }
-
-  #adopt(opened: OpenedStream, { endpoint, roundTripMs }: Connection): void {
-    const { stream, welcome } = opened;
-    const pool = this.#pool;
-    const previous = this.#stream?.endpoint ?? "";
-    // If the leader serves the new node, only this client's path to the leader is broken.
-    const isCutOff = this.#reason === "failing" && welcome.leaderEndpoint === previous;
-    if (this.#reason === "stalled" || isCutOff) this.#placement.avoid(previous);
-    if (this.#reason === "better") this.#nextMoveAtMs = performance.now() + bounds.moveIntervalMs;
-    this.#stopSearch();
-    pool.succeeded(endpoint);
-    pool.learn(endpoint);
-    pool.pacing.joined(fleetOf(welcome), Number(welcome.ttlMs), Math.random(), roundTripMs > bounds.nearMs);
-    this.#placement.received(welcome.leaderEndpoint, false);
-    const wasFailing = this.#stream?.health.isFailing;
-    this.#stream = stream;
-    this.#renewByMs = NEVER;
-    this.#leaveByMs = stream.isStopping ? performance.now() + pool.pacing.leaveMs : NEVER;
-    this.#owner.adopt(opened);
-    if (wasFailing) pool.notify("failover");
-    this.update();
-  }
-
-  #attemptFailed(endpoint: string, error: QuorateError): void {
-    this.#rejections.add(endpoint, error);
-    if (this.#isFatal(error)) this.end(error);
-    else if (!this.#isConnected) this.#owner.reportError(endpoint, this.errorToReport(error));
-    else if (error.code !== "NO_QUORUM") this.#placement.avoid(endpoint);
-    this.update();
-  }
-
-  #isFatal(error: QuorateError): boolean {
-    if (error.code === "SESSION_EXPIRED") return true;
-    if (this.#isConnected) return false;
-    const isOpening = this.#reason === "opening";
-    const hasLapsed = !isOpening && this.#ttlLeftMs <= 0;
-    // An authentication error is final unless the session is still valid: the client may get a new token in
-    // time.
-    if (error.code === "PERMISSION_DENIED") return isOpening || hasLapsed;
-    if (error.code === "UNAUTHENTICATED")
-      return hasLapsed
-        ? this.#rejections.halfReturned(error.code)
-        : isOpening && this.#rejections.isFinal(error);
-    if (error.code !== "HISTORY_CHANGED") return error.code === "INVALID_ARGUMENT";
-    return this.#rejections.isFinal(error) || (hasLapsed && this.#isHistoryLost(error));
-  }
-
-  #isHistoryLost(error: QuorateError): boolean {
-    return isRollback(error) || this.#rejections.halfReturned("HISTORY_CHANGED");
+  /** Starts at the first round. The attempts that are pending for an earlier reason continue. */
+  #startSearch(reason: SearchReason): void {
+    this.#reason = reason;
+    // This suspends the client's optional dials, which would compete with the failover.
+    if (this.isFailingOver) this.#connections.disturbed();
+    const waitsForItsTurn = reason === "disconnected" && this.#state === "open";
+    const delayMs = waitsForItsTurn ? this.#pool.pacing.reconnectMs(this.#ttlLeftMs) : 0;
+    this.#dialler.start(delayMs);
   }
 
   #stopSearch(): void {
@@ -330,6 +284,180 @@ export class SessionConnection {
     this.#rejections.clear();
   }
 
+  /** Returns the endpoints for the next round of the search, best first. */
+  #targets(): string[] {
+    // `opening`: all endpoints.
+    if (this.#stream === undefined) return this.#connections.candidates(traffic.hellos);
+    const current = this.#stream.endpoint;
+    // All endpoints, including the current one: its node may be alive although the connection is dead.
+    if (this.isFailingOver) return this.#placement.replacementsOf(current);
+    // The move is optional, so it waits for the previous round instead of adding load to a slow cluster.
+    if (this.#dialler.hasAttempts) return [];
+    if (this.#reason === "better") return this.#placement.betterThan(current);
+    // `stalled`: the other nodes, except the avoided ones.
+    return this.#placement.alternativesTo(current);
+  }
+
+  /** Returns the pause after a round that has taken `spentMs` and produced no welcome. */
+  #pauseAfterRoundMs(round: number, spentMs: number): number {
+    if (this.#reason === "better") return bounds.moveIntervalMs;
+    // The sessions of a failed node spread their retries, except those that are waiting to release locks.
+    const spreadMs = this.#state === "closing" ? 0 : Math.random() * this.#pool.pacing.reconnectWindowMs;
+    return backoffMs(round, this.#backoff, Math.random) + spreadMs - spentMs;
+  }
+
+  /**
+   * Returns what a node must show by a ping before it gets a hello. Once a new session's hello is slow, the
+   * next node must have a quorum: a second wait of `CREATION_MS` would exceed the promised recovery time.
+   */
+  #evidenceBeforeHello({ roundTripMs }: Connection): Evidence {
+    const isCreationPending = this.#reason === "opening" && this.#pendingHellos > 0;
+    return isCreationPending && !isVeryDistant(roundTripMs) ? "quorum" : "none";
+  }
+
+  /** Returns how long a hello on this connection runs alone, before the next node gets one too. */
+  #hedgeDelayMs({ roundTripMs }: Connection): number {
+    // While `opening`, each hello creates a session, so a node gets time to commit it.
+    if (this.#stream === undefined) return isVeryDistant(roundTripMs) ? 0 : CREATION_MS;
+    // A silent node was often the leader, so the next node holds the hello until the election ends.
+    const isOldNodeSilent = this.#isConnected && performance.now() - this.#stream.receivedAtMs > SILENT_MS;
+    const electionMs = isOldNodeSilent ? bounds.silenceTimeoutMs - bounds.dialHeadStartMs : 0;
+    const electionMaxMs = Math.max(0, ELECTION_SHARE * this.#ttlLeftMs);
+    return this.#pool.pacing.headStartMs(this.#ttlLeftMs) + Math.min(electionMs, electionMaxMs);
+  }
+
+  /** Opens a stream on an established connection, and adopts it unless the search has stopped meanwhile. */
+  async #sendHello(connection: Connection): Promise<void> {
+    const { signal } = this.#helloAbort;
+    const owner = this.#owner;
+    // The dial has measured the node. If it no longer looks better, this stops the search.
+    if (this.#reason === "better") this.update();
+    if (signal.aborted) return;
+
+    let opened: OpenedStream | undefined;
+    try {
+      opened = await SessionStream.open(connection, owner.hello(), owner.handlers, this.#connections, signal);
+      if (signal.aborted || !this.#isWorthAdopting(opened))
+        throw new Unavailable(`${connection.endpoint}: the stream ended after its welcome`);
+    } catch (cause) {
+      // If the hello has created a surplus session, this closes it too.
+      opened?.stream.discard();
+      if (!signal.aborted) this.#helloFailed(connection, cause);
+      return;
+    }
+    this.#adopt(opened, connection);
+  }
+
+  /** A node that is stopping is good enough only for a session that has no open stream. */
+  #isWorthAdopting(opened: OpenedStream): boolean {
+    const { ended, isStopping } = opened.stream;
+    if (isStopping && this.#isConnected) return false;
+    return !ended;
+  }
+
+  /** Ends the search, and makes the welcomed stream the current one. */
+  #adopt(opened: OpenedStream, connection: Connection): void {
+    const { stream, welcome } = opened;
+    this.#limitFurtherMoves(welcome);
+    this.#stopSearch();
+    this.#recordWelcome(welcome, connection);
+
+    const wasFailing = this.#stream?.health.isFailing;
+    this.#stream = stream;
+    // The owner counts the welcome as a renewal, and `renewed` then sets the next deadline.
+    this.#renewByMs = NEVER;
+    this.#leaveByMs = stream.isStopping ? performance.now() + this.#pool.pacing.leaveMs : NEVER;
+    this.#owner.adopt(opened);
+    // The watches of held locks have no heartbeats, so they rely on this event to leave a failed node soon.
+    if (wasFailing) this.#pool.notify("failover");
+    this.update();
+  }
+
+  /** Keeps the session from moving back and forth. Needs the reason and the stream from before the move. */
+  #limitFurtherMoves(welcome: SessionWelcome): void {
+    const previous = this.#stream?.endpoint ?? "";
+    // If the failing node still leads, only this client's path to it is broken, and it would look `better`.
+    const isCutOffFromLeader = this.#reason === "failing" && welcome.leaderEndpoint === previous;
+    if (this.#reason === "stalled" || isCutOffFromLeader) this.#placement.avoid(previous);
+    if (this.#reason === "better") this.#nextMoveAtMs = performance.now() + bounds.moveIntervalMs;
+  }
+
+  /** Records that the node works, how many sessions it has, and which node leads. */
+  #recordWelcome(welcome: SessionWelcome, { endpoint, roundTripMs }: Connection): void {
+    this.#pool.succeeded(endpoint);
+    this.#pool.learn(endpoint);
+    const rankAmongSessions = Math.random();
+    const isDistant = roundTripMs > bounds.nearMs;
+    this.#pool.pacing.joined(fleetOf(welcome), Number(welcome.ttlMs), rankAmongSessions, isDistant);
+    this.#placement.leaderReported(welcome.leaderEndpoint);
+  }
+
+  /** Records the failure for the other users of the connection and the endpoint, and fails the attempt. */
+  #helloFailed(connection: Connection, cause: unknown): void {
+    const { endpoint } = connection;
+    const error =
+      cause instanceof QuorateError ? cause : new Unavailable(`${endpoint}: ${String(cause)}`, { cause });
+    // Only a node can send this error, so the socket works.
+    if (error.code === "NO_QUORUM") connection.responded();
+    connection.rejected(error);
+    if (error.code === "UNAVAILABLE") this.#pool.failed(endpoint, performance.now());
+    this.#attemptFailed(endpoint, error);
+  }
+
+  /** Called for a dial, a ping or a hello that has had no response so far. It continues. */
+  #attemptIsSlow(endpoint: string, error: QuorateError): void {
+    if (!this.#isConnected) this.#owner.reportError(endpoint, error);
+  }
+
+  /** Called when a dial, a ping or a hello has failed. The search continues unless the error is fatal. */
+  #attemptFailed(endpoint: string, error: QuorateError): void {
+    this.#rejections.add(endpoint, error);
+    if (this.#isFatal(error)) {
+      this.end(error);
+    } else if (!this.#isConnected) {
+      this.#owner.reportError(endpoint, this.errorToReport(error));
+    } else if (error.code !== "NO_QUORUM") {
+      // Only a move has failed. NO_QUORUM does not count against a node, since all send it in an election.
+      this.#placement.avoid(endpoint);
+    }
+    this.update();
+  }
+
+  /**
+   * Whether an attempt's error ends the session. While the old stream is open, only an expiry does.
+   *
+   * An existing session outlasts errors about its credentials until its TTL has passed, because the client
+   * may get a new token in time. UNAUTHENTICATED and HISTORY_CHANGED may also come from an endpoint that
+   * leads to another cluster, so the endpoints must agree: normally all (`isFinal`), and after the TTL half.
+   */
+  #isFatal(error: QuorateError): boolean {
+    if (error.code === "SESSION_EXPIRED") return true;
+    if (this.#isConnected) return false;
+
+    const isOpening = this.#reason === "opening";
+    const hasTtlPassed = !isOpening && this.#ttlLeftMs <= 0;
+    switch (error.code) {
+      case "INVALID_ARGUMENT":
+        return true;
+      case "PERMISSION_DENIED":
+        return isOpening || hasTtlPassed;
+      case "UNAUTHENTICATED":
+        if (isOpening) return this.#rejections.isFinal(error);
+        return hasTtlPassed && this.#rejections.halfReturned(error.code);
+      case "HISTORY_CHANGED":
+        if (this.#rejections.isFinal(error)) return true;
+        return hasTtlPassed && this.#isHistoryLost(error);
+      default:
+        return false;
+    }
+  }
+
+  /** Whether the session's cluster has lost writes, or half of the endpoints now lead to another cluster. */
+  #isHistoryLost(error: QuorateError): boolean {
+    return isRollback(error) || this.#rejections.halfReturned("HISTORY_CHANGED");
+  }
+
+  /** Whether the session has an open stream, even one that is failing. */
   get #isConnected(): boolean {
     return this.#stream?.ended === false;
   }
@@ -341,8 +469,8 @@ export class SessionConnection {
 }
 
 /**
- * A very distant client greets all nodes, because the leader responds first, which saves it a dial and two
- * long round trips.
+ * A very distant client sends its first hello to all nodes at once. The leader responds first, which saves
+ * the client a dial and two long round trips.
  */
 function isVeryDistant(roundTripMs: number): boolean {
   return 2 * roundTripMs > bounds.dialHeadStartMs;

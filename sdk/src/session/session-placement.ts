@@ -27,8 +27,15 @@ export class SessionPlacement {
 
   /** Records a reply; `leader` is "" if it is unchanged. Returns whether another node may be better now. */
   received(leader: string, hasServed: boolean): boolean {
+    this.leaderReported(leader);
+    if (hasServed) this.#responses += 1;
+    const hasBecomeActive = hasServed && this.#responses === ACTIVE_RESPONSES;
+    return hasBecomeActive || leader !== "";
+  }
+
+  /** Records the leader's endpoint, unless it is "". */
+  leaderReported(leader: string): void {
     if (leader !== "") this.#leader = leader;
-    return (hasServed && ++this.#responses === ACTIVE_RESPONSES) || leader !== "";
   }
 
   avoid(endpoint: string): void {

@@ -19,7 +19,7 @@ export const connectionMutations: readonly Mutation[] = [
   }),
   outage("holder-stays-after-failover", "a holder's watch does not follow its session", "PROGRESS", {
     file: "sdk/src/session/session-connection.ts",
-    find: 'if (wasFailing) pool.notify("failover");',
+    find: 'if (wasFailing) this.#pool.notify("failover");',
     replace: "",
   }),
   outage("serializable-read-is-service", "serializable reads keep a session on a cut-off node", "PROGRESS", {

@@ -179,8 +179,8 @@ export const serviceMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/session/session-connection.ts",
-        find: "stream.health.isFailing || nowMs >= Math.min(this.#renewByMs, this.#leaveByMs)",
-        replace: "nowMs >= this.#leaveByMs",
+        find: "stream.health.isFailing || isRenewalOverdue || mustLeave",
+        replace: "mustLeave",
       },
       {
         file: "sdk/src/session/session-connection.ts",
