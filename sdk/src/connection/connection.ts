@@ -191,7 +191,8 @@ export class Connection {
     const hasServed = this.#outcome === "quorum" || this.#outcome === "responses";
     if (hasServed && !this.isReady) return;
     if (isOfIdentity || isOfNode) this.#outcome = "rejection";
-    if (!isOfIdentity && (!isOfNode || this.#pool.isOneNode(this.endpoint))) return;
+    const mayNewConnectionHelp = isOfIdentity || (isOfNode && !this.#pool.isOneNode(this.endpoint));
+    if (!mayNewConnectionHelp) return;
     this.#isRejecting = true;
     this.#ranking.judge(this.dial.address, false);
   }

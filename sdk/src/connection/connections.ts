@@ -19,30 +19,65 @@ export interface Tried {
 
 /** What the dials of an endpoint have shown. */
 interface DialHistory {
+  /** The addresses to which the endpoint's name resolves, in the order in which they are dialled. */
   readonly ranking: AddressRanking;
   /** The error of the latest dial that has ended. */
   error?: QuorateError | undefined;
 }
 
-const nothing: Tried = { attempts: new Map() };
+/** The usable connections to one endpoint, oldest first. Each list is a subset of the one before. */
+interface Choices {
+  readonly usable: readonly Connection[];
+  /** Those that the caller's traffic can share with their present users. */
+  readonly admitting: readonly Connection[];
+  /** Without the one that the caller is leaving, unless every connection reaches the same node anyway. */
+  readonly offered: readonly Connection[];
+  /** Those that are not doubted. */
+  readonly trusted: readonly Connection[];
+}
+
+const nothingTried: Tried = { attempts: new Map() };
 
 /**
- * The owner of a client's connections. Every user asks it for one, and opens streams on that.
+ * The order of equally good endpoints, lowest first. Both `unconnected` and `occupied` need a dial, but a
+ * connection to a further node is also a spare.
+ */
+const endpointCosts = { established: -2, dialling: -1, unconnected: 0, occupied: 1 } as const;
+
+/**
+ * Owns all connections of a client: it chooses one for each user, dials new ones, and closes unneeded ones.
+ * The users are the session, watch streams, calls and renewals. Each runs its own search for a node: it takes
+ * the order of the endpoints from `candidates`, calls `get` for one after another, and opens its streams on
+ * the result. Retries and their timers belong to that search.
  *
- * Invariants: a node's own address has at most one pending handshake. A handshake continues when its users
- * have gone, and its connection is kept. Every dial has a reason (`#needsDial`), and is within the budget.
+ * A connection is one socket, and is never reconnected. It can be:
+ *
+ * - *unaccepted*: its dial is waiting for DNS or TCP, and has cost no node anything.
+ * - *established*: its handshake (TLS and HTTP/2) has completed.
+ * - *doubted*: it has gone silent, or has had a rejection that another connection might avoid.
+ * - *retired*: it gets no new users, and closes once it has none.
+ * - *usable*: it is neither retired nor broken. Its dial may still be pending.
+ *
+ * Handshakes are expensive for a node, so a slow node gets no extra ones. Invariants:
+ *
+ * - An endpoint that is known to be one node has at most one pending handshake.
+ * - A handshake continues when its users have gone, and its connection is kept.
+ * - Every dial is within the budget. It is either for a user (`#needsDial`), or for a *spare*: an unused
+ *   connection to a second node, which lets the client fail over without a dial.
  */
 export class Connections {
+  /** The known endpoints, with their distances and recent failures. */
   readonly pool: EndpointPool;
+  /** Spaces the dials out while recent ones have achieved nothing. */
   readonly #budget: DialBudget;
+  /** Decides when the client is quiet, whether it needs a spare, and which connections are surplus. */
   readonly #spare: Spare;
-  /** Oldest first. Includes the retired connections that still have users. */
+  /** Oldest first. Includes pending dials, and the retired connections that still have users. */
   readonly #open = new Set<Connection>();
-  readonly #histories = new Map<string, DialHistory>();
-  /**
-   * The connection of the latest call. Between calls it has no user, but the next one should find it free.
-   */
-  #ofCalls: Connection | undefined;
+  /** By endpoint. */
+  readonly #dialHistories = new Map<string, DialHistory>();
+  /** Between calls this connection has no user, but the next call should find it free. */
+  #latestCallConnection: Connection | undefined;
   #isClosed = false;
 
   constructor(pool: EndpointPool) {
@@ -55,45 +90,59 @@ export class Connections {
     return this.#isClosed;
   }
 
-  /** False for a while after a failure. The client then makes no dial that it can do without. */
+  /**
+   * False from `disturbed` until the client has been served for a few seconds. Meanwhile, the client makes no
+   * dial that it can do without.
+   */
   get isQuiet(): boolean {
     return this.#spare.isQuiet;
   }
 
-  /**
-   * Returns the endpoints to try, in order. Among equally good ones, those that need no dial come first. A
-   * node without any connection is next, because a new connection there is also a spare.
-   */
+  /** Returns all endpoints in the order in which to try them: by health and distance, and then by cost. */
   candidates(traffic: Traffic, order: Omit<EndpointOrder, "costOf"> = {}): string[] {
-    const costs = new Map<string, number>();
+    const lowestCosts = new Map<string, number>();
     for (const each of this.#open) {
       if (!each.isUsable || each.isDoubted) continue;
-      const cost = !this.admits(each, traffic) ? 1 : each.isEstablished ? -2 : -1;
-      costs.set(each.endpoint, Math.min(cost, costs.get(each.endpoint) ?? cost));
+      const cost = this.#costOf(each, traffic);
+      lowestCosts.set(each.endpoint, Math.min(cost, lowestCosts.get(each.endpoint) ?? cost));
     }
-    return this.pool.candidates(performance.now(), { ...order, costOf: (each) => costs.get(each) ?? 0 });
-  }
-
-  /** Whether `traffic` may use the connection. */
-  admits(connection: Connection, traffic: Traffic): boolean {
-    const displacesCalls = connection === this.#ofCalls && this.isQuiet && mayFlood(traffic);
-    return !displacesCalls && connection.admits(traffic);
+    const costOf = (endpoint: string): number => lowestCosts.get(endpoint) ?? endpointCosts.unconnected;
+    return this.pool.candidates(performance.now(), { ...order, costOf });
   }
 
   /**
-   * Returns a connection that the search is not waiting on yet, whose dial may be pending. If there is none,
-   * and the endpoint may not be dialled now, returns the error of its latest dial, if any.
+   * Whether `traffic` can share the connection with its users, without bulk data of one delaying another. A
+   * quiet client also keeps the application's watches (`mayFlood`) off the connection of its calls.
    */
-  get(endpoint: string, traffic: Traffic, tried = nothing): Connection | QuorateError | undefined {
-    if (this.#isClosed) return new Closed("the client is closed");
-    const chosen = this.#choose(endpoint, traffic, tried);
-    if (chosen !== undefined && traffic.kind === "calls") this.#ofCalls = chosen;
-    return chosen ?? this.#histories.get(endpoint)?.error;
+  admits(connection: Connection, traffic: Traffic): boolean {
+    const isReservedForCalls = connection === this.#latestCallConnection && this.isQuiet;
+    if (isReservedForCalls && mayFlood(traffic)) return false;
+    return connection.admits(traffic);
   }
 
   /**
-   * Checks all connections that may have failed with another. After a NAT has forgotten them, a search that
-   * checked them in turn would dial too late.
+   * Returns a connection to the endpoint that the search is not waiting on yet. Its dial may be pending.
+   *
+   * If there is none, and a dial is pointless or over the budget, the search must try again later. The result
+   * is then the error of the endpoint's latest completed dial, or undefined if there is no such error.
+   */
+  get(
+    endpoint: string,
+    traffic: Traffic,
+    tried: Tried = nothingTried,
+  ): Connection | QuorateError | undefined {
+    if (this.#isClosed) return new Closed("the client is closed");
+    this.#retireBroken();
+    const chosen = this.#chooseOrDial(endpoint, traffic, tried);
+    if (chosen === undefined) return this.#dialHistories.get(endpoint)?.error;
+    if (traffic.kind === "calls") this.#latestCallConnection = chosen;
+    return chosen;
+  }
+
+  /**
+   * Pings the connections that `traffic` could use, and that have not responded since another one failed
+   * (`needsCheck`). A search calls this whenever it must ping one connection. After a NAT has forgotten them
+   * all, a search that pinged them in turn would dial too late.
    */
   checkSuspects(traffic: Traffic): void {
     for (const each of this.#open) {
@@ -102,25 +151,24 @@ export class Connections {
     }
   }
 
-  /** Called when a stream or a call has lost its node. */
+  /** Called when a stream or a call has lost its node. The client stops being quiet. */
   disturbed(): void {
     this.#spare.disturbed();
   }
 
-  /** Called for each response that shows that `connection` serves. */
+  /**
+   * Called for each response that shows that `connection` serves. Most calls only count towards a quiet
+   * period, a few seconds without `disturbed`. The one that completes a period does the maintenance and
+   * starts the next period, so maintenance needs no timer.
+   */
   served(connection: Connection, nowMs: number): void {
-    if (!this.#spare.endsQuietPeriod(nowMs) || this.#isClosed) return;
-    this.#retireBroken();
-    if (connection.showsQuorum) this.#budget.endIncident();
-    this.#spare.closeSurplus(this.#open);
-    const endpoint = this.#spare.claimDial([...this.#open]);
-    if (endpoint !== undefined && this.#budget.allows(endpoint, false)) this.#dialSpare(endpoint, connection);
-    this.pool.notify("sharing");
+    const endsQuietPeriod = this.#spare.endsQuietPeriod(nowMs);
+    if (endsQuietPeriod && !this.#isClosed) this.#maintain(connection);
   }
 
   /**
-   * Gives up the TCP connections that no node has accepted and nobody waits for. Unlike a handshake, they
-   * keep the process alive.
+   * Called with the connections that a search was waiting on when it stopped. Closes the unaccepted ones that
+   * have no other user. Unlike a handshake, a pending TCP connection keeps the process alive.
    */
   dropUnaccepted(connections: Iterable<Connection>): void {
     for (const each of connections) if (isUnaccepted(each) && !each.isUsed) each.close();
@@ -132,78 +180,104 @@ export class Connections {
     for (const connection of this.#open) connection.close();
   }
 
-  #choose(endpoint: string, traffic: Traffic, { attempts, leaving }: Tried): Connection | undefined {
-    this.#retireBroken();
-    const all = [...this.#open].filter((each) => each.endpoint === endpoint && each.isUsable);
-    const admitting = all.filter((each) => this.admits(each, traffic));
-    // Where another connection may reach another node, a stream does not return to the one that it leaves.
+  #costOf(connection: Connection, traffic: Traffic): number {
+    if (!this.admits(connection, traffic)) return endpointCosts.occupied;
+    return connection.isEstablished ? endpointCosts.established : endpointCosts.dialling;
+  }
+
+  /** Takes the first of four possibilities. None is a connection on which the search is already waiting. */
+  #chooseOrDial(endpoint: string, traffic: Traffic, tried: Tried): Connection | undefined {
+    const choices = this.#choicesAt(endpoint, traffic, tried);
+    const isUntried = (connection: Connection): boolean => !tried.attempts.has(connection);
+
+    // 1. A trusted, established connection, preferably one that need not be pinged first.
+    const ready = choices.trusted.filter((each) => each.isEstablished && isUntried(each));
+    if (ready.length > 0) return ready.find((each) => !each.needsCheck) ?? ready[0];
+
+    // 2. A new dial. The budget is stricter if the endpoint already has a connection for this traffic.
+    const isRepeat = choices.admitting.length > 0;
+    if (this.#needsDial(endpoint, choices, tried) && this.#budget.allows(endpoint, { isRepeat }))
+      return this.#dial(endpoint);
+
+    // 3. The latest dial that is already under way.
+    const pending = choices.trusted.findLast((each) => !each.isEstablished);
+    if (pending !== undefined && isUntried(pending)) return pending;
+
+    // 4. A doubted connection, as the last resort. Only the newest shows where the address leads now.
+    const newest = choices.offered.findLast((each) => each.isEstablished);
+    if (newest !== undefined && isUntried(newest)) return newest;
+    return undefined;
+  }
+
+  #choicesAt(endpoint: string, traffic: Traffic, { leaving }: Tried): Choices {
+    const usable = [...this.#open].filter((each) => each.endpoint === endpoint && each.isUsable);
+    const admitting = usable.filter((each) => this.admits(each, traffic));
     const offered = admitting.filter((each) => each !== leaving || this.pool.isOneNode(endpoint));
     const trusted = offered.filter((each) => !each.isDoubted);
-    const ready = trusted.filter((each) => each.isEstablished && !attempts.has(each));
-    if (ready.length > 0) return ready.find((each) => !each.needsCheck) ?? ready[0];
-    if (
-      this.#needsDial(endpoint, all, trusted, attempts) &&
-      this.#budget.allows(endpoint, admitting.length > 0)
-    )
-      return this.#dial(endpoint);
-    const pending = trusted.findLast((each) => !each.isEstablished);
-    // A doubted connection is the last resort. Only the newest shows where the address leads now.
-    const newest = offered.findLast((each) => each.isEstablished);
-    return [pending, newest].find((each) => each !== undefined && !attempts.has(each));
+    return { usable, admitting, offered, trusted };
   }
 
   /**
-   * Whether a dial could achieve more than the `trusted` connections, on all of which something is pending.
+   * Whether a dial could achieve more than the trusted connections. Each of those, if there are any, is
+   * either still being dialled or has not yet responded to this search.
    */
-  #needsDial(
-    endpoint: string,
-    all: readonly Connection[],
-    trusted: readonly Connection[],
-    attempts: Tried["attempts"],
-  ): boolean {
-    const { pool } = this;
-    const dials = all.filter((each) => !each.isEstablished);
-    const isWaitingForDns = dials.some(({ dial }) => dial.channel === undefined);
+  #needsDial(endpoint: string, { usable, trusted }: Choices, tried: Tried): boolean {
+    const pendingDials = usable.filter((each) => !each.isEstablished);
+    // A second dial would only wait for DNS too.
+    const isWaitingForDns = pendingDials.some(({ dial }) => dial.channel === undefined);
     if (isWaitingForDns) return false;
-    const { ranking } = this.#historyOf(endpoint);
-    // An address that refuses again would only pass the dial on to the node that has accepted.
-    const hasOtherAddress = trusted.every(isUnaccepted) ? dials.length < ranking.size : ranking.hasUntried;
-    const haveWaited = (connections: readonly Connection[], ms: number): boolean =>
-      connections.every((each) => {
-        const sinceMs = attempts.get(each)?.sinceMs ?? each.dial.startedAtMs;
-        return elapsedMs(sinceMs) >= ms + 4 * each.roundTripMs;
-      });
-    if (pool.isOneNode(endpoint)) {
-      if (trusted.some((each) => each.isEstablished)) return false;
-      if (dials.length === 0) return true;
-      return hasOtherAddress && dials.every(isUnaccepted) && haveWaited(dials, bounds.dialHeadStartMs);
+    const hasOtherAddress = this.#hasOtherAddress(endpoint, trusted, pendingDials.length);
+
+    // Exactly one member advertises this endpoint, so a new connection would reach the same node.
+    if (this.pool.isOneNode(endpoint)) {
+      const isOnlySlow = trusted.some((each) => each.isEstablished);
+      if (isOnlySlow) return false;
+      if (pendingDials.length === 0) return true;
+      // One of the node's addresses may be unreachable while another works.
+      const mayTryOtherAddress = hasOtherAddress && pendingDials.every(isUnaccepted);
+      return (
+        mayTryOtherAddress && pendingDials.every((each) => hasWaited(each, tried, bounds.dialHeadStartMs))
+      );
     }
+
+    // Any other endpoint may lead to several nodes, so a new connection may get past a hung one. The wait is
+    // short (a head start) if there is a sign of several nodes, and longer otherwise.
+    if (trusted.length === 0) return true;
+    const mayReachOtherNode = hasOtherAddress || this.pool.mayBeBalancer(endpoint);
+    const baseWaitMs = mayReachOtherNode ? this.pool.pacing.headStartMs() : this.pool.pacing.redialMs;
     // If several endpoints are slow, the cause is more likely load than a hung node behind this one.
-    const slowEndpoints = new Set([
-      endpoint,
-      ...[...attempts.keys()].filter((each) => !isUnaccepted(each)).map((each) => each.endpoint),
-    ]);
-    const mayReachOtherNode = hasOtherAddress || pool.mayBeBalancer(endpoint);
-    const waitMs = mayReachOtherNode ? pool.pacing.headStartMs() : pool.pacing.redialMs;
-    return haveWaited(trusted, slowEndpoints.size * waitMs);
+    const waitMs = countSlowEndpoints(endpoint, tried) * baseWaitMs;
+    return trusted.every((each) => hasWaited(each, tried, waitMs));
+  }
+
+  /** Whether the endpoint's name resolves to a further address that is worth a dial. */
+  #hasOtherAddress(endpoint: string, trusted: readonly Connection[], pendingDials: number): boolean {
+    const { ranking } = this.#dialHistoryOf(endpoint);
+    // Until a node accepts, any address that is not being dialled will do.
+    if (trusted.every(isUnaccepted)) return pendingDials < ranking.size;
+    // After that, only one that has never been dialled. A refused dial goes on to the next address, so one
+    // that refuses again would lead to the node that has already accepted.
+    return ranking.hasUntried;
   }
 
   #dial(endpoint: string): Connection {
-    const history = this.#historyOf(endpoint);
-    const connection = new Connection(this.pool, endpoint, history.ranking, () => this.#limitChecksIfIdle());
+    const history = this.#dialHistoryOf(endpoint);
+    const onLastUserLeft = (): void => this.#limitChecksIfIdle();
+    const connection = new Connection(this.pool, endpoint, history.ranking, onLastUserLeft);
     this.#open.add(connection);
     this.#budget.dialled(connection);
     connection.closed.addEventListener("abort", () => this.#open.delete(connection));
     void connection.dialled.then((error) => {
       if (connection.closed.aborted) return;
       history.error = error;
-      if (error === undefined) this.#established(connection);
-      else this.#failed(connection);
+      if (error === undefined) this.#dialSucceeded(connection);
+      else this.#dialFailed(connection);
     });
     return connection;
   }
 
-  #established(connection: Connection): void {
+  /** The new connection replaces the doubted ones to its endpoint that nobody uses. */
+  #dialSucceeded(connection: Connection): void {
     this.pool.connected(connection);
     for (const each of this.#open) {
       const isReplaced = each.endpoint === connection.endpoint && each.isDoubted && !each.isUsed;
@@ -211,15 +285,30 @@ export class Connections {
     }
   }
 
-  #failed(connection: Connection): void {
+  /** For a while, searches try the endpoint after the others. */
+  #dialFailed(connection: Connection): void {
     this.pool.failed(connection.endpoint, performance.now());
     connection.close();
   }
 
-  #dialSpare(endpoint: string, used: Connection): void {
+  /** Closes unneeded connections, and dials a spare if one is needed. `serving` has just had a response. */
+  #maintain(serving: Connection): void {
+    this.#retireBroken();
+    // The cluster works, so the handshakes of the last failure must not delay the dials of the next.
+    if (serving.showsQuorum) this.#budget.endIncident();
+    this.#spare.closeSurplus(this.#open);
+    const spareEndpoint = this.#spare.claimDial([...this.#open]);
+    if (spareEndpoint !== undefined && this.#budget.allows(spareEndpoint, { isRepeat: false }))
+      this.#dialSpare(spareEndpoint, serving);
+    // Users that have shared a connection since a failure now check whether they should move apart.
+    this.pool.notify("sharing");
+  }
+
+  /** A spare that no node accepts promptly is given up if nothing else would keep the process alive. */
+  #dialSpare(endpoint: string, serving: Connection): void {
     const spare = this.#dial(endpoint);
-    const deadline = new Deadline(bounds.dialHeadStartMs + 2 * used.roundTripMs, () => {
-      if (isUnaccepted(spare) && this.#isIdle) this.#failed(spare);
+    const deadline = new Deadline(bounds.dialHeadStartMs + 2 * serving.roundTripMs, () => {
+      if (isUnaccepted(spare) && this.#isIdle) this.#dialFailed(spare);
     }).unref();
     void spare.dialled.then((error) => {
       deadline.cancel();
@@ -227,12 +316,13 @@ export class Connections {
     });
   }
 
-  /** Whether the process could end now. */
+  /** Whether no connection has a user, so that the process could end now. */
   get #isIdle(): boolean {
     for (const each of this.#open) if (each.isUsed) return false;
     return true;
   }
 
+  /** A pending ping keeps the process alive, so it gets a deadline once no connection has a user. */
   #limitChecksIfIdle(): void {
     if (this.#isIdle) for (const each of this.#open) each.limitCheck();
   }
@@ -241,15 +331,41 @@ export class Connections {
     for (const each of this.#open) if (!each.isUsable) each.retire();
   }
 
-  #historyOf(endpoint: string): DialHistory {
-    const known = this.#histories.get(endpoint);
+  #dialHistoryOf(endpoint: string): DialHistory {
+    const known = this.#dialHistories.get(endpoint);
     if (known !== undefined) return known;
-    const current = [...this.pool.endpoints, ...[...this.#open].map((each) => each.endpoint)];
-    for (const other of this.#histories.keys()) if (!current.includes(other)) this.#histories.delete(other);
+    this.#forgetFormerEndpoints();
     const created = { ranking: new AddressRanking() };
-    this.#histories.set(endpoint, created);
+    this.#dialHistories.set(endpoint, created);
     return created;
   }
+
+  /** Keeps `#dialHistories` bounded while members come and go. */
+  #forgetFormerEndpoints(): void {
+    const current = new Set(this.pool.endpoints);
+    for (const { endpoint } of this.#open) current.add(endpoint);
+    for (const endpoint of this.#dialHistories.keys()) {
+      if (!current.has(endpoint)) this.#dialHistories.delete(endpoint);
+    }
+  }
+}
+
+/**
+ * Whether the connection has been pending for `waitMs`, plus the round trips of a handshake and a request.
+ * The time counts from the search's attempt on it, or from its dial if there is no such attempt.
+ */
+function hasWaited(connection: Connection, { attempts }: Tried, waitMs: number): boolean {
+  const sinceMs = attempts.get(connection)?.sinceMs ?? connection.dial.startedAtMs;
+  return elapsedMs(sinceMs) >= waitMs + 4 * connection.roundTripMs;
+}
+
+/** Counts `endpoint`, and the other endpoints that have accepted a connection but keep the search waiting. */
+function countSlowEndpoints(endpoint: string, { attempts }: Tried): number {
+  const slow = new Set([endpoint]);
+  for (const connection of attempts.keys()) {
+    if (!isUnaccepted(connection)) slow.add(connection.endpoint);
+  }
+  return slow.size;
 }
 
 function isUnaccepted({ isEstablished, dial }: Connection): boolean {

@@ -21,14 +21,15 @@ export class DialBudget {
   }
 
   /** `isRepeat`: the endpoint already has a connection that the user could take. Such dials have no burst. */
-  allows(endpoint: string, isRepeat: boolean): boolean {
+  allows(endpoint: string, { isRepeat }: { readonly isRepeat: boolean }): boolean {
     this.#forgetPast();
     if (this.#hasJustFailed(endpoint)) return false;
-    const counted = this.#recent.filter(
-      (each) => each.isFruitless || (each.endpoint === endpoint && each.isUsable && !each.isEstablished),
-    );
+    const isDiallingEndpoint = (connection: Connection): boolean =>
+      connection.endpoint === endpoint && connection.isUsable && !connection.isEstablished;
+    const counted = this.#recent.filter((each) => each.isFruitless || isDiallingEndpoint(each));
     const latest = counted.at(-1);
-    const doublings = counted.length - (isRepeat ? 1 : bounds.dialBurst);
+    const burst = isRepeat ? 1 : bounds.dialBurst;
+    const doublings = counted.length - burst;
     if (latest === undefined || doublings < 0) return true;
     const { pacing } = this.#pool;
     const delayMs = Math.min((pacing.headStartMs() / 2) * 2 ** doublings, 4 * pacing.redialMs);
@@ -37,9 +38,9 @@ export class DialBudget {
 
   dialled(connection: Connection): void {
     // Only the latest refusal of an endpoint matters.
-    this.#recent = this.#recent.filter(
-      (each) => each.endpoint !== connection.endpoint || !each.closed.aborted || each.isFruitless,
-    );
+    const isSuperseded = (earlier: Connection): boolean =>
+      earlier.endpoint === connection.endpoint && earlier.closed.aborted && !earlier.isFruitless;
+    this.#recent = this.#recent.filter((each) => !isSuperseded(each));
     this.#recent.push(connection);
     this.#jitter = jitteredMs(1);
   }
@@ -52,11 +53,11 @@ export class DialBudget {
   /** The handshakes before a connection with a quorum stop counting too. */
   #forgetPast(): void {
     const servingAt = this.#recent.findLastIndex((each) => each.showsQuorum);
-    this.#recent = this.#recent.filter(
-      (each, at) =>
-        elapsedMs(each.dial.startedAtMs) < bounds.handshakeTimeoutMs &&
-        (at >= servingAt || !each.isEstablished),
-    );
+    this.#recent = this.#recent.filter((each, at) => {
+      const isRecent = elapsedMs(each.dial.startedAtMs) < bounds.handshakeTimeoutMs;
+      const precedesRecovery = at < servingAt && each.isEstablished;
+      return isRecent && !precedesRecovery;
+    });
   }
 
   /**

@@ -45,7 +45,7 @@ export class Spare {
     for (const connection of unused.sort((a, b) => distanceOf(b) - distanceOf(a))) {
       const others = [...open].filter((each) => each !== connection);
       const isOld = elapsedMs(connection.releasedAtMs) >= bounds.moveRetryMs;
-      const isSurplus = isOld && this.#reach(others) >= this.#reach([...open]);
+      const isSurplus = isOld && this.#nodesReached(others) >= this.#nodesReached([...open]);
       if (connection.isDoubted || isSurplus) connection.retire();
     }
   }
@@ -54,11 +54,10 @@ export class Spare {
   claimDial(open: readonly Connection[]): string | undefined {
     const pool = this.#pool;
     const sinceDialMs = elapsedMs(this.#dialledAtMs);
-    if (pool.members.length === 1 || this.#reach(open) === 2 || sinceDialMs < this.#pauseMs) return undefined;
-    const at = (endpoint: string): Connection[] => open.filter((each) => each.endpoint === endpoint);
-    const chosen = pool
-      .candidates(performance.now(), { costOf: (endpoint) => at(endpoint).length })
-      .find((endpoint) => at(endpoint).every((each) => each.isEstablished && pool.mayBeBalancer(endpoint)));
+    const hasNoOtherNode = pool.members.length === 1;
+    const hasSpare = this.#nodesReached(open) === 2;
+    if (hasNoOtherNode || hasSpare || sinceDialMs < this.#pauseMs) return undefined;
+    const chosen = this.#endpointOfSpare(open);
     if (chosen === undefined) return undefined;
     const hasLasted = sinceDialMs > 2 * bounds.sparePauseMaxMs;
     const doubledMs = hasLasted ? 0 : Math.min(2 * this.#pauseMs, bounds.sparePauseMaxMs);
@@ -67,16 +66,32 @@ export class Spare {
     return chosen;
   }
 
+  /** Returns the best endpoint that has no connection, or that is a balancer without a pending dial. */
+  #endpointOfSpare(open: readonly Connection[]): string | undefined {
+    const pool = this.#pool;
+    const connectionsTo = (endpoint: string): Connection[] =>
+      open.filter((each) => each.endpoint === endpoint);
+    const candidates = pool.candidates(performance.now(), { costOf: (each) => connectionsTo(each).length });
+    return candidates.find((endpoint) => {
+      const existing = connectionsTo(endpoint);
+      if (existing.length === 0) return true;
+      return pool.mayBeBalancer(endpoint) && existing.every((each) => each.isEstablished);
+    });
+  }
+
   /** Returns how many nodes the working connections may reach, up to two. */
-  #reach(connections: readonly Connection[]): number {
+  #nodesReached(connections: readonly Connection[]): number {
     const pool = this.#pool;
     const nowMs = performance.now();
-    const nodes = connections
-      .filter((each) => each.isEstablished && !each.isDoubted)
-      .filter(
-        (each) => each.isUsed || pool.mayBeBalancer(each.endpoint) || !pool.hasFailed(each.endpoint, nowMs),
-      )
-      .map((each) => (pool.mayBeBalancer(each.endpoint) ? each : each.endpoint));
-    return Math.min(2, new Set(nodes).size);
+    const nodes = new Set<string>();
+    // Each connection through a balancer may reach a different node.
+    let throughBalancers = 0;
+    for (const connection of connections) {
+      if (!connection.isEstablished || connection.isDoubted) continue;
+      const { endpoint } = connection;
+      if (pool.mayBeBalancer(endpoint)) throughBalancers += 1;
+      else if (connection.isUsed || !pool.hasFailed(endpoint, nowMs)) nodes.add(endpoint);
+    }
+    return Math.min(2, nodes.size + throughBalancers);
   }
 }

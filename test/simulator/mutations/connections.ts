@@ -34,7 +34,7 @@ export const connectionMutations: readonly Mutation[] = [
       "CLIENT",
       {
         file: connections,
-        find: "hasOtherAddress && dials.every(isUnaccepted) && ",
+        find: "mayTryOtherAddress && ",
         replace: "",
       },
     ),
