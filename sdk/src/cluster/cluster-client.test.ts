@@ -117,10 +117,13 @@ it("a snapshot request that the server does not implement reports that the serve
 
 it("does not count an automatic refresh of the members as the application's activity", async () => {
   const served = vi.spyOn(ConnectionHealth.prototype, "markServing");
+  const responded = vi.spyOn(ConnectionHealth.prototype, "responded");
   await client.removeMember("n4");
   // Only a ping's response, which a slow machine may add, names the next deadline.
   const responses = () =>
-    served.mock.calls.map(([service]) => service ?? {}).filter((each) => !("nextMs" in each));
+    [...served.mock.calls, ...responded.mock.calls]
+      .map(([service]) => service ?? {})
+      .filter((each) => !("nextMs" in each));
   await eventuallyPasses(() => expect(responses()).toHaveLength(2));
   expect(responses().map(({ isBackground = false }) => isBackground)).toEqual([false, true]);
 });

@@ -15,7 +15,10 @@ import { survey } from "./survey.js";
 export interface ConnectionUser {
   /** Whether the client expects anything on the connection. */
   isWaiting(): boolean;
-  /** Whether it waits for something that a node without a quorum would withhold, while it serves the rest. */
+  /**
+   * Whether the user is waiting for a response that only a node with a quorum can send. While it is, other
+   * responses (serializable reads and errors) do not show that the node serves, and postpone no deadline.
+   */
   needsQuorum(): boolean;
   /**
    * Returns undefined if the node sends heartbeats. Otherwise a ping takes their place, and this returns the
@@ -132,39 +135,45 @@ export class ConnectionHealth {
     this.#schedule(STEP_MS);
   }
 
-  /** Called for evidence of a quorum, or for any response if the user needs none. */
-  markServing(
-    { nextMs = this.#pool.pacing.responseMs, isBackground = false }: MessageInfo = {},
-    showsQuorum = true,
-  ): void {
-    const connection = this.#connection;
-    const pool = this.#pool;
+  /** Called for a message that only a node with a quorum can send. */
+  markServing(info: MessageInfo = {}): void {
+    this.#connection.served(true);
+    this.#restartWait(info);
+  }
+
+  /** Ends any silence or failure, and sets the deadline of the next message if the user still waits. */
+  #restartWait(info: MessageInfo): void {
+    if (this.#stopped.signal.aborted) return;
+    const nextMs = info.nextMs ?? this.#pool.pacing.responseMs;
+    const isBackground = info.isBackground ?? false;
     const before = this.#state;
     const nowMs = performance.now();
-    connection.served(showsQuorum);
-    if (this.#stopped.signal.aborted) return;
     this.#reset();
     const earliestDueMs = Math.max(this.#heartbeatAtMs, before.name === "waiting" ? before.dueAtMs : 0);
     // Setting a timer costs less than its wake-up, but too much for each response of a busy client.
     if (isBackground) this.#timerAtMs = Number.POSITIVE_INFINITY;
     if (this.#user.isWaiting()) this.#waitUntil(Math.max(nowMs + nextMs, earliestDueMs));
-    const { surveyMs } = pool.pacing;
-    if (
-      pool.hasAlternatives &&
-      pool.proximity.claimSurvey(connection.endpoint, nowMs, surveyMs, isBackground)
-    )
-      void survey(this.#connections, connection, this.#stopped.signal);
+    this.#surveyIfDue(nowMs, isBackground);
     if (before.name === "failing") this.#user.onChange();
-    this.#connections.served(connection, nowMs);
+    this.#connections.served(this.#connection, nowMs);
+  }
+
+  #surveyIfDue(nowMs: number, isBackground: boolean): void {
+    const { hasAlternatives, proximity, pacing } = this.#pool;
+    if (!hasAlternatives) return;
+    const isDue = proximity.claimSurvey(this.#connection.endpoint, nowMs, pacing.surveyMs, isBackground);
+    if (isDue) void survey(this.#connections, this.#connection, this.#stopped.signal);
   }
 
   /**
    * Called for a response that a node without a quorum could have sent too. It suffices if none is needed.
    */
-  responded(info?: MessageInfo): void {
+  responded(info: MessageInfo = {}): void {
     const state = this.#state;
-    if (state.name !== "failing" && !this.#user.needsQuorum()) this.markServing(info, false);
-    else if ("hasProgressed" in state) {
+    if (state.name !== "failing" && !this.#user.needsQuorum()) {
+      this.#connection.served(false);
+      this.#restartWait(info);
+    } else if (state.name === "overdue" || state.name === "suspect") {
       state.isAlive = true;
       // Reset the byte count, so that this response does not pass for progress of the awaited one.
       state.hasProgressed();
@@ -224,9 +233,17 @@ export class ConnectionHealth {
     const state = this.#state;
     if (state.name === "idle" || state.name === "failing") return;
     const leftMs = state.name === "waiting" ? state.dueAtMs + STEP_MS - performance.now() : 0;
-    this.#schedule(leftMs >= 1 ? leftMs : STEP_MS);
-    if (leftMs >= 1) return;
-    const silence = state.name === "waiting" ? this.#newSilence("overdue", 0) : state;
+    if (leftMs >= 1) {
+      // A response has postponed the deadline since the timer was set.
+      this.#schedule(leftMs);
+      return;
+    }
+    this.#schedule(STEP_MS);
+    this.#countSilence(state.name === "waiting" ? this.#newSilence("overdue", 0) : state);
+  }
+
+  /** Counts one more step of silence, or starts again if other data has arrived. */
+  #countSilence(silence: Silence): void {
     this.#state = silence;
     silence.steps = silence.hasProgressed() ? 0 : silence.steps + 1;
     if (silence.steps === 0) this.#congested();
@@ -268,8 +285,8 @@ export class ConnectionHealth {
       this.#pool.suspect(this.#connection.endpoint, performance.now());
       this.#connection.rejected(error);
     }
-    if (state.name === "overdue" && !state.isAlive && !(error instanceof NoQuorum))
-      this.#connection.markSilent();
+    const hasSentNothing = state.name === "overdue" && !state.isAlive && !(error instanceof NoQuorum);
+    if (hasSentNothing) this.#connection.markSilent();
     this.#connections.disturbed();
     this.#state = { name: "failing", error };
     this.#user.onChange();

@@ -50,6 +50,11 @@ interface Attempt {
   checkedAtMs: number;
 }
 
+/** What the search waits for. A connection that becomes ready ends the turn of a dial, not of a request. */
+interface Turn {
+  readonly kind: "dial" | "request";
+}
+
 /**
  * Searches for a node that serves a session, a watch stream, a call or a renewal. It tries the endpoints in
  * rounds, and leaves slow attempts running. `Connections` decides whether an attempt needs a dial.
@@ -64,7 +69,7 @@ export class Dialler {
   /** The attempts whose connections became ready while a request had the turn. */
   readonly #connected: Attempt[] = [];
   /** The attempt that the next one waits for. */
-  #turn: { readonly isRequest: boolean } | undefined;
+  #turn: Turn | undefined;
   /** The rest of the current round; undefined between rounds. */
   #targets: string[] | undefined;
   #round = 0;
@@ -129,10 +134,16 @@ export class Dialler {
       else void this.#report(endpoint, found);
       return;
     }
+    this.#endRound();
+  }
+
+  /** Checks and reports the attempts that are still pending, and schedules the next round. */
+  #endRound(): void {
     for (const attempt of this.#attempts.values()) this.#checkSlow(attempt);
     const spentMs = performance.now() - this.#roundAtMs;
     const minMs = this.hasAttempts ? this.#plan.headStartMs() - spentMs : 0;
-    const pauseMs = Math.max(1, minMs, this.#plan.pauseMs(this.#round++, spentMs));
+    const pauseMs = Math.max(1, minMs, this.#plan.pauseMs(this.#round, spentMs));
+    this.#round += 1;
     this.#targets = undefined;
     this.#roundAtMs = performance.now() + pauseMs;
     this.#wait(pauseMs);
@@ -141,7 +152,7 @@ export class Dialler {
 
   /** Reports an earlier dial's error like a new one's, so that the plan is never re-entered. */
   async #report(endpoint: string, error: QuorateError): Promise<void> {
-    const next = this.#giveTurn(false, undefined);
+    const next = this.#giveTurn("dial", undefined);
     const turn = this.#turn;
     await Promise.resolve();
     if (this.#turn === turn) this.#plan.onError(endpoint, error, false);
@@ -173,7 +184,9 @@ export class Dialler {
     const { pool } = this.#connections;
     const mayReachOtherNode =
       pool.mayBeBalancer(connection.endpoint) && checkedAtMs - sinceMs >= pool.pacing.redialMs;
-    if (!this.#isCurrent(attempt) || !(mayReachOtherNode || connection.overtakenAtMs > sinceMs)) return;
+    const hasHungStream = connection.overtakenAtMs > sinceMs;
+    const isWorthRepeating = mayReachOtherNode || hasHungStream;
+    if (!this.#isCurrent(attempt) || !isWorthRepeating) return;
     const repeated: Attempt = { ...attempt, step: "connection" };
     this.#attempts.set(connection, repeated);
     this.#queue(repeated);
@@ -181,7 +194,7 @@ export class Dialler {
 
   #queue(attempt: Attempt): void {
     this.#connected.push(attempt);
-    if (!this.#turn?.isRequest) this.#advance();
+    if (this.#turn?.kind !== "request") this.#advance();
   }
 
   #begin(connection: Connection): void {
@@ -205,60 +218,87 @@ export class Dialler {
     return connection.needsCheck || (this.#plan.evidence(connection) === "response" && !isProven);
   }
 
+  /** Waits for the dial and for the pings that the connection needs, and then queues the request. */
   async #awaitConnection(attempt: Attempt): Promise<void> {
     const { connection } = attempt;
-    // Checks that have started together share one head start.
-    const next = this.#giveTurn(false, Math.max(1, this.#plan.headStartMs() - connection.checkedForMs));
-    if (this.#targets?.length && this.#plan.seeksNearest()) connection.dial.onDistant = next;
+    const next = this.#giveHeadStart(connection);
     let error = await connection.dialled;
-    if (error === undefined && this.#isCurrent(attempt) && this.#needsCheck(connection)) {
-      attempt.sinceMs = performance.now();
-      this.#connections.checkSuspects(this.#plan.traffic);
-      error = await connection.check();
-    }
-    if (error === undefined && this.#isCurrent(attempt) && this.#plan.evidence(connection) === "quorum") {
-      attempt.step = "confirmation";
-      attempt.sinceMs = performance.now();
-      error = await connection.confirmQuorum();
-    }
+    if (error === undefined && this.#isCurrent(attempt) && this.#needsCheck(connection))
+      error = await this.#check(attempt);
+    if (error === undefined && this.#isCurrent(attempt) && this.#needsConfirmation(connection))
+      error = await this.#confirmQuorum(attempt);
+
     if (!this.#isCurrent(attempt)) return;
     if (error === undefined) {
       this.#queue(attempt);
-      return;
+    } else {
+      this.#connectionFailed(attempt, error);
+      next();
     }
+  }
+
+  /** Lets a dial or a ping run alone for a while. Returns a function that ends this early. */
+  #giveHeadStart(connection: Connection): () => void {
+    // Checks that have started together share one head start.
+    const headStartMs = Math.max(1, this.#plan.headStartMs() - connection.checkedForMs);
+    const next = this.#giveTurn("dial", headStartMs);
+    const hasMoreTargets = this.#targets !== undefined && this.#targets.length > 0;
+    if (hasMoreTargets && this.#plan.seeksNearest()) connection.dial.onDistant = next;
+    return next;
+  }
+
+  #check(attempt: Attempt): Promise<QuorateError | undefined> {
+    attempt.sinceMs = performance.now();
+    this.#connections.checkSuspects(this.#plan.traffic);
+    return attempt.connection.check();
+  }
+
+  #needsConfirmation(connection: Connection): boolean {
+    return this.#plan.evidence(connection) === "quorum";
+  }
+
+  #confirmQuorum(attempt: Attempt): Promise<QuorateError | undefined> {
+    attempt.step = "confirmation";
+    attempt.sinceMs = performance.now();
+    return attempt.connection.confirmQuorum();
+  }
+
+  #connectionFailed(attempt: Attempt, error: QuorateError): void {
     // A dial that has timed out has waited long enough, so it ends the pause between two rounds.
     const isBetweenRounds = this.#round > 0 && this.#targets === undefined && this.#turn === undefined;
-    if (isBetweenRounds && performance.now() - attempt.sinceMs >= this.#connections.pool.pacing.redialMs) {
+    const hasWaitedLong = performance.now() - attempt.sinceMs >= this.#connections.pool.pacing.redialMs;
+    if (isBetweenRounds && hasWaitedLong) {
       this.#roundAtMs = performance.now();
       this.#wait(1);
     }
     this.#end(attempt);
-    this.#plan.onError(connection.endpoint, error, false);
-    next();
+    this.#plan.onError(attempt.connection.endpoint, error, false);
   }
 
   /** The search may have met a failed node while this attempt waited for its turn. */
   #sendOrConfirm(attempt: Attempt): void {
     const isConfirmed = attempt.step === "confirmation";
-    if (isConfirmed || this.#plan.evidence(attempt.connection) !== "quorum") this.#send(attempt);
+    if (isConfirmed || !this.#needsConfirmation(attempt.connection)) this.#send(attempt);
     else void this.#awaitConnection(attempt);
   }
 
   #send(attempt: Attempt): void {
     const { connection } = attempt;
     const hedgeDelayMs = this.#plan.hedgeDelayMs(connection);
-    const next = this.#giveTurn(true, hedgeDelayMs);
+    const next = this.#giveTurn("request", hedgeDelayMs);
     attempt.step = hedgeDelayMs === undefined ? "request" : "hedgedRequest";
     attempt.sinceMs = performance.now();
-    void (connection.isReady ? this.#plan.send(connection, next) : Promise.resolve()).then(() => {
+    // The connection may have broken while the attempt waited for its turn.
+    const sent = connection.isReady ? this.#plan.send(connection, next) : Promise.resolve();
+    void sent.then(() => {
       this.#end(attempt);
       next();
     });
   }
 
-  /** Returns a function that ends the turn early. */
-  #giveTurn(isRequest: boolean, ms: number | undefined): () => void {
-    const turn = { isRequest };
+  /** Holds the search up for `ms`, or without a limit. Returns a function that ends the turn early. */
+  #giveTurn(kind: Turn["kind"], ms: number | undefined): () => void {
+    const turn = { kind };
     this.#turn = turn;
     if (ms !== undefined) this.#wait(ms);
     return () => {
