@@ -1,19 +1,15 @@
 import { type ClientDuplexStream, Metadata, type StatusObject } from "@grpc/grpc-js";
 import {
-  ErrorCode,
   grpcServiceDefinition,
   metadataNames,
   type Operation,
-  type OperationResult,
   type SessionReply,
   type SessionRequest,
   SessionService,
   type SessionWelcome,
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
-import { isSerializable } from "../calls/operation.js";
 import type { Connection } from "../connection/connection.js";
-import { ConnectionHealth } from "../connection/connection-health.js";
 import type { Connections } from "../connection/connections.js";
 import type { Traffic, TrafficKind } from "../connection/traffic.js";
 import { pageProgress } from "../endpoints/transfer-progress.js";
@@ -26,6 +22,7 @@ import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
 import { immediately } from "../process/immediate.js";
 import { encodeRequest } from "./request-encoder.js";
+import { SessionHealth } from "./session-health.js";
 import { StreamKeepAlives } from "./stream-keep-alives.js";
 
 /** Milliseconds for which a replaced stream still delivers responses: as long as a verdict would take. */
@@ -78,29 +75,22 @@ export interface StreamHandlers {
   onEnd(stream: SessionStream, failure: CallFailure): void;
 }
 
-/** A bidirectional session stream. */
+/**
+ * One gRPC stream of a session, from its hello to its end. It writes requests and passes replies on.
+ * `SessionHealth` judges from both whether the node serves.
+ */
 export class SessionStream {
   readonly endpoint: string;
   readonly connection: Connection;
-  readonly health: ConnectionHealth;
+  readonly health: SessionHealth;
   readonly #call: ClientDuplexStream<SessionRequest, SessionReply>;
   readonly #handlers: StreamHandlers;
   /** Set until the hello has its response. */
   #settleHello: ((outcome: SessionWelcome | QuorateError) => void) | undefined;
   #ended = false;
   #isStopping = false;
-  #isStalled = false;
-  #hasHeartbeats = false;
   /** Whether the latest request asked for heartbeats on an idle stream. */
   #isStandingBy = false;
-  /** Whether the node has rejected a request for lack of a quorum, and has shown none since. */
-  #isRejected = false;
-  /** The operations and close requests without a response. */
-  #inFlight = 0;
-  /** Since when no operation has completed, apart from keepalives. */
-  #waitingSinceMs = 0;
-  /** The sequence numbers of the serializable reads among them. */
-  readonly #serializable = new Set<bigint>();
   #writable = true;
   #receivedAtMs = performance.now();
   readonly #historyId: string;
@@ -121,16 +111,14 @@ export class SessionStream {
     this.#historyId = historyId;
     this.#isNew = sessionId === 0;
     this.connection = connection;
-    this.health = new ConnectionHealth(connection, connections, {
-      isWaiting: () => this.#isWaiting,
-      // Until a rejection, heartbeats report whether the pending requests lack a quorum.
-      needsQuorum: () => this.#isRejected,
-      bytesBeforePing: () =>
-        this.#hasHeartbeats || this.#isRejected ? undefined : handlers.uploadBytes(this),
+    this.health = new SessionHealth(connection, connections, {
+      isInUse: () => !this.#ended && !this.#call.writableEnded,
+      isStandingBy: () => this.#isStandingBy && handlers.isStandingBy(),
+      uploadBytes: () => handlers.uploadBytes(this),
       onChange: handlers.onHealth,
     });
     const onUnsendable: StreamHandlers["onUnsendable"] = (operation, cause) => {
-      this.#inFlight -= 1;
+      this.health.operationDropped();
       handlers.onUnsendable(operation, cause);
     };
     this.#handlers = handlers;
@@ -189,18 +177,7 @@ export class SessionStream {
         if (stream.#isNew) deadline = endAfter(bounds.closeTimeoutMs);
         else stream.destroy(abandoned);
       });
-      stream.#write({
-        ...sessionRequest(0),
-        hello: {
-          $typeName: "quorate.v1.SessionHello",
-          sessionId: BigInt(hello.sessionId),
-          ttlMs: BigInt(hello.ttlMs),
-          historyId: hello.historyId,
-          seenRevision: hello.seenRevision,
-          heartbeats: true,
-          ...(hello.client && { client: { $typeName: "quorate.v1.ClientInfo", ...hello.client } }),
-        },
-      });
+      stream.#write(helloRequest(hello));
     });
   }
 
@@ -211,13 +188,12 @@ export class SessionStream {
 
   /** Whether the node is a follower that has a quorum, but completes none of the stream's operations. */
   get isStalled(): boolean {
-    return this.#isStalled;
+    return this.health.isStalled;
   }
 
   /** Whether an operation is taking long, as with a large upload or on a node that lags. */
   get hasSlowOperation(): boolean {
-    const hasOperations = this.#inFlight > this.#keepAlives.size;
-    return hasOperations && performance.now() - this.#waitingSinceMs >= bounds.silenceTimeoutMs;
+    return this.#hasOperations && this.health.waitingForMs >= bounds.silenceTimeoutMs;
   }
 
   get ended(): boolean {
@@ -238,15 +214,10 @@ export class SessionStream {
     return pageProgress(this.connection.channel, timeoutMs);
   }
 
-  /** `isUrgent`: whether an application waits for the operations. */
-  send(operations: Operation[], lowestPending: number, isUrgent = true): void {
-    if (this.#inFlight === 0 && !this.#isRejected) this.#waitingSinceMs = performance.now();
-    for (const { sequence, operation } of operations)
-      if (isSerializable(operation)) this.#serializable.add(sequence);
-    this.#inFlight += operations.length;
-    this.#write(sessionRequest(lowestPending, operations));
-    this.health.expectResponse();
-    if (isUrgent) this.health.shortenIfSuspect();
+  /** Sends operations for which the application waits. */
+  send(operations: Operation[], lowestPending: number): void {
+    this.#sendOperations(operations, lowestPending);
+    this.health.shortenIfSuspect();
   }
 
   /** Starts the heartbeats for a waiter. They stop at the first request after the wait. */
@@ -266,7 +237,7 @@ export class SessionStream {
    */
   keepAlive(leaseIds: readonly bigint[], lowestPending: number): Promise<StreamKeepAliveResult> {
     return new Promise((resolve) => {
-      this.send([this.#keepAlives.begin(leaseIds, resolve)], lowestPending, false);
+      this.#sendOperations([this.#keepAlives.begin(leaseIds, resolve)], lowestPending);
     });
   }
 
@@ -277,7 +248,7 @@ export class SessionStream {
 
   /** Asks the server to end the session. */
   sendClose(lowestPending: number): void {
-    this.#inFlight += 1;
+    this.health.sendingClose();
     this.health.expectResponse();
     this.health.shortenIfSuspect();
     this.#write({ ...sessionRequest(lowestPending), close: true });
@@ -311,9 +282,9 @@ export class SessionStream {
     this.#finish({ error: reason, fromServer: false });
   }
 
-  get #isWaiting(): boolean {
-    if (this.#ended || this.#call.writableEnded) return false;
-    return this.#inFlight > 0 || this.#isRejected || (this.#isStandingBy && this.#handlers.isStandingBy());
+  /** Whether anything but keepalives is in flight. */
+  get #hasOperations(): boolean {
+    return this.health.inFlight > this.#keepAlives.size;
   }
 
   #delays(other: TrafficKind): boolean {
@@ -321,14 +292,20 @@ export class SessionStream {
     // A renewal becomes a call only when this stream is busy or slow.
     if (other === "renewals") return true;
     // Any response may be large, and unlike a watch, a call cannot move once that has become clear.
-    if (other === "calls") return this.#inFlight > this.#keepAlives.size;
+    if (other === "calls") return this.#hasOperations;
     return this.#handlers.hasBacklog(this);
+  }
+
+  #sendOperations(operations: Operation[], lowestPending: number): void {
+    this.health.sending(operations);
+    this.#write(sessionRequest(lowestPending, operations));
+    this.health.expectResponse();
   }
 
   #write(request: SessionRequest): void {
     this.#isStandingBy = request.hello === undefined && this.#handlers.isStandingBy();
-    if (!this.#call.write(this.#isStandingBy ? { ...request, standby: true } : request))
-      this.#writable = false;
+    const hasRoom = this.#call.write(this.#isStandingBy ? { ...request, standby: true } : request);
+    if (!hasRoom) this.#writable = false;
   }
 
   #receive(reply: SessionReply): void {
@@ -336,53 +313,28 @@ export class SessionStream {
     this.#receivedAtMs = performance.now();
     const { heartbeat, welcome } = reply;
     if (heartbeat !== undefined) {
-      this.health.heartbeat(heartbeat, !this.#isRejected && (heartbeat.hasRequests || this.#inFlight === 0));
-      this.#setStalled(heartbeat.stalled);
+      this.health.receivedHeartbeat(heartbeat);
       return;
     }
     if (reply.stopping) this.#isStopping = true;
-    // Later replies include the history ID only when it is new.
-    const reported = reply.historyId;
-    if (welcome !== undefined || reported !== "") {
-      const mismatch = this.#handlers.checkHistory(reported, this.#historyId, this.endpoint);
-      if (mismatch !== undefined) {
-        this.#finish({ error: mismatch, fromServer: false });
-        return;
-      }
+    const mismatch = this.#historyMismatch(reply);
+    if (mismatch !== undefined) {
+      this.#finish({ error: mismatch, fromServer: false });
+      return;
     }
     if (welcome !== undefined) {
-      this.#hasHeartbeats = welcome.heartbeats === true;
       this.#settleHello?.(welcome);
       this.#settleHello = undefined;
     }
-    this.#inFlight -= reply.results.length;
-    const isBackground = reply.results.every(isKeepAlive);
-    const needingQuorum = reply.results.filter(({ sequence }) => !this.#serializable.delete(sequence));
-    if (welcome !== undefined || needingQuorum.some(({ result }) => result.case !== "error")) {
-      this.#receivedSuccess(isBackground);
-    } else if (reply.results.some(isUnserved)) {
-      this.#isRejected = true;
-      this.health.rejectedNoQuorum(this.#waitingSinceMs);
-    } else if (reply.results.length > 0) this.health.responded({ isBackground });
-    if (!this.#isRejected && !isBackground) this.#waitingSinceMs = this.#receivedAtMs;
+    this.health.receivedReply(reply, this.#receivedAtMs);
     const results = this.#keepAlives.take(reply.results);
     this.#handlers.onReply(this, results === reply.results ? reply : { ...reply, results });
   }
 
-  /** Handles a reply that only a node with a quorum can send. */
-  #receivedSuccess(hasOnlyKeepAlives: boolean): void {
-    this.#isRejected = false;
-    // A node that lags behind still renews leases. While the client waits for more, the heartbeats decide.
-    const mayLag = this.#isStalled || this.health.failure?.code === "NO_QUORUM";
-    if (hasOnlyKeepAlives && mayLag && this.#hasHeartbeats && this.#isWaiting) return;
-    this.#setStalled(false);
-    this.health.markServing({ isBackground: hasOnlyKeepAlives });
-  }
-
-  #setStalled(isStalled: boolean): void {
-    if (isStalled === this.#isStalled) return;
-    this.#isStalled = isStalled;
-    this.#handlers.onHealth();
+  #historyMismatch({ welcome, historyId }: SessionReply): QuorateError | undefined {
+    // After the welcome, replies include the history ID only when it is new.
+    if (welcome === undefined && historyId === "") return undefined;
+    return this.#handlers.checkHistory(historyId, this.#historyId, this.endpoint);
   }
 
   #finish(failure: CallFailure): void {
@@ -406,17 +358,17 @@ function sessionRequest(lowestPending: number, operations: Operation[] = []): Se
   };
 }
 
-/** The errors of a node that is cut off from the leader. */
-const unserved: ReadonlySet<ErrorCode> = new Set([
-  ErrorCode.NO_QUORUM,
-  ErrorCode.UNAVAILABLE,
-  ErrorCode.OUTCOME_UNKNOWN,
-]);
-
-function isKeepAlive({ result }: OperationResult): boolean {
-  return result.case === "keepAlive";
-}
-
-function isUnserved({ result }: OperationResult): boolean {
-  return result.case === "error" && unserved.has(result.value.code);
+function helloRequest(hello: Hello): SessionRequest {
+  return {
+    ...sessionRequest(0),
+    hello: {
+      $typeName: "quorate.v1.SessionHello",
+      sessionId: BigInt(hello.sessionId),
+      ttlMs: BigInt(hello.ttlMs),
+      historyId: hello.historyId,
+      seenRevision: hello.seenRevision,
+      heartbeats: true,
+      ...(hello.client && { client: { $typeName: "quorate.v1.ClientInfo", ...hello.client } }),
+    },
+  };
 }

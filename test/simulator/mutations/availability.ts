@@ -78,8 +78,8 @@ export const availabilityMutations: readonly Mutation[] = [
     replace: "connection.channel.close();",
   }),
   tested("one-way-link-counts-as-service", "heartbeats hide that requests are lost", AVAILABILITY_TESTS, {
-    file: "sdk/src/session/session-stream.ts",
-    find: " && (heartbeat.hasRequests || this.#inFlight === 0)",
+    file: "sdk/src/session/session-health.ts",
+    find: " && receivesRequests",
     replace: "",
   }),
   late(

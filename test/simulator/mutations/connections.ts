@@ -23,7 +23,7 @@ export const connectionMutations: readonly Mutation[] = [
     replace: "",
   }),
   outage("serializable-read-is-service", "serializable reads keep a session on a cut-off node", "PROGRESS", {
-    file: "sdk/src/session/session-stream.ts",
+    file: "sdk/src/session/session-health.ts",
     find: "if (isSerializable(operation)) this.#serializable.add(sequence);",
     replace: "if (isSerializable(operation)) this.#serializable.delete(sequence);",
   }),

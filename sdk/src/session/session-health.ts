@@ -1,0 +1,149 @@
+import {
+  ErrorCode,
+  type Operation,
+  type OperationResult,
+  type SessionReply,
+  type StreamHeartbeat,
+} from "@quorate/proto";
+import { isSerializable } from "../calls/operation.js";
+import type { Connection } from "../connection/connection.js";
+import { ConnectionHealth } from "../connection/connection-health.js";
+import type { Connections } from "../connection/connections.js";
+
+/** What {@link SessionHealth} needs from its stream. */
+export interface JudgedStream {
+  /** False once the stream has ended or has been replaced. */
+  isInUse(): boolean;
+  /** Whether the client has asked for heartbeats on the idle stream, and still needs them. */
+  isStandingBy(): boolean;
+  /** Returns the bytes of the oldest message without a response. */
+  uploadBytes(): number;
+  /** Called when the stream starts or stops failing, or being stalled. */
+  onChange(): void;
+}
+
+/**
+ * Derives the health of a session stream from its requests and replies. A welcome shows that the node has a
+ * quorum, and so does any successful operation except a serializable read.
+ */
+export class SessionHealth extends ConnectionHealth {
+  readonly #stream: JudgedStream;
+  /** Whether the welcome has promised heartbeats. */
+  #hasHeartbeats = false;
+  #isStalled = false;
+  /** Whether the node has rejected a request for lack of a quorum, and has shown none since. */
+  #isRejected = false;
+  #inFlight = 0;
+  /** The sequence numbers of the serializable reads in flight. */
+  readonly #serializable = new Set<bigint>();
+  #waitingSinceMs = 0;
+
+  constructor(connection: Connection, connections: Connections, stream: JudgedStream) {
+    super(connection, connections, {
+      isWaiting: () => this.#isWaiting,
+      // Normally any response counts, because a heartbeat would report a missing quorum. After a rejection,
+      // the node must show a quorum, or its prompt rejections of the retries would pass for service.
+      needsQuorum: () => this.#isRejected,
+      bytesBeforePing: () => (this.#hasHeartbeats || this.#isRejected ? undefined : stream.uploadBytes()),
+      onChange: () => stream.onChange(),
+    });
+    this.#stream = stream;
+  }
+
+  /** Whether the node has reported that it completes none of the stream's operations. */
+  get isStalled(): boolean {
+    return this.#isStalled;
+  }
+
+  /** The number of operations, keepalives and close requests without a response. */
+  get inFlight(): number {
+    return this.#inFlight;
+  }
+
+  /** For how long no operation has completed, apart from keepalives. Valid while one is in flight. */
+  get waitingForMs(): number {
+    return performance.now() - this.#waitingSinceMs;
+  }
+
+  /** Called before the operations are written. */
+  sending(operations: readonly Operation[]): void {
+    if (this.#inFlight === 0 && !this.#isRejected) this.#waitingSinceMs = performance.now();
+    for (const { sequence, operation } of operations) {
+      if (isSerializable(operation)) this.#serializable.add(sequence);
+    }
+    this.#inFlight += operations.length;
+  }
+
+  sendingClose(): void {
+    this.#inFlight += 1;
+  }
+
+  /** Called for an operation that could not be encoded, and so gets no response. */
+  operationDropped(): void {
+    this.#inFlight -= 1;
+  }
+
+  receivedHeartbeat(heartbeat: StreamHeartbeat): void {
+    // Heartbeats also arrive over a link that works in only one direction.
+    const receivesRequests = heartbeat.hasRequests || this.#inFlight === 0;
+    this.heartbeat(heartbeat, !this.#isRejected && receivesRequests);
+    this.#setStalled(heartbeat.stalled);
+  }
+
+  receivedReply({ welcome, results }: SessionReply, receivedAtMs: number): void {
+    if (welcome !== undefined) this.#hasHeartbeats = welcome.heartbeats === true;
+    this.#inFlight -= results.length;
+    let showsQuorum = welcome !== undefined;
+    for (const { sequence, result } of results) {
+      const wasSerializable = this.#serializable.delete(sequence);
+      if (!wasSerializable && result.case !== "error") showsQuorum = true;
+    }
+
+    const hasOnlyKeepAlives = results.every(isKeepAlive);
+    if (showsQuorum) {
+      this.#receivedSuccess(hasOnlyKeepAlives);
+    } else if (results.some(isUnserved)) {
+      this.#isRejected = true;
+      this.rejectedNoQuorum(this.#waitingSinceMs);
+    } else if (results.length > 0) {
+      this.responded({ isBackground: hasOnlyKeepAlives });
+    }
+    if (!this.#isRejected && !hasOnlyKeepAlives) this.#waitingSinceMs = receivedAtMs;
+  }
+
+  get #isWaiting(): boolean {
+    if (!this.#stream.isInUse()) return false;
+    return this.#inFlight > 0 || this.#isRejected || this.#stream.isStandingBy();
+  }
+
+  /** Handles a reply that only a node with a quorum can send. */
+  #receivedSuccess(hasOnlyKeepAlives: boolean): void {
+    this.#isRejected = false;
+    // A node that lags behind still renews leases. While the client waits for more, the heartbeats decide.
+    const mayLag = this.#isStalled || this.failure?.code === "NO_QUORUM";
+    if (hasOnlyKeepAlives && mayLag && this.#hasHeartbeats && this.#isWaiting) return;
+    this.#setStalled(false);
+    this.markServing({ isBackground: hasOnlyKeepAlives });
+  }
+
+  #setStalled(isStalled: boolean): void {
+    if (isStalled === this.#isStalled) return;
+    this.#isStalled = isStalled;
+    this.#stream.onChange();
+  }
+}
+
+/** The errors of a node that is cut off from the leader. */
+const unserved: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.NO_QUORUM,
+  ErrorCode.UNAVAILABLE,
+  ErrorCode.OUTCOME_UNKNOWN,
+]);
+
+function isKeepAlive({ result }: OperationResult): boolean {
+  return result.case === "keepAlive";
+}
+
+function isUnserved({ result }: OperationResult): boolean {
+  return result.case === "error" && unserved.has(result.value.code);
+}
