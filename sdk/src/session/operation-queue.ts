@@ -18,6 +18,8 @@ import { orphanSuccessor, predecessorOf, WritePipeline } from "./write-pipeline.
 
 /** The minimum time before its deadline at which a mutation is still retried, in milliseconds. */
 const LAST_RETRY_MARGIN_MS = 100;
+/** How many sent reads may stay at the front of their queue. Removing them copies the rest. */
+const SENT_READS_MAX = 4_096;
 
 /** Options of {@link OperationQueue}. */
 export interface OperationQueueOptions {
@@ -206,8 +208,7 @@ export class OperationQueue {
     while (batch.length < operationsMax) {
       const read = this.#ready[this.#readyHead];
       const write = this.#nextWrite(stream, nowMs);
-      const operation =
-        read === undefined || (write !== undefined && write.sequence < read.sequence) ? write : read;
+      const operation = earlierOf(read, write);
       if (operation === undefined) break;
       if (batch.length > 0 && bytes + operation.bytes > bytesMax) break;
       if (operation === write) this.#writes.sent(operation);
@@ -218,27 +219,24 @@ export class OperationQueue {
       operation.isOrphaned = false;
       if (operation.isPage) operation.hasProgressed = stream.pageProgress?.(operation.timeoutMs);
       bytes += operation.bytes;
-      const sent: Operation = {
-        $typeName: "quorate.v1.Operation",
-        sequence: BigInt(operation.sequence),
-        operation: operation.request,
-      };
-      if (isMutation(operation.request)) sent.after = BigInt(predecessorOf(operation));
-      if (operation.trace !== undefined) sent.trace = operation.trace;
-      batch.push(sent);
+      batch.push(wireOperation(operation));
     }
-    if (this.#readyHead === this.#ready.length) {
-      this.#ready = [];
-      this.#readyHead = 0;
-    } else if (this.#readyHead > 4_096) {
-      this.#ready = this.#ready.slice(this.#readyHead);
-      this.#readyHead = 0;
-    }
+    this.#dropSentReads();
     if (this.#writes.next === undefined) {
       this.#writeRejection = undefined;
       this.#writeLatencyMs = undefined;
     }
     return batch;
+  }
+
+  #dropSentReads(): void {
+    if (this.#readyHead === this.#ready.length) {
+      this.#ready = [];
+      this.#readyHead = 0;
+    } else if (this.#readyHead > SENT_READS_MAX) {
+      this.#ready = this.#ready.slice(this.#readyHead);
+      this.#readyHead = 0;
+    }
   }
 
   /** The next write to send. Fails backlogged writes whose response would arrive after their deadline. */
@@ -464,6 +462,25 @@ export class OperationQueue {
     this.#pending.delete(operation.sequence);
     if (operation.isPipelined) this.#writes.remove(operation);
   }
+}
+
+function earlierOf(
+  read: PendingOperation | undefined,
+  write: PendingOperation | undefined,
+): PendingOperation | undefined {
+  if (read === undefined || write === undefined) return read ?? write;
+  return write.sequence < read.sequence ? write : read;
+}
+
+function wireOperation(operation: PendingOperation): Operation {
+  const sent: Operation = {
+    $typeName: "quorate.v1.Operation",
+    sequence: BigInt(operation.sequence),
+    operation: operation.request,
+  };
+  if (isMutation(operation.request)) sent.after = BigInt(predecessorOf(operation));
+  if (operation.trace !== undefined) sent.trace = operation.trace;
+  return sent;
 }
 
 /**

@@ -133,13 +133,13 @@ export class SessionSuccession {
     if (!this.#options.reopenSession || this.#next !== undefined || this.#closing.signal.aborted) return;
     const { endError } = this.#current;
     if (endError instanceof HistoryChanged) {
-      this.#recheckLater(endError);
+      this.#recheckLater(endError, bounds.historyRecheckMs);
       return;
     }
     this.#next = this.#openNext();
     // Calls that await `#next` still get the error.
     this.#next.catch((error: unknown) => {
-      if (error instanceof HistoryChanged) this.#recheckLater(error);
+      if (error instanceof HistoryChanged) this.#recheckLater(error, bounds.historyRecheckMs);
     });
   }
 
@@ -147,7 +147,7 @@ export class SessionSuccession {
    * The endpoints lead to a different cluster, perhaps temporarily. Calls fail immediately, while the client
    * keeps checking whether its own cluster is back. The retry timer does not keep the process alive.
    */
-  #recheckLater(error: unknown, meanMs = bounds.historyRecheckMs): void {
+  #recheckLater(error: unknown, meanMs: number): void {
     if (this.#closing.signal.aborted || (error instanceof QuorateError && isRollback(error))) return;
     const nextMs = Math.min(2 * meanMs, bounds.historyRecheckMaxMs);
     const check = () => this.#openOnce().catch((next: unknown) => this.#recheckLater(next, nextMs));

@@ -103,30 +103,15 @@ export class Session implements OperationRunner, Renewer {
       sendClose: () => this.#stream?.sendClose(this.#queue.lowestPending),
       dropBacklog: () => this.#dropBacklog(),
     });
-    const handlers: StreamHandlers = {
-      checkHistory: (reported, named, endpoint) => pool.history.mismatch(reported, named, endpoint),
-      onReply: (stream, reply) => this.#onReply(stream, reply),
-      onDrain: (stream) => {
-        if (stream === this.#stream) this.#sender.flush();
-      },
-      onUnsendable: (operation, cause) => this.#sender.unsendable(operation, cause),
-      isStandingBy: () => this.#standbyCount > 0,
-      uploadBytes: (stream) => this.#queue.oldestMessage(stream)?.bytes ?? 0,
-      hasBacklog: (stream) => this.#queue.size > FEW_REQUESTS || handlers.uploadBytes(stream) > BULK_BYTES,
-      onHealth: () => this.#connection.update(),
-      onEnd: (stream, failure) => this.#onStreamEnd(stream, failure),
-    };
     this.#connection = new SessionConnection(connections, options, {
-      handlers,
+      handlers: this.#streamHandlers(),
       hello: () => this.#identity.hello,
       adopt: (opened) => this.#adopt(opened),
-      reportError: (endpoint, error) => {
-        this.#opening?.attemptFailed(endpoint, error);
-        const previous = this.#lastError;
-        this.#lastError =
-          previous?.code === "HISTORY_CHANGED" ? mostInformativeError(previous, error) : error;
+      reportError: (endpoint, error) => this.#attemptFailed(endpoint, error),
+      fail: (error) => {
+        if (this.#opening === undefined) this.#expire(error);
+        else this.#opening.end(error);
       },
-      fail: (error) => (this.#opening === undefined ? this.#expire(error) : this.#opening.end(error)),
     });
     this.#renewals = sessionRenewals({
       connections,
@@ -237,12 +222,15 @@ export class Session implements OperationRunner, Renewer {
       return { ttlMs: 0, sentAtMs: performance.now(), changed: endError };
     // While the client is closing, keep renewing: operations under way still need the session.
     if (endError !== undefined && this.#states.hasEnded) throw endError;
-    // The session leaves a node that does not renew it. With many clients, a second search costs too much.
-    const ownNodeOnly = (): boolean =>
-      leaseId === this.sessionId &&
-      this.#pool.pacing.isLarge &&
-      (this.#connection.isFailingOver || (this.#queue.size === 0 && !this.#stream?.connection.isCongested));
+    const ownNodeOnly = (): boolean => leaseId === this.sessionId && this.#renewsOnlyOnStream;
     return this.#renewals.renew(leaseId, { ...options, ownNodeOnly });
+  }
+
+  /** The session leaves a node that does not renew it. With many clients, a second search costs too much. */
+  get #renewsOnlyOnStream(): boolean {
+    if (!this.#pool.pacing.isLarge) return false;
+    const isIdle = this.#queue.size === 0 && !this.#stream?.connection.isCongested;
+    return isIdle || this.#connection.isFailingOver;
   }
 
   /** Checks the connection, even while it is idle, until the returned function is called once. */
@@ -318,6 +306,29 @@ export class Session implements OperationRunner, Renewer {
     return undefined;
   }
 
+  #streamHandlers(): StreamHandlers {
+    const uploadBytes = (stream: SessionStream): number => this.#queue.oldestMessage(stream)?.bytes ?? 0;
+    return {
+      checkHistory: (reported, named, endpoint) => this.#pool.history.mismatch(reported, named, endpoint),
+      onReply: (stream, reply) => this.#onReply(stream, reply),
+      onDrain: (stream) => {
+        if (stream === this.#stream) this.#sender.flush();
+      },
+      onUnsendable: (operation, cause) => this.#sender.unsendable(operation, cause),
+      isStandingBy: () => this.#standbyCount > 0,
+      uploadBytes,
+      hasBacklog: (stream) => this.#queue.size > FEW_REQUESTS || uploadBytes(stream) > BULK_BYTES,
+      onHealth: () => this.#connection.update(),
+      onEnd: (stream, failure) => this.#onStreamEnd(stream, failure),
+    };
+  }
+
+  #attemptFailed(endpoint: string, error: QuorateError): void {
+    this.#opening?.attemptFailed(endpoint, error);
+    const previous = this.#lastError;
+    this.#lastError = previous?.code === "HISTORY_CHANGED" ? mostInformativeError(previous, error) : error;
+  }
+
   #startLease({ welcome, sentAtMs }: OpenedStream): void {
     this.#opening?.end();
     this.#opening = undefined;
@@ -354,10 +365,12 @@ export class Session implements OperationRunner, Renewer {
       endpoint: stream.endpoint,
       isLeader: welcome.leaderEndpoint === stream.endpoint,
     });
-    // A failed node's requests are resent at once, however recently they were sent.
-    previous?.replaced(
-      !previous.isStalled && !previous.health.isFailing && this.#sender.mayRespond(previous),
-    );
+    if (previous !== undefined) {
+      // A failed node's requests are resent at once, however recently they were sent.
+      const hasFailed = previous.isStalled || previous.health.isFailing;
+      const shouldDrain = !hasFailed && this.#sender.mayRespond(previous);
+      previous.replaced(shouldDrain);
+    }
     if (isFirst) this.#states.connected();
     // A welcome renews the session for its full TTL, which has passed if the welcome was very late.
     this.#keeper?.renewed(sentAtMs, Number(welcome.ttlMs));

@@ -16,49 +16,63 @@ const PROGRESS_MS = 6_500;
  * on progress notifications: a node sends those only shortly after a successful linearizable read.
  */
 export class WatchHealth extends ConnectionHealth {
-  /** The IDs of all watches, and of those for which the node owes heartbeats. */
-  readonly #ids: { readonly all: Set<bigint>; readonly awaited: Set<bigint>; hasHeartbeats: boolean };
+  /** The IDs of all watches. */
+  readonly #all = new Set<bigint>();
+  /** The IDs of the watches for which the node owes heartbeats. */
+  readonly #awaited = new Set<bigint>();
+  /** False if the node is too old to send them. */
+  #hasHeartbeats = true;
   /** The latest awaited ID, until the node is known to have received its request. */
   #unconfirmed: bigint | undefined;
 
   constructor(connection: Connection, connections: Connections, onChange: () => void) {
-    const ids = { all: new Set<bigint>(), awaited: new Set<bigint>(), hasHeartbeats: true };
     super(connection, connections, {
-      isWaiting: () => ids.all.size > 0,
-      needsQuorum: () => ids.awaited.size > 0,
-      bytesBeforePing: () => (ids.hasHeartbeats || ids.awaited.size === 0 ? undefined : 0),
+      isWaiting: () => this.#all.size > 0,
+      needsQuorum: () => this.#awaited.size > 0,
+      bytesBeforePing: () => {
+        const needsPings = !this.#hasHeartbeats && this.#awaited.size > 0;
+        return needsPings ? 0 : undefined;
+      },
       onChange,
     });
-    this.#ids = ids;
   }
 
   sent(request: WatchRequest["request"]): void {
     if (request.case !== "create") return;
     const { watchId, heartbeats } = request.value;
-    this.#ids.all.add(watchId);
+    this.#all.add(watchId);
     this.expectResponse(heartbeats ? undefined : PROGRESS_MS);
     if (!heartbeats) return;
     this.#unconfirmed = watchId;
-    this.#ids.awaited.add(watchId);
+    this.#awaited.add(watchId);
     this.shortenIfSuspect();
   }
 
   received({ watchId, reply }: WatchReply): void {
-    const { all, awaited } = this.#ids;
     if (reply.case === "heartbeat") {
       if (reply.value.hasRequests) this.#unconfirmed = undefined;
       this.heartbeat(reply.value, this.#unconfirmed === undefined);
       return;
     }
     if (watchId === this.#unconfirmed) this.#unconfirmed = undefined;
-    if (reply.case === "created" && awaited.has(watchId))
-      this.#ids.hasHeartbeats = reply.value.heartbeats === true;
-    if (reply.case === "turn" || reply.case === "ended") awaited.delete(watchId);
-    if (reply.case === "ended") all.delete(watchId);
-    const isBackground = reply.case === "progress" || reply.case === "ended";
-    if (reply.case === "ended") this.responded({ nextMs: PROGRESS_MS, isBackground });
-    else if (awaited.size === 0) this.markServing({ nextMs: PROGRESS_MS, isBackground });
-    // An event does not postpone the next heartbeat, or all its watchers would notice a later fault together.
-    else if (!isBackground) this.markServing({ nextMs: this.#ids.hasHeartbeats ? 0 : undefined });
+    if (reply.case === "ended") {
+      this.#awaited.delete(watchId);
+      this.#all.delete(watchId);
+      // A node without a quorum can end a watch too.
+      this.responded({ nextMs: PROGRESS_MS, isBackground: true });
+      return;
+    }
+    if (reply.case === "created" && this.#awaited.has(watchId))
+      this.#hasHeartbeats = reply.value.heartbeats === true;
+    // The waiter has become the holder.
+    if (reply.case === "turn") this.#awaited.delete(watchId);
+
+    const isProgress = reply.case === "progress";
+    if (this.#awaited.size === 0) {
+      this.markServing({ nextMs: PROGRESS_MS, isBackground: isProgress });
+    } else if (!isProgress) {
+      // An event does not postpone the next heartbeat, or all its watchers would notice a fault together.
+      this.markServing({ nextMs: this.#hasHeartbeats ? 0 : undefined });
+    }
   }
 }

@@ -223,14 +223,14 @@ export class Watcher extends Handle implements Watch<Delivered> {
   unserved(lastError?: QuorateError): void {
     if (lastError !== undefined) this.#lastError = mostInformativeError(this.#lastError, lastError);
     const requestedMs = this.#options.unservedTimeoutMs ?? bounds.watchUnservedMs;
-    const waits = !Number.isFinite(requestedMs);
+    const waitsForever = !Number.isFinite(requestedMs);
     if (this.#over !== undefined || this.#unserved !== undefined) return;
     // Even a watch without a timeout fails if all reachable nodes have a different history ID.
-    if (waits && this.#lastError?.code !== "HISTORY_CHANGED") return;
-    const timeoutMs = waits ? bounds.watchUnservedMs : requestedMs;
+    if (waitsForever && this.#lastError?.code !== "HISTORY_CHANGED") return;
+    const timeoutMs = waitsForever ? bounds.watchUnservedMs : requestedMs;
     this.#unserved = new Deadline(timeoutMs, () => {
       this.#unserved = undefined;
-      if (waits && this.#lastError?.code !== "HISTORY_CHANGED") return;
+      if (waitsForever && this.#lastError?.code !== "HISTORY_CHANGED") return;
       this.end(gaveUp(`watch ${this.#path}: no node served it for ${duration(timeoutMs)}`, this.#lastError));
     });
   }

@@ -48,7 +48,7 @@ export const availabilityMutations: readonly Mutation[] = [
   }),
   late("idle-watch-ignores-silence", "a watch does not notice that its node is silent", {
     file: "sdk/src/watch/watch-health.ts",
-    find: "isWaiting: () => ids.all.size > 0,",
+    find: "isWaiting: () => this.#all.size > 0,",
     replace: "isWaiting: () => false,",
   }),
   late("heartbeat-needs-no-quorum", "the heartbeats of a node that is cut off report no problem", {

@@ -14,8 +14,8 @@ function outage(name: string, wrong: string, violates: Promised, ...edits: Edit[
 export const connectionMutations: readonly Mutation[] = [
   outage("holder-ignores-silence", "a holder's watch stays on a hung node behind a proxy", "PROGRESS", {
     file: "sdk/src/watch/watch-health.ts",
-    find: "isWaiting: () => ids.all.size > 0,",
-    replace: "isWaiting: () => ids.awaited.size > 0,",
+    find: "isWaiting: () => this.#all.size > 0,",
+    replace: "isWaiting: () => this.#awaited.size > 0,",
   }),
   outage("holder-stays-after-failover", "a holder's watch does not follow its session", "PROGRESS", {
     file: "sdk/src/session/session-connection.ts",
