@@ -6,8 +6,8 @@ import type { Connections } from "../connection/connections.js";
 import { Dialler, type Evidence } from "../connection/dialler.js";
 import { BULK_BYTES, type Traffic, traffic } from "../connection/traffic.js";
 import { EndpointErrors } from "../endpoints/endpoint-errors.js";
-import type { EndpointOrder } from "../endpoints/endpoint-pool.js";
-import { mayBeForeign, Rejections } from "../endpoints/rejections.js";
+import type { EndpointOrder, EndpointPool } from "../endpoints/endpoint-pool.js";
+import { type KnownEndpoints, mayBeForeign, Rejections } from "../endpoints/rejections.js";
 import { callName } from "../errors/call-name.js";
 import { isAmbiguous, isTransient, retryAfterMsOf } from "../errors/classification.js";
 import { duration } from "../errors/duration.js";
@@ -19,13 +19,15 @@ import {
   type QuorateError,
   Unavailable,
 } from "../errors/quorate-error.js";
+import type { CallFailure } from "../errors/wire-error.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import type { CallOptions } from "../process/call-options.js";
 import { Deadline } from "../process/deadline.js";
-import { callHealthOf } from "./call-health.js";
+import { type AttemptRules, attemptRulesOf } from "./attempt-rules.js";
+import { type CallHealth, callHealthOf } from "./call-health.js";
 import { currentTrace } from "./trace-context.js";
-import { type FailedAttempt, type ServedAttempt, sendUnary } from "./unary-attempt.js";
+import { type ServedAttempt, sendUnary } from "./unary-attempt.js";
 
 /** A read waits for one node at least until the health check would have found that node silent. */
 const SHARE_MIN_MS = 2 * bounds.silenceTimeoutMs + bounds.lastTriesMs;
@@ -47,7 +49,9 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   /** Whether the SDK makes the call by itself, also for an idle application. */
   readonly isBackground?: boolean;
   /**
-   * Whether a node can serve the call only with a quorum. After a failure, other nodes do not even get it.
+   * Whether only a node with a quorum can serve the call, as with a linearizable read. Its response then
+   * shows that the node is healthy. After one node has failed, the next must confirm its quorum by a ping
+   * before it gets such a read or mutation.
    */
   readonly needsQuorum?: boolean;
   /** Whether the timeout restarts while the response is arriving. */
@@ -56,6 +60,7 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   readonly traffic?: Traffic | undefined;
   /** The token to present in place of the client's. */
   readonly token?: string;
+  /** Set if the call is a keepalive. */
   readonly renewal?: RenewalTraits;
   /** Overrides how each attempt is sent, for streaming calls and batches. */
   readonly send?: typeof sendUnary<Request, Response>;
@@ -92,12 +97,13 @@ export interface AttemptParts {
 /**
  * The attempts of one unary call. If the connection of a read starts to fail, the read is also sent to the
  * next node, and the first response counts. A mutation stays with its node, since a second copy could be
- * applied too.
+ * applied too. A renewal is like a read, but also goes to the next node after a fixed delay.
  */
 export class CallAttempts<Request extends Message, Response extends Message> {
   readonly #parts: AttemptParts;
   readonly #call: UnaryCall<Request, Response>;
   readonly #options: BoundCallOptions & { readonly timeoutMs: number };
+  readonly #rules: AttemptRules;
   readonly #bytes: Buffer;
   readonly #rejections: Rejections;
   readonly #dialler: Dialler;
@@ -111,9 +117,10 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   /** The endpoints that the current round has not tried yet. */
   #untried = new Set<string>();
   /** Whether the call waits for an attempt, which then handles the timeout and the signal. */
-  #isSending = false;
+  #isAwaitingAttempt = false;
   #isOver = false;
   #isServed = false;
+  /** Whether an attempt has timed out, or its connection has failed the health check. */
   #hasSeenSilence = false;
 
   /** `only` restricts the call to one endpoint. @throws InvalidArgument if the request cannot be encoded. */
@@ -126,19 +133,11 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#parts = parts;
     this.#call = call;
     this.#options = options;
+    this.#rules = attemptRulesOf(call);
     this.#bytes = encoded(call);
     const { connections } = parts;
-    const { pool } = connections;
-    const { renewal } = call;
     const ownTraffic = call.traffic ?? trafficOf(call, this.#bytes.length);
-    const waitMaxMs = renewal?.hedgeDelayMs ?? Number.POSITIVE_INFINITY;
-    const headStartMs = (): number => Math.min(waitMaxMs, pool.pacing.headStartMs());
-    this.#rejections = new Rejections(
-      only === undefined
-        ? pool
-        : { endpoints: [only], given: [only], history: pool.history, connectedAtMs: 0 },
-      () => renewal?.isLasting === true,
-    );
+    this.#rejections = new Rejections(endpointsOf(connections.pool, only), () => this.#rules.isLasting);
     this.#deadline = new Deadline(options.timeoutMs, () => this.#isWanted());
     this.#dialler = new Dialler(connections, {
       traffic: ownTraffic,
@@ -149,16 +148,12 @@ export class CallAttempts<Request extends Message, Response extends Message> {
         this.#untried = new Set(all);
         return this.#rejections.sorted(all);
       },
-      headStartMs,
+      headStartMs: () => this.#headStartMs(),
       seeksNearest: () => connections.isQuiet,
-      // A renewal costs no more than a ping, so after a silence it races like one.
-      hedgeDelayMs: () => renewal && (this.#hasSeenSilence ? headStartMs() : renewal.hedgeDelayMs),
+      hedgeDelayMs: () => this.#hedgeDelayMs(),
       send: (connection, next) =>
         this.#attempt(connection, next).catch((error: unknown) => this.#fail(error)),
-      pauseMs: (round, spentMs) =>
-        this.#pauseMs(
-          Math.max(0, Math.min(waitMaxMs, backoffMs(round, parts.backoff, Math.random)) - spentMs),
-        ),
+      pauseMs: (round, spentMs) => this.#pauseMs(round, spentMs),
       onError: (endpoint, error) => this.#failed(endpoint, error),
     });
   }
@@ -180,8 +175,9 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       this.#deadline.cancel();
       for (const cancel of this.#running) cancel();
       // The dial of a failed call may help the next, whose timeout can be shorter than a round trip.
-      const { isBackground, renewal } = this.#call;
-      this.#dialler.stop(!(this.#isServed || isBackground || renewal?.isLasting));
+      const isOfApplication = !this.#call.isBackground && !this.#rules.isLasting;
+      const keepsDials = isOfApplication && !this.#isServed;
+      this.#dialler.stop(keepsDials);
     }
   }
 
@@ -189,25 +185,34 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     return callName(this.#call.method.path);
   }
 
-  /**
-   * A mutation can be sent only once. A read that has waited a second for one node would miss the recovery
-   * time if it did so at another.
-   */
+  /** Returns what a node must show by a ping before it gets the call. */
   #evidence(connection: Connection): Evidence {
-    const { mutation, needsQuorum, renewal } = this.#call;
-    if (mutation) {
-      // A confirmation takes about as long as a write, so it is worth its time only during a failover.
-      const { isQuiet, pool } = this.#parts.connections;
-      const isFailingOver = !isQuiet && pool.members.length !== 1;
-      return needsQuorum && isFailingOver && connection.mayLackQuorum ? "quorum" : "response";
-    }
-    if (!this.#hasSeenSilence || renewal !== undefined) return "none";
-    return needsQuorum ? "quorum" : "response";
+    if (this.#call.mutation) return this.#evidenceBeforeMutation(connection);
+    return this.#hasSeenSilence ? this.#rules.evidenceAfterSilence : "none";
+  }
+
+  /** A mutation can be sent only once, so its node must at least be known to respond. */
+  #evidenceBeforeMutation(connection: Connection): Evidence {
+    // A confirmation takes about as long as a write, so it is worth its time only during a failover.
+    const { isQuiet, pool } = this.#parts.connections;
+    const isFailingOver = !isQuiet && pool.members.length !== 1;
+    return this.#call.needsQuorum && isFailingOver && connection.mayLackQuorum ? "quorum" : "response";
+  }
+
+  #headStartMs(): number {
+    return Math.min(this.#rules.waitMaxMs, this.#parts.connections.pool.pacing.headStartMs());
+  }
+
+  #hedgeDelayMs(): number | undefined {
+    const { hedgeDelayMs } = this.#rules;
+    if (hedgeDelayMs === undefined) return undefined;
+    // After a silence, a hedged call races as the pings of other calls do.
+    return this.#hasSeenSilence ? this.#headStartMs() : hedgeDelayMs;
   }
 
   /** Returns whether the call may start another attempt. Fails the call if it cannot continue. */
   #isWanted(): boolean {
-    if (this.#isOver || this.#isSending) return false;
+    if (this.#isOver || this.#isAwaitingAttempt) return false;
     const { signal, timeoutMs } = this.#options;
     if (this.#parts.connections.isClosed || this.#parts.isClosed?.())
       this.#fail(new Closed("the client is closed"));
@@ -224,8 +229,9 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#reject(error);
   }
 
-  #pauseMs(ms: number): number {
-    const waitMs = retryAfterMsOf(this.#errors.mostInformative) + ms;
+  #pauseMs(round: number, spentMs: number): number {
+    const intervalMs = Math.min(this.#rules.waitMaxMs, backoffMs(round, this.#parts.backoff, Math.random));
+    const waitMs = retryAfterMsOf(this.#errors.mostInformative) + Math.max(0, intervalMs - spentMs);
     const { leftMs } = this.#deadline;
     // Shorten a backoff that would pass the deadline, so that a node that recovers in time is still tried.
     return waitMs >= leftMs ? Math.max(leftMs / 2, bounds.lastTriesMs) : waitMs;
@@ -233,33 +239,36 @@ export class CallAttempts<Request extends Message, Response extends Message> {
 
   /** Sends the call. Rejects if it cannot be retried. `next` starts another attempt beside this one. */
   async #attempt(connection: Connection, next: () => void): Promise<void> {
-    const { method, request, mutation, expensive, unbound, sessionSecret, send = sendUnary } = this.#call;
-    const { isBackground, renewal, token } = this.#call;
+    const { method, request, mutation, unbound, sessionSecret, token, isBackground } = this.#call;
+    const send = this.#call.send ?? sendUnary;
     const needsQuorum = mutation || this.#call.needsQuorum === true;
     const { connections } = this.#parts;
     const { pool } = connections;
     const { endpoint } = connection;
-    const shared = callHealthOf(connection, connections);
-    const { health, calls, quorumCalls } = shared;
-    const left = Math.max(1, this.#untried.size);
+    const callHealth = callHealthOf(connection, connections);
+    const { health, calls, quorumCalls } = callHealth;
     const remainingMs = this.#deadline.leftMs;
-    // A mutation is never timed out early to try another node, since that would make its outcome unknown.
-    const shareMs =
-      mutation || expensive || renewal ? remainingMs : Math.max(SHARE_MIN_MS, remainingMs / left);
-    const timeoutMs = Math.min(remainingMs, shareMs);
+    const timeoutMs = this.#attemptTimeoutMs(remainingMs);
     const history = unbound === true ? "" : pool.history.named(this.#options.history);
+
     let cancel = (): void => undefined;
     let isBypassed = false;
+    // Called if the connection fails its health check. This attempt continues beside the next.
     const bypass = (failure: QuorateError): void => {
       if (mutation || isBypassed) return;
       isBypassed = true;
       this.#hasSeenSilence = true;
-      this.#isSending = false;
+      this.#isAwaitingAttempt = false;
       this.#failed(endpoint, failure);
       next();
     };
     const sent = send(connection, {
-      ...{ method, request, timeoutMs, history, sessionSecret, token },
+      method,
+      request,
+      timeoutMs,
+      history,
+      sessionSecret,
+      token,
       bytes: this.#bytes,
       isPage: this.#call.isPage,
       signal: this.#options.signal,
@@ -269,76 +278,102 @@ export class CallAttempts<Request extends Message, Response extends Message> {
         this.#running.add(cancel);
       },
     });
-    this.#isSending = renewal === undefined;
+    const isHedged = this.#rules.hedgeDelayMs !== undefined;
+    this.#isAwaitingAttempt = !isHedged;
     calls.set(bypass, this.#bytes.length);
     if (needsQuorum) quorumCalls.add(bypass);
     health.expectResponse();
+
     const attempt = await sent;
     calls.delete(bypass);
     quorumCalls.delete(bypass);
     this.#running.delete(cancel);
-    if (!isBypassed) this.#isSending = false;
+    if (!isBypassed) this.#isAwaitingAttempt = false;
     if (this.#isOver) return;
+
     if (attempt.kind === "answered") {
       pool.succeeded(endpoint);
-      if (needsQuorum) health.markServing({ isBackground: renewal?.isLasting });
+      if (needsQuorum) health.markServing({ isBackground: this.#rules.isLasting });
       else health.responded({ isBackground });
       this.#responded(connection, attempt, history);
       return;
     }
-    const { error, fromServer } = attempt.failure;
-    if (!fromServer && (error.code === "DEADLINE_EXCEEDED" || this.#options.signal?.aborted))
-      shared.gaveUpAtMs = performance.now();
+    this.#recordFailure(connection, callHealth, attempt.failure);
+    // If this attempt had all the remaining time, report its timeout, unless an earlier attempt gave a more
+    // informative error.
+    const survivesTimeout = timeoutMs < remainingMs || this.#errors.mostInformative !== undefined;
+    this.#retryOrThrow(endpoint, attempt.failure, survivesTimeout);
+  }
+
+  #attemptTimeoutMs(remainingMs: number): number {
+    if (!this.#rules.splitsTimeout) return remainingMs;
+    const shareMs = remainingMs / Math.max(1, this.#untried.size);
+    return Math.min(remainingMs, Math.max(SHARE_MIN_MS, shareMs));
+  }
+
+  /** Records what a failed attempt shows about its connection and its node, for their other users. */
+  #recordFailure(connection: Connection, callHealth: CallHealth, { error, fromServer }: CallFailure): void {
+    const { connections } = this.#parts;
+    const { pool } = connections;
+    const { endpoint } = connection;
     if (fromServer) {
       connection.responded();
       // A node that lags reports an unknown outcome for each mutation, and must not get the next one too.
       if (isAmbiguous(error)) connections.disturbed();
       else pool.succeeded(endpoint);
-    } else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
-    if (fromServer && !isTransient(error)) health.responded({ isBackground });
+      if (!isTransient(error)) callHealth.health.responded({ isBackground: this.#call.isBackground });
+    } else {
+      const isAborted = this.#options.signal?.aborted === true;
+      if (isAborted || error.code === "DEADLINE_EXCEEDED") callHealth.gaveUpAtMs = performance.now();
+      if (!isAborted) pool.failed(endpoint, performance.now());
+    }
     // A denied call says nothing about the connection.
     if (error.code !== "PERMISSION_DENIED") connection.rejected(error);
     if (error.code === "UNAVAILABLE" || error.code === "NO_QUORUM") connections.disturbed();
-    // If this attempt had all the remaining time, report its timeout, unless an earlier attempt gave a more
-    // informative error.
-    this.#rejected(endpoint, attempt, timeoutMs < remainingMs || this.#errors.mostInformative !== undefined);
   }
 
+  /** Completes the call, unless the response has another history ID than the `named` one. */
   #responded(connection: Connection, result: ServedAttempt<Response>, named: string): void {
     const { endpoint } = connection;
     const { unbound, mutation } = this.#call;
     const mismatch = unbound
       ? undefined
       : this.#parts.connections.pool.history.mismatch(result.history, named, endpoint);
-    if (mismatch !== undefined) connection.rejected(mismatch);
     if (mismatch === undefined) {
       this.#isOver = true;
       this.#isServed = true;
       this.#parts.served(endpoint);
       this.#resolve(result.response);
-    } else if (mutation) {
+      return;
+    }
+    connection.rejected(mismatch);
+    if (mutation) {
       // A node that reports no history ID has applied it, and may belong to a different cluster.
       const doubt = "the request may have been applied before the history ID changed";
       throw new OutcomeUnknown(`${this.#name}: ${doubt}: ${mismatch.message}`, { cause: mismatch });
-    } else this.#failed(endpoint, mismatch);
+    }
+    this.#failed(endpoint, mismatch);
   }
 
   /**
-   * Throws unless the call can be retried. `passable` is true if a timeout fails only this attempt rather
-   * than the whole call.
+   * Throws unless the call can be retried. `survivesTimeout` is true if a timeout fails only this attempt
+   * rather than the whole call.
    */
-  #rejected(endpoint: string, { failure }: FailedAttempt, passable: boolean): void {
-    const { error, fromServer } = failure;
+  #retryOrThrow(endpoint: string, { error, fromServer }: CallFailure, survivesTimeout: boolean): void {
     if (this.#call.mutation && (!fromServer || isAmbiguous(error))) {
       const message = `${this.#name}: the request was sent, but its outcome is unknown: ${error.message}`;
       throw new OutcomeUnknown(message, { cause: error });
     }
     // Each check of a wrong password counts towards a lockout.
     if (error.code === "UNAUTHENTICATED" && this.#call.expensive) throw error;
-    const slow = error.code === "DEADLINE_EXCEEDED" && passable;
-    if (!isTransient(error) && !slow && !mayBeForeign(error) && this.#call.renewal === undefined) throw error;
-    this.#hasSeenSilence ||= slow;
-    this.#failed(endpoint, slow ? new Unavailable(error.message, { cause: error }) : error);
+    if (error.code === "DEADLINE_EXCEEDED" && survivesTimeout) {
+      this.#hasSeenSilence = true;
+      this.#failed(endpoint, new Unavailable(error.message, { cause: error }));
+      return;
+    }
+    const isRetried = isTransient(error) || mayBeForeign(error) || this.#rules.retriesEveryError;
+    if (!isRetried) throw error;
+    this.#failed(endpoint, error);
   }
 
   #failed(endpoint: string, error: QuorateError): void {
@@ -349,6 +384,11 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#rejections.add(endpoint, error);
     if (this.#rejections.isFinal(error)) this.#fail(error);
   }
+}
+
+function endpointsOf(pool: EndpointPool, only: string | undefined): KnownEndpoints {
+  if (only === undefined) return pool;
+  return { endpoints: [only], given: [only], history: pool.history, connectedAtMs: 0 };
 }
 
 function trafficOf({ isBackground }: { readonly isBackground?: boolean }, bytes: number): Traffic {

@@ -68,17 +68,17 @@ export const connectionMutations: readonly Mutation[] = [
     {
       file: callAttempts,
       find: "calls.set(bypass,",
-      replace: "if (renewal === undefined) calls.set(bypass,",
+      replace: "if (!isHedged) calls.set(bypass,",
     },
     {
       file: callAttempts,
-      find: "hedgeDelayMs: () => renewal && (this.#hasSeenSilence ? headStartMs() : renewal.hedgeDelayMs),",
-      replace: "hedgeDelayMs: () => renewal && 2 * renewal.hedgeDelayMs,",
+      find: "this.#hasSeenSilence ? this.#headStartMs() : hedgeDelayMs",
+      replace: "2 * hedgeDelayMs",
     },
     {
       file: callAttempts,
-      find: "const headStartMs = (): number => ",
-      replace: "const headStartMs = (): number => renewal ? 2 * waitMaxMs : ",
+      find: "#headStartMs(): number {",
+      replace: "#headStartMs(): number { if (this.#call.renewal) return 2 * this.#rules.waitMaxMs;",
     },
     {
       file: "sdk/src/connection/spare.ts",
