@@ -25,6 +25,7 @@ const pages = [
   "SECURITY.md",
   "jepsen-style/MANUAL.md",
   "jepsen-style/src/README.md",
+  "test/README.md",
   "test/simulator/README.md",
   ...documents,
   ...filesBelow("server/src").filter(isPage),
