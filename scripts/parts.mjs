@@ -1,5 +1,5 @@
 // The directories of the packages included in `quorate`, keyed by unscoped package name.
-import { lstatSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 
 export const parts = {
@@ -16,7 +16,8 @@ export function linkParts(root) {
   mkdirSync(join(root, "packages"), { recursive: true });
   for (const [name, folder] of Object.entries(parts)) {
     const link = join(root, "packages", name);
-    if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink()) continue;
+    // The links are absolute, so those of a clone that was moved or copied lead to its old place.
+    if (existsSync(link) && realpathSync(link) === realpathSync(join(root, folder))) continue;
     rmSync(link, { recursive: true, force: true });
     // A junction needs no privileges on Windows; elsewhere this creates an ordinary symlink.
     symlinkSync(join(root, folder), link, "junction");

@@ -27,6 +27,8 @@ it("programs in a clone can import the SDK by its installed package name", async
   }
   // Simulate the copies left by an earlier `npm pack`, which must be replaced.
   mkdirSync(join(clone, "packages/sdk/dist"), { recursive: true });
+  // So must the link of a clone that has been moved.
+  symlinkSync(join(clone, "old-place/testing"), join(clone, "packages/testing"));
   linkParts(clone);
   linkParts(clone);
   const program = `import { connect } from "quorate";
