@@ -38,6 +38,6 @@ export function dependencyViolations(file: SourceFile, declared: DeclaredPackage
  * built-ins.
  */
 function packageName(specifier: string): string | undefined {
-  if (/^(?:[.#]|node:)/.test(specifier) || builtinModules.includes(specifier)) return undefined;
+  if (/^(?:[.#]|node:|data:)/.test(specifier) || builtinModules.includes(specifier)) return undefined;
   return specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
 }

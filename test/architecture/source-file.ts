@@ -23,16 +23,17 @@ const ignoredFolders = new Set([
   "bundle",
   "commonjs",
   "gen",
-  "docs",
   ".git",
   ".quorate",
   "jepsen-runs",
 ]);
 const sourceEnding = /\.(?:ts|mts|cts|js|mjs|cjs)$/;
 
-/** Reads every TypeScript and JavaScript file under `root`, except generated and compiled code. */
+/** Reads every TypeScript and JavaScript file under `root`, except examples and generated code. */
 export function readSources(root: string): SourceFile[] {
-  return filesBelow(root).map((file) => ({
+  const manual = join(root, "docs", sep);
+  const files = filesBelow(root).filter((file) => !file.startsWith(manual));
+  return files.map((file) => ({
     path: relative(root, file).split(sep).join("/"),
     source: readFileSync(file, "utf8"),
   }));
