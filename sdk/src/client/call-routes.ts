@@ -36,6 +36,7 @@ interface RouteParts {
   readonly requestTimeoutMs: number;
   /** Holds the current session, and replaces it if it expires. Undefined with `session: false`. */
   readonly sessions: SessionSuccession | undefined;
+  /** Sends unary RPCs. Unlike `CallRoutes.unary`, it bypasses the boundary. */
   readonly unary: UnaryRunner;
   readonly cluster: ClusterClient;
   /** Renews leases without a session. */
@@ -57,15 +58,18 @@ type Start<Target, Options, Result> = (target: Target, remaining: Options) => Pr
  *    has expired and is being replaced, or has gone unrenewed for so long that it may have expired.
  * 3. A unary RPC to any node, if the client has no session or the call needs none.
  *
- * On each route, the result passes the `CallBoundary`. That changes no result or error; it only notes a
- * HistoryChanged, which keeps the client's registrations out of a rebuilt cluster.
+ * The error that a caller gets passes the `CallBoundary` unchanged. The boundary only notes a HistoryChanged,
+ * which means that the cluster was rebuilt. Registrations (`register`) would then move to the new cluster,
+ * but an application whose other calls fail there cannot work, and must not be registered as if it did.
  *
- * `action` is always the name of the public call, and appears only in error messages.
+ * `action` is the name of a call. It appears only in error messages.
  */
 export class CallRoutes implements ClientSessions, TransactionClient {
   /** Lets this client's conflicting `transact` calls take turns. */
   readonly turns = new Turns();
-  /** Limits how long this client's handles wait for their releases. */
+  /**
+   * Limits how long the release of a lock or a registration waits. It must know whether the session works.
+   */
   readonly departures: Departures;
   readonly #parts: RouteParts;
   readonly #unaryKv: KvClient;
@@ -120,7 +124,8 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     const { history, sessions, boundary } = this.#parts;
     const isSerializable = options.consistency === "serializable";
     // `named` throws HistoryChanged if the read expects another history ID than the client's. If the client
-    // knows none yet, a node must check the read's, and only a unary call can carry it.
+    // knows none, as in a cluster that has none yet, a node must check the read's. Only a unary call carries
+    // it.
     const hasUncheckedHistory = history.named(options.history) !== history.id;
     if (sessions === undefined || hasUncheckedHistory || (isSerializable && isDisconnected(sessions))) {
       return boundary.pass(start(this.#unaryKv, options));
@@ -195,7 +200,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     return this.#parts.boundary.pass(this.onSessionUnobserved(action, options));
   }
 
-  /** Like `onSession`, but bypasses the boundary: a registration responds to HistoryChanged by moving. */
+  /** Like `onSession`, but bypasses the boundary: a registration's own error must not prevent its move. */
   async onSessionUnobserved(action: string, options: CallOptions): Promise<SessionClient> {
     const session = await this.#requireSessions(action).ready(action, options);
     if (session.endError !== undefined) throw session.endError;

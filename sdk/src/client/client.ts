@@ -73,7 +73,7 @@ import type { Quorate } from "./quorate.js";
  *
  * A method that returns a promise reports invalid arguments by rejecting it: it is `async`, or uses
  * `attempt`, which also adds the application's call site to the error. The others throw. A callback or a
- * schema is taken from `args` after its validation, because it keeps its type there.
+ * schema is taken from `args` after its validation, because `clientCalls` returns it with a less exact type.
  */
 export class QuorateClient extends Handle implements Quorate {
   readonly quota: SpaceClient;
@@ -185,6 +185,7 @@ export class QuorateClient extends Handle implements Quorate {
   outcome(...args: Parameters<Quorate["outcome"]>): Promise<MutationOutcome> {
     return attempt(() => {
       const [mutation, options] = clientCalls.outcome(...args);
+      // The mutation may be another client's, so its errors bypass the routes.
       return outcomeOf(mutation, this.#routes.session, this.#parts.unary, options);
     });
   }
@@ -245,6 +246,7 @@ export class QuorateClient extends Handle implements Quorate {
   }
 
   saveLeases(...args: Parameters<Quorate["saveLeases"]>): Promise<SavedLease[]> {
+    // This is part of a backup, and bypasses the routes like the other calls of operators.
     return attempt(() => saveLeases(this.#parts.unary, ...clientCalls.saveLeases(...args)));
   }
 
@@ -400,7 +402,7 @@ export class QuorateClient extends Handle implements Quorate {
     return observeLeader(this.#routes.acrossSessions, ...clientCalls.observe(...args));
   }
 
-  // Sharing work
+  // Sharing work. These recipes end in a rebuilt cluster, although some read through a cache of `#follower`.
 
   async barrier(...args: Parameters<Quorate["barrier"]>): Promise<Barrier> {
     const [key, parties, options] = clientCalls.barrier(...args);

@@ -46,9 +46,9 @@ const endpointCosts = { established: -2, dialling: -1, unconnected: 0, occupied:
 
 /**
  * Owns all connections of a client: it chooses one for each user, dials new ones, and closes unneeded ones.
- * The users are the session, watch streams, calls and renewals. Each runs its own search for a node: it takes
- * the order of the endpoints from `candidates`, calls `get` for one after another, and opens its streams on
- * the result. Retries and their timers belong to that search.
+ * The users are the session, watch streams, calls and lease renewals. Each runs its own search for a node: it
+ * takes the order of the endpoints from `candidates`, calls `get` for one after another, and opens its
+ * streams on the result. Retries and their timers belong to that search.
  *
  * A connection is one socket, and is never reconnected. It can be:
  *
@@ -91,8 +91,8 @@ export class Connections {
   }
 
   /**
-   * False from `disturbed` until the client has been served for a few seconds. Meanwhile, the client makes no
-   * dial that it can do without.
+   * Whether the client has had no recent failure, however busy it is. It is false from `disturbed` until the
+   * client has been served for a few seconds. Meanwhile, the client makes no dial that it can do without.
    */
   get isQuiet(): boolean {
     return this.#spare.isQuiet;
@@ -157,7 +157,7 @@ export class Connections {
   }
 
   /**
-   * Called for each response that shows that `connection` serves. Most calls only count towards a quiet
+   * Called for each response that shows that `connection` serves. Most responses only count towards a quiet
    * period, a few seconds without `disturbed`. The one that completes a period does the maintenance and
    * starts the next period, so maintenance needs no timer.
    */
@@ -168,7 +168,8 @@ export class Connections {
 
   /**
    * Called with the connections that a search was waiting on when it stopped. Closes the unaccepted ones that
-   * have no other user. Unlike a handshake, a pending TCP connection keeps the process alive.
+   * have no other user. Unlike an unused socket in its handshake, a pending TCP connection keeps the process
+   * alive.
    */
   dropUnaccepted(connections: Iterable<Connection>): void {
     for (const each of connections) if (isUnaccepted(each) && !each.isUsed) each.close();
@@ -294,7 +295,8 @@ export class Connections {
   /** Closes unneeded connections, and dials a spare if one is needed. `serving` has just had a response. */
   #maintain(serving: Connection): void {
     this.#retireBroken();
-    // The cluster works, so the handshakes of the last failure must not delay the dials of the next.
+    // The response needed a quorum, unlike a serializable read. So the cluster works, and the handshakes of
+    // the last failure must not delay the dials of the next.
     if (serving.showsQuorum) this.#budget.endIncident();
     this.#spare.closeSurplus(this.#open);
     const spareEndpoint = this.#spare.claimDial([...this.#open]);

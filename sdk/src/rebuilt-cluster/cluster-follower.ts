@@ -29,10 +29,14 @@ interface FollowerParts {
   readonly options: ClientOptions;
   /** Whether the application passed a history ID to `connect`, and so accepts no other. */
   readonly isPinned: boolean;
-  /** Knows whether the client's own cluster checks its credentials. Undefined for a client that has none. */
+  /** Knows whether the client's own cluster checks its credentials. Undefined without credentials. */
   readonly credentials: CredentialCheck | undefined;
   readonly unary: UnaryRunner;
+  /** Has the client's own sessions. `routes.session` is undefined only if the client uses none. */
   readonly routes: ClientSessions;
+  /**
+   * Knows whether one of the application's calls has failed with HistoryChanged. Its registrations then end.
+   */
   readonly boundary: CallBoundary;
   readonly watch: CacheSource["watch"];
   /** Creates a client with the same endpoints and credentials, but without a history ID or a session. */
@@ -45,7 +49,9 @@ interface FollowerParts {
 
 /**
  * Owns what a client does when its cluster has been rebuilt: restored from a backup, recovered from one
- * survivor, or created anew at the same addresses. Such a cluster has a new history ID.
+ * survivor, or created anew at the same addresses. Such a cluster has a new history ID. One whose disks were
+ * all rolled back keeps its ID, but has lost writes, and counts as rebuilt too. (This has nothing to do with
+ * the followers of Raft.)
  *
  * A client stays bound to its first history ID, so its calls, locks and watches fail with HistoryChanged.
  * Only its readers (the recipes that cache a subtree, such as `config` and `discover`) and its registrations
@@ -103,10 +109,11 @@ export class ClusterFollower implements CacheSource {
 
   /**
    * Called by a reader or a registration that has met another history. Resolves once `latest` is decided:
-   * with true if another cluster responds in place of the client's own, but must not be followed.
+   * it is a new successor, or unchanged. `isRejected` is true if another cluster responds in place of the
+   * client's own, but must not be followed.
    */
-  considerMove(error: HistoryChanged): Promise<boolean> {
-    return this.#succession.consider(error);
+  async considerMove(error: HistoryChanged): Promise<{ readonly isRejected: boolean }> {
+    return { isRejected: await this.#succession.consider(error) };
   }
 
   /** Closes the successor, which has connections of its own. */
@@ -124,17 +131,21 @@ export class ClusterFollower implements CacheSource {
     await client?.close();
   }
 
-  /** The probe before a move. Nothing moves while any node of the client's own history responds. */
+  /** The probe before a move. It needs no quorum, and any result but HistoryChanged prevents the move. */
   #reachOwnNode(): Promise<unknown> {
     const kv = new KvClient(this.#parts.unary);
     return kv.get("/probe", { timeoutMs: PROBE_TIMEOUT_MS, consistency: "serializable" });
   }
 
-  /** The periodic probe after a move. Everything moves back once the client's own history has a leader. */
+  /**
+   * The periodic probe after a move. It resolves if the first history has a leader, and everything moves
+   * back.
+   */
   async #reachOwnLeader(): Promise<unknown> {
     const { routes, options, pool, unary } = this.#parts;
     const usesSessions = routes.session !== undefined;
-    const isSearchingForSession = usesSessions && options.reopenSession && pool.session === undefined;
+    const isDisconnected = pool.session === undefined;
+    const isSearchingForSession = usesSessions && options.reopenSession && isDisconnected;
     // That search already dials every endpoint, so the probe waits for its result.
     if (isSearchingForSession) await pool.next("session");
     // Looking up a lease that does not exist needs a leader, but no permission.
@@ -145,7 +156,7 @@ export class ClusterFollower implements CacheSource {
   async #mayFollow(candidate: InternalClient): Promise<boolean> {
     const { isPinned, credentials, closed } = this.#parts;
     const identity = await candidate.auth.whoAmI({ signal: closed });
-    // The IDs are equal if the cluster has lost writes, which also causes HistoryChanged.
+    // A pinned client's readers follow only a cluster that was rolled back, and so has kept its ID.
     if (isPinned) return candidate.historyId === this.historyId;
     if (credentials === undefined) return true;
     // A cluster that checks credentials less strictly than the client's own may be a stranger's.

@@ -37,7 +37,9 @@ const NEVER = Number.POSITIVE_INFINITY;
 const CREATION_MS = 1_400;
 /** A node that has sent nothing for this many milliseconds has missed a heartbeat, even a late one. */
 const SILENT_MS = 1.5 * bounds.silenceTimeoutMs;
-/** The share of a session's remaining TTL that a hello may wait for an election. The others need time too. */
+/**
+ * The share of a session's remaining TTL that a hello may wait for an election. Further nodes need the rest.
+ */
 const ELECTION_SHARE = 1 / 6;
 
 /**
@@ -222,7 +224,8 @@ export class SessionConnection {
 
   /**
    * Returns the error to report for a failed attempt. Applications treat HistoryChanged as final, so it is
-   * reported as Unavailable while only a few responses have come from a different cluster.
+   * reported as Unavailable while only a few responses have come from a different cluster. Several in a row
+   * from one endpoint (`isPersistentlyForeign`) are enough.
    */
   errorToReport(error: QuorateError): QuorateError {
     if (this.#rejections.isPersistentlyForeign) return error;
@@ -308,7 +311,8 @@ export class SessionConnection {
 
   /**
    * Returns what a node must show by a ping before it gets a hello. Once a new session's hello is slow, the
-   * next node must have a quorum: a second wait of `CREATION_MS` would exceed the promised recovery time.
+   * next node must have a quorum: a second wait of `CREATION_MS` would exceed the two seconds in which a
+   * client is promised to find a working node.
    */
   #evidenceBeforeHello({ roundTripMs }: Connection): Evidence {
     const isCreationPending = this.#reason === "opening" && this.#pendingHellos > 0;
@@ -319,7 +323,8 @@ export class SessionConnection {
   #hedgeDelayMs({ roundTripMs }: Connection): number {
     // While `opening`, each hello creates a session, so a node gets time to commit it.
     if (this.#stream === undefined) return isVeryDistant(roundTripMs) ? 0 : CREATION_MS;
-    // A silent node was often the leader, so the next node holds the hello until the election ends.
+    // A silent node was often the leader, so the next node holds the hello until the election ends. That
+    // extends the usual head start to `silenceTimeoutMs`.
     const isOldNodeSilent = this.#isConnected && performance.now() - this.#stream.receivedAtMs > SILENT_MS;
     const electionMs = isOldNodeSilent ? bounds.silenceTimeoutMs - bounds.dialHeadStartMs : 0;
     const electionMaxMs = Math.max(0, ELECTION_SHARE * this.#ttlLeftMs);
@@ -417,7 +422,8 @@ export class SessionConnection {
     } else if (!this.#isConnected) {
       this.#owner.reportError(endpoint, this.errorToReport(error));
     } else if (error.code !== "NO_QUORUM") {
-      // Only a move has failed. NO_QUORUM does not count against a node, since all send it in an election.
+      // The old stream is still open, so the application is not told. NO_QUORUM does not count against a
+      // node, since all send it in an election.
       this.#placement.avoid(endpoint);
     }
     this.update();
@@ -428,7 +434,8 @@ export class SessionConnection {
    *
    * An existing session outlasts errors about its credentials until its TTL has passed, because the client
    * may get a new token in time. UNAUTHENTICATED and HISTORY_CHANGED may also come from an endpoint that
-   * leads to another cluster, so the endpoints must agree: normally all (`isFinal`), and after the TTL half.
+   * leads to another cluster, so the endpoints must agree: normally all of them (`isFinal`). Once the TTL has
+   * passed, half of them suffice.
    */
   #isFatal(error: QuorateError): boolean {
     if (error.code === "SESSION_EXPIRED") return true;
@@ -469,8 +476,8 @@ export class SessionConnection {
 }
 
 /**
- * A very distant client sends its first hello to all nodes at once. The leader responds first, which saves
- * the client a dial and two long round trips.
+ * A very distant client sends its first hello to all nodes at once. The leader responds first, so the
+ * session need not move there afterwards, which would cost long round trips.
  */
 function isVeryDistant(roundTripMs: number): boolean {
   return 2 * roundTripMs > bounds.dialHeadStartMs;

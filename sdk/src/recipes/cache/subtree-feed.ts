@@ -13,10 +13,10 @@ export interface CacheSource {
   /** The source for the history that readers follow: this one, unless its cluster has been replaced. */
   readonly latest: CacheSource;
   /**
-   * Reports that this source has met another history, and resolves once `latest` is decided: with true if
-   * the client rejects that history.
+   * Reports that this source has met another history, and resolves once `latest` is decided. `isRejected`
+   * is true if the client must not follow that history.
    */
-  considerMove(error: HistoryChanged): Promise<boolean>;
+  considerMove(error: HistoryChanged): Promise<{ readonly isRejected: boolean }>;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;
 }
@@ -80,7 +80,7 @@ export async function* feedSubtree(
     } catch (error) {
       if (source !== client.latest) continue;
       if (error instanceof HistoryChanged) {
-        const isRejected = await source.considerMove(error);
+        const { isRejected } = await source.considerMove(error);
         // A reader with a fallback has no timeout, and opens without the cluster.
         if (isRejected && !isOpen() && unservedTimeoutMs !== Number.POSITIVE_INFINITY) throw error;
       } else if (!isOpen() || isFinal(error)) throw error;
