@@ -56,10 +56,11 @@ type Start<Target, Options, Result> = (target: Target, remaining: Options) => Pr
  * 1. The current session. This is the usual route, also while that session reconnects.
  * 2. The next session that works. Calls wait for it, in order, while `sessions.isUnsettled`: the current one
  *    has expired and is being replaced, or has gone unrenewed for so long that it may have expired.
- * 3. A unary RPC to any node, if the client has no session or the call needs none.
+ * 3. A unary RPC to any node, if the client has no session or a session's stream cannot carry the call in
+ * time.
  *
  * The error that a caller gets passes the `CallBoundary` unchanged. The boundary only notes a HistoryChanged,
- * which means that the cluster was rebuilt. Registrations (`register`) would then move to the new cluster,
+ * which means that the cluster was rebuilt. Registrations (`register`) normally move to the new cluster,
  * but an application whose other calls fail there cannot work, and must not be registered as if it did.
  *
  * `action` is the name of a call. It appears only in error messages.
@@ -185,7 +186,10 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     return this.routeAcquire(action, options, start);
   }
 
-  /** Rejects an explicit `fence: undefined` once this client has called `tryLock`, whose result it may be. */
+  /**
+   * Rejects an explicit `fence: undefined` once this client has called `tryLock` or the like, whose result it
+   * may be.
+   */
   checkFence(action: string, options: MutationOptions): void {
     if (!this.#hasTriedToAcquire) return;
     if ("fence" in options && options.fence === undefined) {

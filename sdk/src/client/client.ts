@@ -72,8 +72,9 @@ import type { Quorate } from "./quorate.js";
  * `clientCalls`, and delegates to a part of the client or to a recipe. All state is in `ClientParts`.
  *
  * A method that returns a promise reports invalid arguments by rejecting it: it is `async`, or uses
- * `attempt`, which also adds the application's call site to the error. The others throw. A callback or a
- * schema is taken from `args` after its validation, because `clientCalls` returns it with a less exact type.
+ * `attempt`, which also adds the application's call site to the error. Methods that return no promise throw.
+ * A callback or a schema is taken from `args` after its validation, because `clientCalls` returns it with a
+ * less exact type.
  */
 export class QuorateClient extends Handle implements Quorate {
   readonly quota: SpaceClient;
@@ -81,7 +82,8 @@ export class QuorateClient extends Handle implements Quorate {
   readonly #parts: ClientParts;
   /**
    * Sends a call on the current session, on the next one, or without a session. Its callbacks get the options
-   * with the timeout that is `remaining` after any wait for a session.
+   * with the timeout that is `remaining` after any wait for a session. It also notes when a call finds the
+   * cluster rebuilt. `checkFence` rejects the result of a failed `tryLock` as a fence.
    */
   readonly #routes: CallRoutes;
   /** Serves caches and registrations from this client's cluster, or from a rebuilt one in its place. */
@@ -402,7 +404,7 @@ export class QuorateClient extends Handle implements Quorate {
     return observeLeader(this.#routes.acrossSessions, ...clientCalls.observe(...args));
   }
 
-  // Sharing work. These recipes end in a rebuilt cluster, although some read through a cache of `#follower`.
+  // Sharing work. These recipes stop if the cluster is rebuilt, although some have a cache from `#follower`.
 
   async barrier(...args: Parameters<Quorate["barrier"]>): Promise<Barrier> {
     const [key, parties, options] = clientCalls.barrier(...args);

@@ -35,7 +35,8 @@ interface FollowerParts {
   /** Has the client's own sessions. `routes.session` is undefined only if the client uses none. */
   readonly routes: ClientSessions;
   /**
-   * Knows whether one of the application's calls has failed with HistoryChanged. Its registrations then end.
+   * Knows whether one of the application's calls has failed with HistoryChanged. Registrations then end
+   * instead of moving.
    */
   readonly boundary: CallBoundary;
   readonly watch: CacheSource["watch"];
@@ -56,7 +57,8 @@ interface FollowerParts {
  * A client stays bound to its first history ID, so its calls, locks and watches fail with HistoryChanged.
  * Only its readers (the recipes that cache a subtree, such as `config` and `discover`) and its registrations
  * (`register`) move. They then use the *successor*, an internal client that is bound to the new history.
- * The successor has a follower too, in case the cluster is rebuilt again.
+ * The successor has a follower too, in case the cluster is rebuilt again. They move back if the first history
+ * has a leader again.
  *
  * Usually there is no successor, and this class only lends the client's watches to the readers and its
  * session to the registrations. `HistorySuccession` decides when to move, with the probes defined here.
