@@ -18,6 +18,11 @@ export interface DialPlan {
   readonly traffic: Traffic;
   /** Returns what a node must show before it gets the request. */
   evidence(connection: Connection): Evidence;
+  /**
+   * Whether the request goes even to a suspect connection without a check. It must be safe to repeat, and
+   * have a hedge delay no longer than a head start.
+   */
+  skipsChecks?(): boolean;
   /** Returns the connection of the stream that the search replaces, if that is still open. */
   leaving?(): Connection | undefined;
   /** Called before each step. The search goes no further if this returns false. */
@@ -212,6 +217,7 @@ export class Dialler {
   }
 
   #needsCheck(connection: Connection): boolean {
+    if (this.#plan.skipsChecks?.()) return false;
     const { hasResponded, respondedAtMs = 0 } = connection;
     // Without the margin, a check would use up a short timeout, and that failure would cause the next check.
     const isProven = hasResponded && respondedAtMs >= this.#connections.pool.failedAtMs - bounds.redialMs;

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { Connections } from "../connection/connections.js";
+import { traffic } from "../connection/traffic.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
 import { resolveOptions } from "../options/options.js";
@@ -244,6 +245,17 @@ describe("on a follower that lags, but renews the session", () => {
     await run(150);
     await renewal;
     expect(network.current).not.toBe(lagging);
+  });
+
+  it("a report of no quorum costs the spare's node a hello, but no ping", async () => {
+    const { network, connections, other, lagging } = await waitingForWrite();
+    const spare = connections.get(other, traffic.hellos);
+    await run(10);
+    const check = vi.spyOn(spare, "check");
+    lagging.reply({ heartbeat: { noQuorum: true, nextMs: 500 } });
+    await run(50);
+    expect(network.current?.endpoint).toBe(other);
+    expect(check).not.toHaveBeenCalled();
   });
 
   it("a session moves to the leader only once its slow write has completed", async () => {

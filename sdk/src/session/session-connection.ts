@@ -124,6 +124,7 @@ export class SessionConnection {
     this.#dialler = new Dialler(connections, {
       traffic: traffic.hellos,
       evidence: (connection) => this.#evidenceBeforeHello(connection),
+      skipsChecks: () => this.#onlyLacksQuorum,
       leaving: () => (this.#isConnected ? this.#stream?.connection : undefined),
       // Endpoints that seem to belong to another cluster come last.
       targets: () => this.#rejections.sorted(this.#targets()),
@@ -325,8 +326,7 @@ export class SessionConnection {
     if (this.#stream === undefined) return isVeryDistant(roundTripMs) ? 0 : CREATION_MS;
     // A silent node was often the leader, so the next node holds the hello until the election ends. That
     // extends the usual head start to `silenceTimeoutMs`.
-    const isOldNodeSilent = this.#isConnected && performance.now() - this.#stream.receivedAtMs > SILENT_MS;
-    const electionMs = isOldNodeSilent ? bounds.silenceTimeoutMs - bounds.dialHeadStartMs : 0;
+    const electionMs = this.#isNodeSilent ? bounds.silenceTimeoutMs - bounds.dialHeadStartMs : 0;
     const electionMaxMs = Math.max(0, ELECTION_SHARE * this.#ttlLeftMs);
     return this.#pool.pacing.headStartMs(this.#ttlLeftMs) + Math.min(electionMs, electionMaxMs);
   }
@@ -467,6 +467,20 @@ export class SessionConnection {
   /** Whether the session has an open stream, even one that is failing. */
   get #isConnected(): boolean {
     return this.#stream?.ended === false;
+  }
+
+  /** Whether the stream is open, but its node has missed a heartbeat. */
+  get #isNodeSilent(): boolean {
+    const stream = this.#stream;
+    return stream?.ended === false && performance.now() - stream.receivedAtMs > SILENT_MS;
+  }
+
+  /**
+   * Whether the node still responds, and reports that it has no quorum. No NAT has then lost the client's
+   * connections. A long election does this to every waiting session, whose pings would slow the new leader.
+   */
+  get #onlyLacksQuorum(): boolean {
+    return this.#isConnected && !this.#isNodeSilent && this.#stream?.health.failure?.code === "NO_QUORUM";
   }
 
   /** The session's remaining TTL in milliseconds, counted from the last renewal. */

@@ -29,7 +29,7 @@ async function holdersWatch(clusterSessions) {
   await run(10);
   network.dials.length = 0;
   pool.setSession({ endpoint: MEMBERS[2], isLeader: false });
-  return { connections, dials: network.dials, holder, pool, stream };
+  return { connections, dials: network.dials, holder, network, pool, stream };
 }
 
 it.each([3, 3_000])(
@@ -44,6 +44,23 @@ it.each([3, 3_000])(
     expect([stream.endpoint, dials]).toEqual([MEMBERS[2], []]);
   },
 );
+
+it.each([
+  ["at once if that has shown a quorum since the failure", true, MEMBERS[2]],
+  ["only after a ping otherwise", false, MEMBERS[0]],
+])("a holder's watch moves to its session's node %s", async (_, hasShownQuorum, expected) => {
+  const { connections, network, pool, stream } = await holdersWatch(300);
+  const ofSession = connections.get(MEMBERS[2], traffic.hellos);
+  await run(10);
+  pool.suspect(stream.endpoint, performance.now());
+  await run(10);
+  ofSession.served(hasShownQuorum);
+  // A ping now takes a second.
+  network.dialMs = 1_000;
+  pool.notify("failover");
+  await run(50);
+  expect(stream.endpoint).toBe(expected);
+});
 
 it("a holder that starts to wait replaces its broken stream at once", async () => {
   const { dials, holder, stream } = await holdersWatch(3_000);

@@ -8,7 +8,7 @@ import {
 } from "@quorate/proto";
 import type { Connection } from "../connection/connection.js";
 import type { Connections } from "../connection/connections.js";
-import { Dialler } from "../connection/dialler.js";
+import { Dialler, type Evidence } from "../connection/dialler.js";
 import type { Traffic } from "../connection/traffic.js";
 import type { EndpointPool, SessionPlace } from "../endpoints/endpoint-pool.js";
 import { mayBeForeign, Rejections } from "../endpoints/rejections.js";
@@ -41,6 +41,8 @@ interface CurrentStream {
   letIn: boolean;
   /** Set if the session has left a failing node, or other traffic needs the connection. */
   mustMove?: true;
+  /** Set in the first of these cases. */
+  followsSession?: true;
   /** Stops listening to the pool, and releases the connection. */
   readonly forget: () => void;
 }
@@ -121,7 +123,7 @@ export class WatchStream {
     this.#rejections = new Rejections(pool, () => this.#hasServed || pool.session !== undefined);
     this.#dialler = new Dialler(connections, {
       traffic: this.#traffic,
-      evidence: () => (this.isOpen || this.#hasLeftWorkingNode ? "quorum" : "none"),
+      evidence: (connection) => this.#evidenceBeforeMove(connection),
       leaving: () => this.#current?.connection,
       targets: () => this.#targets(),
       headStartMs: () => pool.pacing.headStartMs(),
@@ -151,6 +153,7 @@ export class WatchStream {
     pool.on("failover", () => {
       if (this.#current === undefined || user.isAwaited) return;
       this.#current.mustMove = true;
+      this.#current.followsSession = true;
       this.update();
     });
     this.#served = served;
@@ -239,6 +242,15 @@ export class WatchStream {
         .candidates(this.#traffic, { first: this.#leader, preferred, isAvoided })
         .sort((a, b) => turns.lastIndexOf(a) - turns.lastIndexOf(b)),
     );
+  }
+
+  /** Returns what a node must show by a ping. Watches that have no stream to lose try any node. */
+  #evidenceBeforeMove(connection: Connection): Evidence {
+    if (!this.isOpen && !this.#hasLeftWorkingNode) return "none";
+    // The session's welcome has just shown a quorum there. In a busy cluster, a ping would outlast its head
+    // start, and every holder would dial further nodes.
+    if (this.#current?.followsSession && !connection.mayLackQuorum) return "none";
+    return "quorum";
   }
 
   async #tryNode(connection: Connection): Promise<void> {
