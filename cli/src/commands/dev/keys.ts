@@ -1,3 +1,9 @@
+/**
+ * A digit counts only if no other input arrives within this time before or after it. Digits also occur in a
+ * command that is typed into the wrong terminal, in pasted text, and in the sequences of keys such as Delete.
+ */
+const DIGIT_ALONE_MS = 500;
+
 /** Listens for key presses until closed. Does nothing if stdin is not a terminal. */
 export interface Keys {
   close(): void;
@@ -15,10 +21,15 @@ export interface KeyActions {
 export function listenForKeys(actions: KeyActions): Keys {
   const { stdin } = process;
   if (stdin.isTTY !== true) return { close: () => {} };
+  let recentInput: NodeJS.Timeout | undefined;
   const listener = (data: Buffer): void => {
     const keys = data.toString("utf8");
-    // Only a single digit counts. Pasted text and the sequences of keys such as Delete also contain digits.
-    if (/^[1-9]$/.test(keys)) actions.killNode?.(Number(keys));
+    const isLoneDigit = recentInput === undefined && /^[1-9]$/.test(keys);
+    clearTimeout(recentInput);
+    recentInput = setTimeout(() => {
+      recentInput = undefined;
+      if (isLoneDigit) actions.killNode?.(Number(keys));
+    }, DIGIT_ALONE_MS);
     for (const key of keys) {
       if (key === "q" || key === "\u0003") actions.quit();
       else if (key === "r") actions.restart();
@@ -29,6 +40,7 @@ export function listenForKeys(actions: KeyActions): Keys {
   stdin.on("data", listener);
   return {
     close() {
+      clearTimeout(recentInput);
       stdin.off("data", listener);
       stdin.setRawMode(false);
       stdin.pause();
