@@ -98,7 +98,7 @@ function checkMemory(nodes: string | undefined, dataDir: string | undefined): vo
 
 async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors): Promise<void> {
   const killing = plan.nodes.length > 1 ? `1-${plan.nodes.length} kills a node; ` : "";
-  const footer = `q or Ctrl-C stops the cluster; ${killing}r restarts nodes that exited`;
+  const footer = `q or Ctrl-C quits; ${killing}r restarts dead nodes`;
   const display = displayFor(terminal, footer, colors);
   const call = commandCall(terminal.env, process.argv[1] ?? "quorate");
   const cluster = new LocalCluster(plan, display, call, () => introduce(plan, display, call));
