@@ -59,9 +59,10 @@ type Start<Target, Options, Result> = (target: Target, remaining: Options) => Pr
  * 3. A unary RPC to any node, if the client has no session or a session's stream cannot carry the call in
  * time.
  *
- * The error that a caller gets passes the `CallBoundary` unchanged. The boundary only notes a HistoryChanged,
- * which means that the cluster was rebuilt. Registrations (`register`) normally move to the new cluster,
- * but an application whose other calls fail there cannot work, and must not be registered as if it did.
+ * The error of a call on any route passes the `CallBoundary` unchanged. The boundary only notes a
+ * HistoryChanged, which means that the cluster was rebuilt. Registrations (`register`) normally move to the
+ * new cluster, but an application whose other calls fail there cannot work, and must not be registered as if
+ * it did.
  *
  * `action` is the name of a call. It appears only in error messages.
  */

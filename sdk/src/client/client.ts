@@ -215,10 +215,12 @@ export class QuorateClient extends Handle implements Quorate {
 
   // Leases
 
-  async lease(...args: Parameters<Quorate["lease"]>): Promise<Lease> {
-    const [ttlMs, options] = clientCalls.lease(...args);
-    this.#routes.checkFence("lease", options);
-    return await this.#parts.leases.grant(ttlMs, options);
+  lease(...args: Parameters<Quorate["lease"]>): Promise<Lease> {
+    return attempt(() => {
+      const [ttlMs, options] = clientCalls.lease(...args);
+      this.#routes.checkFence("lease", options);
+      return this.#parts.leases.grant(ttlMs, options);
+    });
   }
 
   leases(...args: Parameters<Quorate["leases"]>): AsyncIterableIterator<LeaseInfo> {
@@ -282,11 +284,13 @@ export class QuorateClient extends Handle implements Quorate {
     return runOnce(lock, args[1], { signal: options.signal, holdMaxMs });
   }
 
-  async runWhileLocked<Result>(
+  runWhileLocked<Result>(
     ...args: [key: string, work: OwnedWork<Lock, Result>, options?: RunLockedOptions]
   ): Promise<Result | undefined> {
-    const [key, , options] = clientCalls.runWhileLocked(...args);
-    return runWhileLocked(this.#routes, key, args[1], options);
+    return attempt(() => {
+      const [key, , options] = clientCalls.runWhileLocked(...args);
+      return runWhileLocked(this.#routes, key, args[1], options);
+    });
   }
 
   async readLock(...args: Parameters<Quorate["readLock"]>): Promise<Lock> {
@@ -389,11 +393,13 @@ export class QuorateClient extends Handle implements Quorate {
     );
   }
 
-  async runWhileLeading<Result>(
+  runWhileLeading<Result>(
     ...args: [key: string, name: string, work: OwnedWork<Leadership, Result>, options?: RunOptions]
   ): Promise<Result | undefined> {
-    const [key, name, , options] = clientCalls.runWhileLeading(...args);
-    return runWhileLeading(this.#routes, key, name, args[2], options);
+    return attempt(() => {
+      const [key, name, , options] = clientCalls.runWhileLeading(...args);
+      return runWhileLeading(this.#routes, key, name, args[2], options);
+    });
   }
 
   leader(...args: Parameters<Quorate["leader"]>): Promise<Leader | undefined> {

@@ -43,6 +43,21 @@ it("an error's stack shows the failed call, regardless of when the error was cre
   expect((await toldOf(people))[0]).toBe("people");
 });
 
+it("an error that arises deep inside a call still shows the call", async () => {
+  const node = await startNode();
+  const [client, sessionless] = [await open(node), await open(node, { session: false })];
+  async function leasing() {
+    await client.lease(5_000, { signal: AbortSignal.abort() });
+  }
+  async function locking() {
+    await sessionless.runWhileLocked("/l", () => undefined);
+  }
+  async function leading() {
+    await sessionless.runWhileLeading("/e", "me", () => undefined);
+  }
+  for (const call of [leasing, locking, leading]) expect(await toldOf(call)).toContain(call.name);
+});
+
 it("an error shared by several calls shows none of them in its stack", async () => {
   const node = await startNode();
   const client = await open(node);
