@@ -11,7 +11,7 @@ it("delays a session by at most 2 ms for each session of its node, whatever its 
   expect([0, 0.5, 1].map((place) => suspicionMs(5_000, place))).toEqual([0, 5_000, 10_000]);
   const pacing = new FleetPacing();
   pacing.joined({ nodeSessions: 300, clusterSessions: 900 }, 3_600_000, 1);
-  expect([pacing.reconnectMs(3_600_000), pacing.watchReconnectMs(true)]).toEqual([600, 600]);
+  expect([pacing.reconnectMs(3_600_000), pacing.watchReconnectMs]).toEqual([600, 600]);
   // An older server does not report its session count.
   expect(suspicionMs(0, 0.999)).toBe(0);
 });
@@ -23,5 +23,5 @@ it.each([3_000, 10_000])("lets every session fail over from a frozen node within
   last.joined(fleet, ttlMs, 1);
   expect(last.reconnectMs(ttlMs) + last.headStartMs(ttlMs)).toBeLessThan((2 / 3) * fleet.ttlMs);
   expect(last.reconnectMs(0)).toBeLessThan(first.reconnectMs(ttlMs));
-  expect(first.watchReconnectMs(false)).toBeGreaterThanOrEqual(last.reconnectMs(ttlMs));
+  expect(first.holderDelayMs).toBeGreaterThanOrEqual(last.reconnectMs(ttlMs));
 });

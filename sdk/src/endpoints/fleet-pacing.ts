@@ -14,6 +14,8 @@ const RECONNECT_SHARE = 1 / 4;
  * at the same time.
  */
 const RANDOM_SHARE = 1 / 3;
+/** The part of the promised two seconds that a holder does not need to move its watch. */
+const LARGE_FLEET_HOLDER_DELAY_MS = 1_500;
 
 /**
  * Computes a client's reconnect delays from the number of sessions (the "fleet") and the client's random rank
@@ -100,12 +102,17 @@ export class FleetPacing {
     return delayMs > bounds.tickMs ? delayMs : 0;
   }
 
+  /** The reconnect delay of a broken watch stream, in milliseconds. */
+  get watchReconnectMs(): number {
+    return this.#place * this.reconnectWindowMs;
+  }
+
   /**
-   * Returns the reconnect delay of a watch stream. If nobody waits for its events, as with a held lock, it
-   * reconnects after all sessions.
+   * How much longer the watches of held locks wait after a failure, in milliseconds. They would compete with
+   * the sessions, which lose their locks if they are late.
    */
-  watchReconnectMs(isAwaited: boolean): number {
-    return (this.#place + (isAwaited ? 0 : 1)) * this.reconnectWindowMs;
+  get holderDelayMs(): number {
+    return this.reconnectWindowMs + (this.isLarge ? LARGE_FLEET_HOLDER_DELAY_MS : 0);
   }
 
   /** The delay in milliseconds before the session migrates away from a node that is shutting down. */

@@ -32,24 +32,40 @@ async function holdersWatch(clusterSessions) {
   return { connections, dials: network.dials, holder, network, pool, stream };
 }
 
-it.each([3, 3_000])(
-  "a holder's watch follows its session without a dial, among %i sessions",
-  async (sessions) => {
+it.each([
+  [3, 0],
+  [300, 1_700],
+  [3_000, 3_500],
+])(
+  "among %i sessions, a holder's watch follows its session after %i ms, without a dial",
+  async (sessions, delayMs) => {
     const { connections, dials, pool, stream } = await holdersWatch(sessions);
-    connections.get(MEMBERS[2], traffic.hellos, { attempts: new Map() }).hold(traffic.hellos);
+    connections.get(MEMBERS[2], traffic.hellos);
     await run(10);
     dials.length = 0;
     pool.notify("failover");
+    await run(Math.max(0, delayMs - 10));
+    expect(stream.endpoint).toBe(MEMBERS[0]);
     await run(50);
     expect([stream.endpoint, dials]).toEqual([MEMBERS[2], []]);
   },
 );
 
+it("a holder that starts to wait for an event moves its watch at once", async () => {
+  const { dials, holder, pool, stream } = await holdersWatch(300);
+  pool.notify("failover");
+  await run(100);
+  expect(dials).toEqual([]);
+  holder.isAwaited = true;
+  stream.update();
+  expect(dials).toEqual([MEMBERS[2]]);
+});
+
 it.each([
   ["at once if that has shown a quorum since the failure", true, MEMBERS[2]],
   ["only after a ping otherwise", false, MEMBERS[0]],
 ])("a holder's watch moves to its session's node %s", async (_, hasShownQuorum, expected) => {
-  const { connections, network, pool, stream } = await holdersWatch(300);
+  const { connections, network, pool, stream } = await holdersWatch(3);
   const ofSession = connections.get(MEMBERS[2], traffic.hellos);
   await run(10);
   pool.suspect(stream.endpoint, performance.now());

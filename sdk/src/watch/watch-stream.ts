@@ -97,7 +97,7 @@ export class WatchStream {
   #failures = 0;
   #hasServed = false;
   #isSearching = false;
-  /** Whether the search was started with a lock holder's delay. */
+  /** Whether the search was started for lock holders only, and so may have their delay. */
   #isDelayed = false;
   /** Whether the search began without a failure. It must not trade a working node for a failed one. */
   #hasLeftWorkingNode = false;
@@ -130,8 +130,7 @@ export class WatchStream {
       seeksNearest: () => !this.isOpen && this.#avoided.size === 0,
       send: (connection) => this.#tryNode(connection),
       hedgeDelayMs: () => pool.pacing.headStartMs(),
-      pauseMs: (round, spentMs) =>
-        backoffMs(round, options.backoff, Math.random) + pool.pacing.watchReconnectMs(true) - spentMs,
+      pauseMs: (round, spentMs) => backoffMs(round, options.backoff, Math.random) - spentMs,
       onError: (_, error) => {
         // Only the rejections of a stream can end the watches.
         if (mayBeForeign(error)) this.#hasLeftWorkingNode = false;
@@ -154,7 +153,7 @@ export class WatchStream {
       if (this.#current === undefined || user.isAwaited) return;
       this.#current.mustMove = true;
       this.#current.followsSession = true;
-      this.update();
+      this.#updateAfterFailure(0);
     });
     this.#served = served;
     this.#user = user;
@@ -197,6 +196,12 @@ export class WatchStream {
       this.#hasLeftWorkingNode = false;
       this.#dialler.stop();
     }
+  }
+
+  /** Like `update`, but lock holders let the sessions reconnect first. */
+  #updateAfterFailure(delayMs: number): void {
+    const holderDelayMs = this.#user.isAwaited ? 0 : this.#pool.pacing.holderDelayMs;
+    this.update(delayMs + holderDelayMs);
   }
 
   /** Called before the first watch that may flood, since data that has been sent cannot be taken back. */
@@ -278,7 +283,7 @@ export class WatchStream {
       if (health !== this.#current?.health) return;
       if (health.failure === undefined) this.#user.recovered();
       else this.#user.unserved(health.failure);
-      this.update();
+      this.#updateAfterFailure(0);
     });
     const forgetSurveys = this.#pool.on("survey", () => {
       if (this.#pool.proximity.isFar(endpoint)) this.#move("a nearer node");
@@ -360,13 +365,12 @@ export class WatchStream {
     this.#avoided.add(endpoint);
     this.end();
     this.#user.lost(reason);
-    const pacedMs = this.#pool.pacing.watchReconnectMs(this.#user.isAwaited);
     // The recovery time must cover a pause for each of three nodes, which may take a second to reject a
     // watch. So such a pause stays near the backoff's mean, and includes that wait.
     const pauseMs = letIn
       ? backoffMs(this.#failures++, this.#backoff, Math.random)
       : jitteredMs(backoffMs(this.#failures++, this.#backoff, () => 0.5)) - (performance.now() - openedAtMs);
-    this.update(Math.max(0, pauseMs) + pacedMs);
+    this.#updateAfterFailure(Math.max(0, pauseMs) + this.#pool.pacing.watchReconnectMs);
   }
 
   /** Ends the stream. Whatever still arrives on it is ignored. */
