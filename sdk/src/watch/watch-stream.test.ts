@@ -24,9 +24,13 @@ async function holdersWatch(clusterSessions) {
   pool.pacing.joined({ nodeSessions: clusterSessions / 3, clusterSessions }, 10_000, 0.5);
   const holder = { wantsStream: true, isAwaited: false, opened: () => undefined, lost: () => undefined };
   const connections = new Connections(pool);
-  const stream = new WatchStream({ connections, options: resolveOptions({}) }, holder);
+  const stream = new WatchStream(
+    { connections, options: resolveOptions({}), served: () => undefined },
+    holder,
+  );
   stream.update();
   await run(10);
+  stream.serves();
   network.dials.length = 0;
   pool.setSession({ endpoint: MEMBERS[2], isLeader: false });
   return { connections, dials: network.dials, holder, network, pool, stream };
@@ -76,6 +80,18 @@ it.each([
   pool.notify("failover");
   await run(50);
   expect(stream.endpoint).toBe(expected);
+});
+
+it("a holder waits for a large fleet's sessions once, and not again after a rejection", async () => {
+  const { stream } = await holdersWatch(300);
+  stream.replace(new Error("the stream broke"));
+  await run(1_700);
+  expect(stream.isOpen).toBe(false);
+  await run(300);
+  expect(stream.isOpen).toBe(true);
+  stream.replace(new Error("the node has no quorum"));
+  await run(300);
+  expect(stream.isOpen).toBe(true);
 });
 
 it("a holder that starts to wait replaces its broken stream at once", async () => {

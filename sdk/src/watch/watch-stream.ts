@@ -153,7 +153,7 @@ export class WatchStream {
       if (this.#current === undefined || user.isAwaited) return;
       this.#current.mustMove = true;
       this.#current.followsSession = true;
-      this.#updateAfterFailure(0);
+      this.update(this.#holderDelayMs(this.#current));
     });
     this.#served = served;
     this.#user = user;
@@ -198,10 +198,12 @@ export class WatchStream {
     }
   }
 
-  /** Like `update`, but lock holders let the sessions reconnect first. */
-  #updateAfterFailure(delayMs: number): void {
-    const holderDelayMs = this.#user.isAwaited ? 0 : this.#pool.pacing.holderDelayMs;
-    this.update(delayMs + holderDelayMs);
+  /**
+   * Returns how long lock holders let the sessions reconnect before they leave `stream`. They wait only once
+   * for each fault, and not again if the next node fails to serve them.
+   */
+  #holderDelayMs(stream: CurrentStream): number {
+    return stream.letIn && !this.#user.isAwaited ? this.#pool.pacing.holderDelayMs : 0;
   }
 
   /** Called before the first watch that may flood, since data that has been sent cannot be taken back. */
@@ -283,7 +285,7 @@ export class WatchStream {
       if (health !== this.#current?.health) return;
       if (health.failure === undefined) this.#user.recovered();
       else this.#user.unserved(health.failure);
-      this.#updateAfterFailure(0);
+      this.update(this.#holderDelayMs(current));
     });
     const forgetSurveys = this.#pool.on("survey", () => {
       if (this.#pool.proximity.isFar(endpoint)) this.#move("a nearer node");
@@ -357,8 +359,9 @@ export class WatchStream {
 
   /** Moves every watch to another endpoint. */
   replace(reason: QuorateError): void {
-    if (this.#current === undefined) return;
-    const { endpoint, connection, letIn, openedAtMs } = this.#current;
+    const current = this.#current;
+    if (current === undefined) return;
+    const { endpoint, connection, letIn, openedAtMs } = current;
     connection.rejected(reason);
     this.#connections.disturbed();
     this.#avoided.delete(endpoint);
@@ -370,7 +373,7 @@ export class WatchStream {
     const pauseMs = letIn
       ? backoffMs(this.#failures++, this.#backoff, Math.random)
       : jitteredMs(backoffMs(this.#failures++, this.#backoff, () => 0.5)) - (performance.now() - openedAtMs);
-    this.#updateAfterFailure(Math.max(0, pauseMs) + this.#pool.pacing.watchReconnectMs);
+    this.update(Math.max(0, pauseMs) + this.#pool.pacing.watchReconnectMs + this.#holderDelayMs(current));
   }
 
   /** Ends the stream. Whatever still arrives on it is ignored. */
