@@ -284,13 +284,11 @@ export class QuorateClient extends Handle implements Quorate {
     return runOnce(lock, args[1], { signal: options.signal, holdMaxMs });
   }
 
-  runWhileLocked<Result>(
+  async runWhileLocked<Result>(
     ...args: [key: string, work: OwnedWork<Lock, Result>, options?: RunLockedOptions]
   ): Promise<Result | undefined> {
-    return attempt(() => {
-      const [key, , options] = clientCalls.runWhileLocked(...args);
-      return runWhileLocked(this.#routes, key, args[1], options);
-    });
+    const [key, , options] = clientCalls.runWhileLocked(...args);
+    return runWhileLocked(this.#routes, key, args[1], options);
   }
 
   async readLock(...args: Parameters<Quorate["readLock"]>): Promise<Lock> {
@@ -393,13 +391,11 @@ export class QuorateClient extends Handle implements Quorate {
     );
   }
 
-  runWhileLeading<Result>(
+  async runWhileLeading<Result>(
     ...args: [key: string, name: string, work: OwnedWork<Leadership, Result>, options?: RunOptions]
   ): Promise<Result | undefined> {
-    return attempt(() => {
-      const [key, name, , options] = clientCalls.runWhileLeading(...args);
-      return runWhileLeading(this.#routes, key, name, args[2], options);
-    });
+    const [key, name, , options] = clientCalls.runWhileLeading(...args);
+    return runWhileLeading(this.#routes, key, name, args[2], options);
   }
 
   leader(...args: Parameters<Quorate["leader"]>): Promise<Leader | undefined> {

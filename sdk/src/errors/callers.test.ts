@@ -58,6 +58,15 @@ it("an error that arises deep inside a call still shows the call", async () => {
   for (const call of [leasing, locking, leading]) expect(await toldOf(call)).toContain(call.name);
 });
 
+it("a call that fails inside the work of runWhileLocked keeps its own place", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  async function people() {
+    await client.auth.listUsers();
+  }
+  expect(await toldOf(async () => await client.runWhileLocked("/l", people))).toContain("people");
+});
+
 it("an error shared by several calls shows none of them in its stack", async () => {
   const node = await startNode();
   const client = await open(node);

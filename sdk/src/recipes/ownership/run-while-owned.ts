@@ -1,3 +1,4 @@
+import { attempt } from "../../errors/attempt.js";
 import { isAuthError, isFinal } from "../../errors/classification.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
 import { Fenced, SessionExpired } from "../../errors/quorate-error.js";
@@ -125,7 +126,7 @@ async function acquireWithRetry<Owned>(
   let wasQueued = hasStoredData;
   while (!signal.aborted) {
     try {
-      const client = await nextSession(sessions, action, signal);
+      const client = await attempt(() => nextSession(sessions, action, signal));
       try {
         return { owned: await acquire(client, { signal }), client };
       } catch (error) {
