@@ -114,6 +114,7 @@ export class RaftCore {
   ticksSinceElection = 0;
   ticksSinceHeartbeat = 0;
   #electionTimeoutTicks = 0;
+  #isCampaignPostponed = false;
 
   messages: Outgoing[] = [];
   afterPersist: Outgoing[] = [];
@@ -351,6 +352,18 @@ export class RaftCore {
     this.ticksSinceElection = 0;
     this.#electionTimeoutTicks =
       this.early.drawTimeout() ?? electionTicks + Math.floor(random() * electionTicks * ELECTION_JITTER);
+    this.#isCampaignPostponed = false;
+  }
+
+  /**
+   * Gives a node that has just been granted a pre-vote time to ask for votes. It does so once for each
+   * timeout, or a node that can send but not receive would prevent every election.
+   */
+  postponeCampaign(): void {
+    if (this.#isCampaignPostponed) return;
+    this.#isCampaignPostponed = true;
+    const untilTicks = this.ticksSinceElection + Math.ceil(this.config.electionTicks * POSTPONEMENT);
+    this.#electionTimeoutTicks = Math.max(this.#electionTimeoutTicks, untilTicks);
   }
 
   /**
@@ -411,3 +424,5 @@ export class RaftCore {
 
 /** The election timeout is drawn from [electionTicks, electionTicks * (1 + ELECTION_JITTER)). */
 const ELECTION_JITTER = 0.6;
+/** The share of `electionTicks` in which a pre-vote completes, even between distant or busy nodes. */
+const POSTPONEMENT = 1 / 4;

@@ -92,6 +92,8 @@ export function handleRequestVote(raft: RaftCore, from: number, request: Request
     if (granted && raft.early.isNext) {
       raft.early.otherCampaigned();
       raft.resetElectionTimer();
+    } else if (granted) {
+      raft.postponeCampaign();
     }
     if (granted && yieldsTo(raft, from, request)) raft.becomeFollower(raft.term, 0);
   } else {

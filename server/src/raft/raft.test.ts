@@ -54,6 +54,36 @@ describe("elections", () => {
     expect(network.node(1).raft.isLeader).toBe(false);
   });
 
+  /** Returns five nodes of which 1 to 3 survive. The election timers of 1 and 2 run out after 11 ticks. */
+  function bareMajority(): Network {
+    const network = new Network(5, (id) => () => (id <= 2 ? 0.2 : 0.9));
+    network.elect(5);
+    for (const id of [4, 5]) network.crash(id);
+    network.tick([1, 2, 3], 10);
+    return network;
+  }
+
+  test("a node that has just granted a pre-vote starts no campaign that would split the votes", () => {
+    const network = bareMajority();
+    network.lost = ({ from }) => from === 3;
+    network.tick([1]);
+    expect(network.node(1).raft.status().role).toBe("preCandidate");
+    network.tick([2], 2);
+    expect(network.node(2).raft.status().role).toBe("follower");
+  });
+
+  test("repeated pre-votes postpone a campaign by a quarter of the timeout in all", () => {
+    const network = bareMajority();
+    const { raft } = network.node(2);
+    const { term, lastIndex } = raft.status();
+    const request = { term: term + 1, preVote: true, transfer: false, lastIndex, lastTerm: term };
+    for (let tick = 0; tick < 3; tick++) {
+      raft.step(1, { kind: "requestVote", ...request });
+      network.tick([2]);
+    }
+    expect(raft.isLeader).toBe(true);
+  });
+
   test("the same vote received twice counts once", () => {
     const network = new Network(5);
     network.lost = ({ to, message }) => message.kind === "requestVote" && !message.preVote && to > 2;
