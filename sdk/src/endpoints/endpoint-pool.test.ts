@@ -35,6 +35,17 @@ describe("an endpoint pool", () => {
     expect(rotated(pool).map((round) => round[0])).toEqual(["a:1", "b:1", "c:1"]);
   });
 
+  it("spreads the clients of one node over all others, although they list the endpoints alike", () => {
+    let state = 1;
+    const random = () => {
+      state = (state * 48_271) % 2_147_483_647;
+      return state / 2_147_483_647;
+    };
+    const pools = Array.from({ length: 200 }, () => new EndpointPool(["a:1", "b:1", "c:1", "d:1"], random));
+    const ofFirstNode = pools.filter((pool) => pool.candidates(0)[0] === "a:1");
+    expect(new Set(ofFirstNode.map((pool) => pool.candidates(0)[0]))).toEqual(new Set(["b:1", "c:1", "d:1"]));
+  });
+
   it("puts the preferred endpoint first and the avoided one last", () => {
     const pool = new EndpointPool(["a:1", "b:1", "c:1"], () => 0);
     expect(pool.candidates(0, { preferred: "c:1", isAvoided: (endpoint) => endpoint === "a:1" })).toEqual([

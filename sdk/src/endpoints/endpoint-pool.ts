@@ -77,6 +77,12 @@ export class EndpointPool {
   readonly #listeners: Partial<Record<PoolEvent, Set<() => void>>> = {};
   /** Whether the pool adds endpoints that servers advertise. */
   readonly learns: boolean;
+  /**
+   * A random sort key for each known endpoint. If all clients had one order, those of a node would all choose
+   * the same spare, and fail over to the same node.
+   */
+  readonly #sortKeys = new Map<string, number>();
+  readonly #random: () => number;
   #rotation: number;
   #suspectedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -91,6 +97,7 @@ export class EndpointPool {
     this.security = security;
     this.learns = learns;
     this.given = endpoints;
+    this.#random = random;
     for (const endpoint of endpoints) this.#add(endpoint);
     // Clients that start together should not all begin with the same node.
     this.#rotation = Math.floor(random() * endpoints.length);
@@ -153,7 +160,9 @@ export class EndpointPool {
 
   #add(endpoint: string): void {
     const known = this.#demotedUntilMs;
-    if (!known.has(endpoint) && known.size < ENDPOINTS_MAX) known.set(endpoint, 0);
+    if (known.has(endpoint) || known.size >= ENDPOINTS_MAX) return;
+    known.set(endpoint, 0);
+    this.#sortKeys.set(endpoint, this.#random());
   }
 
   /**
@@ -167,6 +176,7 @@ export class EndpointPool {
     for (const known of this.endpoints) {
       if (this.given.includes(known) || endpoints.includes(known)) continue;
       this.#demotedUntilMs.delete(known);
+      this.#sortKeys.delete(known);
       this.proximity.forget(known);
     }
     for (const endpoint of endpoints) this.learn(endpoint);
@@ -174,10 +184,11 @@ export class EndpointPool {
 
   /**
    * Returns the endpoints to try, in order: near ones, far ones, those that have failed recently, and those
-   * that the caller avoids. Equal ones rotate.
+   * that the caller avoids. Equal ones rotate, in an order of this client's own.
    */
   candidates(nowMs: number, { first, preferred, isAvoided, costOf = () => 0 }: EndpointOrder = {}): string[] {
-    const all = this.endpoints;
+    const keyOf = (endpoint: string): number => this.#sortKeys.get(endpoint) ?? 0;
+    const all = this.endpoints.sort((a, b) => keyOf(a) - keyOf(b));
     const start = this.#rotation++ % all.length;
     const rotated = [...all.slice(start), ...all.slice(0, start)];
     const rank = (endpoint: string): number => {
