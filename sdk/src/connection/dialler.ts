@@ -10,19 +10,17 @@ import type { Traffic } from "./traffic.js";
 /**
  * A node shows a `response` or a `quorum` by a ping. Pings race, so a search skips each further failed node
  * after a head start, and the request is not sent to all of them.
+ *
+ * With `none`, a suspect connection is still checked. With `unchecked` it is not, so the request must be safe
+ * to repeat, and have a hedge delay no longer than a head start.
  */
-export type Evidence = "none" | "response" | "quorum";
+export type Evidence = "unchecked" | "none" | "response" | "quorum";
 
 /** What a search for a node tries, and how long it waits. Durations are in milliseconds. */
 export interface DialPlan {
   readonly traffic: Traffic;
   /** Returns what a node must show before it gets the request. */
   evidence(connection: Connection): Evidence;
-  /**
-   * Whether the request goes even to a suspect connection without a check. It must be safe to repeat, and
-   * have a hedge delay no longer than a head start.
-   */
-  skipsChecks?(): boolean;
   /** Returns the connection of the stream that the search replaces, if that is still open. */
   leaving?(): Connection | undefined;
   /** Called before each step. The search goes no further if this returns false. */
@@ -217,11 +215,12 @@ export class Dialler {
   }
 
   #needsCheck(connection: Connection): boolean {
-    if (this.#plan.skipsChecks?.()) return false;
+    const evidence = this.#plan.evidence(connection);
+    if (evidence === "unchecked") return false;
     const { hasResponded, respondedAtMs = 0 } = connection;
     // Without the margin, a check would use up a short timeout, and that failure would cause the next check.
     const isProven = hasResponded && respondedAtMs >= this.#connections.pool.failedAtMs - bounds.redialMs;
-    return connection.needsCheck || (this.#plan.evidence(connection) === "response" && !isProven);
+    return connection.needsCheck || (evidence === "response" && !isProven);
   }
 
   /** Waits for the dial and for the pings that the connection needs, and then queues the request. */

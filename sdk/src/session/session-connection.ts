@@ -124,7 +124,6 @@ export class SessionConnection {
     this.#dialler = new Dialler(connections, {
       traffic: traffic.hellos,
       evidence: (connection) => this.#evidenceBeforeHello(connection),
-      skipsChecks: () => this.#onlyLacksQuorum,
       leaving: () => (this.#isConnected ? this.#stream?.connection : undefined),
       // Endpoints that seem to belong to another cluster come last.
       targets: () => this.#rejections.sorted(this.#targets()),
@@ -316,6 +315,7 @@ export class SessionConnection {
    * client is promised to find a working node.
    */
   #evidenceBeforeHello({ roundTripMs }: Connection): Evidence {
+    if (this.#onlyLacksQuorum) return "unchecked";
     const isCreationPending = this.#reason === "opening" && this.#pendingHellos > 0;
     return isCreationPending && !isVeryDistant(roundTripMs) ? "quorum" : "none";
   }

@@ -39,10 +39,8 @@ interface CurrentStream {
   readonly openedAtMs: number;
   /** Whether the server has accepted a watch on this stream, which shows that the client is authenticated. */
   letIn: boolean;
-  /** Set if the session has left a failing node, or other traffic needs the connection. */
-  mustMove?: true;
-  /** Set in the first of these cases. */
-  followsSession?: true;
+  /** Why the stream must move: the session has left a failing node, or other traffic needs the connection. */
+  moveReason?: "failover" | "sharing";
   /** Stops listening to the pool, and releases the connection. */
   readonly forget: () => void;
 }
@@ -145,14 +143,13 @@ export class WatchStream {
       if (current === undefined || connections.admits(current.connection, this.#traffic)) return;
       // A session's brief backlog is no reason to move the watches of locks.
       if (!current.connection.isCongested && !user.mayFlood) return;
-      current.mustMove = true;
+      current.moveReason ??= "sharing";
       this.update();
     });
     // Without heartbeats, the fault that has moved the session could go unnoticed here for seconds.
     pool.on("failover", () => {
       if (this.#current === undefined || user.isAwaited) return;
-      this.#current.mustMove = true;
-      this.#current.followsSession = true;
+      this.#current.moveReason = "failover";
       this.update(this.#holderDelayMs(this.#current));
     });
     this.#served = served;
@@ -184,7 +181,7 @@ export class WatchStream {
   /** Starts a search after `delayMs` if the watches need another node, and stops it if they do not. */
   update(delayMs = 0): void {
     const current = this.#current;
-    const canStay = current !== undefined && !current.mustMove && !current.health.isFailing;
+    const canStay = current !== undefined && current.moveReason === undefined && !current.health.isFailing;
     const needsNode = this.#user.wantsStream && !canStay;
     // A holder that starts to wait for something has the usual recovery time.
     const hasBecomeUrgent = this.#isDelayed && this.#user.isAwaited;
@@ -256,7 +253,7 @@ export class WatchStream {
     if (!this.isOpen && !this.#hasLeftWorkingNode) return "none";
     // The session's welcome has just shown a quorum there. In a busy cluster, a ping would outlast its head
     // start, and every holder would dial further nodes.
-    if (this.#current?.followsSession && !connection.mayLackQuorum) return "none";
+    if (this.#current?.moveReason === "failover" && !connection.mayLackQuorum) return "none";
     return "quorum";
   }
 
