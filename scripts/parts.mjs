@@ -17,9 +17,14 @@ export function linkParts(root) {
   for (const [name, folder] of Object.entries(parts)) {
     const link = join(root, "packages", name);
     // The links are absolute, so those of a clone that was moved or copied lead to its old place.
-    if (existsSync(link) && realpathSync(link) === realpathSync(join(root, folder))) continue;
+    if (leadsTo(link, join(root, folder))) continue;
     rmSync(link, { recursive: true, force: true });
     // A junction needs no privileges on Windows; elsewhere this creates an ordinary symlink.
     symlinkSync(join(root, folder), link, "junction");
   }
+}
+
+/** Whether `link` exists and resolves to `target`. */
+export function leadsTo(link, target) {
+  return existsSync(link) && realpathSync(link) === realpathSync(target);
 }

@@ -2,19 +2,11 @@
 // compiles. Plain JavaScript without dependencies, because it runs before there are any.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import {
-  chmodSync,
-  existsSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { linkParts } from "./parts.mjs";
+import { leadsTo, linkParts } from "./parts.mjs";
 import { buildSqlite, isSqliteReady } from "./sqlite.mjs";
 import { say, step } from "./steps.mjs";
 
@@ -108,7 +100,7 @@ function linkCommands() {
       if (!existsSync(target)) continue;
       chmodSync(target, 0o755);
       const link = join(modules, ".bin", name);
-      if (existsSync(link) && realpathSync(link) === realpathSync(target)) continue;
+      if (leadsTo(link, target)) continue;
       rmSync(link, { force: true });
       symlinkSync(relative(dirname(link), target), link);
     }
