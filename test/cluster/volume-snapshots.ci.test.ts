@@ -103,6 +103,9 @@ it("a node with an empty directory forms no cluster with --initial-cluster-state
     stderr: expect.stringContaining("forbids a new cluster"),
   });
   cluster.launch(0, [...existing, "--auto-replace", "on"]);
-  await eventually(() => cluster.log(0).includes("runbook restore-backup"), "the node to wait");
+  await eventually(
+    () => cluster.log(0).includes("runbook restore-backup"),
+    () => `the node to wait: ${cluster.node(0).crash ?? cluster.logEnds()}`,
+  );
   expect(readdirSync(dataDir)).toEqual([]);
 });
