@@ -109,18 +109,28 @@ export function clearTimeout(timer: Timer | undefined): void {
 
 export const clearInterval = clearTimeout;
 
+/** A simulated event loop never sleeps past an immediate, so references make no difference. */
+const referencing = { ref: (): void => undefined, unref: (): void => undefined };
+
 export function setImmediate<Arguments extends unknown[]>(
   run: (...given: Arguments) => void,
   ...given: Arguments
-): Cancellable {
+): Cancellable & typeof referencing {
+  return Object.assign(
+    inNextTurn(() => run(...given)),
+    referencing,
+  );
+}
+
+function inNextTurn(run: () => void): Cancellable {
   const process = currentProcess();
   const world = currentWorld();
-  if (process.turnDelayMs === 0) return world.soon(process, "turn", () => run(...given));
+  if (process.turnDelayMs === 0) return world.soon(process, "turn", run);
   process.nextTurnMs = Math.max(
     process.nextTurnMs,
     world.nowMs + process.random.exponential(process.turnDelayMs),
   );
-  return world.at(process.nextTurnMs, process, "turn", () => run(...given));
+  return world.at(process.nextTurnMs, process, "turn", run);
 }
 
 export function clearImmediate(immediate: Cancellable | undefined): void {
