@@ -11,16 +11,23 @@ const RESPONSE = Buffer.alloc(5_000_000);
 const LINK_BYTES_PER_MS = 64;
 const LARGE_WINDOW_BYTES = 2 ** 26;
 
-beforeEach(
-  () => void vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "setTimeout", "performance"] }),
-);
+beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
 afterEach(() => void vi.useRealTimers());
 
 /** A client on a slow link. The clock advances with the bytes that the link carries. */
 async function connection(windows: { readonly streamBytes: number; readonly connectionBytes?: number }) {
   const streams: ServerHttp2Stream[] = [];
+  const writing = new Set<ServerHttp2Stream>();
   const server = createServer({ maxSessionMemory: 10_000 }).listen(0, "127.0.0.1");
   server.on("stream", (stream) => {
+    const write = stream._write;
+    stream._write = (piece, encoding, done) => {
+      writing.add(stream);
+      write.call(stream, piece, encoding, (error) => {
+        writing.delete(stream);
+        done(error);
+      });
+    };
     destroyWhenStalled(stream);
     streams.push(stream.on("error", vi.fn()));
     stream.respond();
@@ -49,21 +56,20 @@ async function connection(windows: { readonly streamBytes: number; readonly conn
     }
   };
   const call = () => client.request().on("error", vi.fn());
-  return { streams, carry, call };
+  return { streams, writing, carry, call };
 }
 
 it.each([
   ["the connection's window", { streamBytes: 65_535 }],
   ["a queue on the link", { streamBytes: 16_384, connectionBytes: LARGE_WINDOW_BYTES }],
 ])("keeps the streams of a client that reads as fast as %s allows", async (_limit, windows) => {
-  const { streams, carry, call } = await connection(windows);
+  const { streams, writing, carry, call } = await connection(windows);
   for (let count = 0; count < 200; count++) call().resume();
   await carry(3 * bounds.clientStalledMs);
   expect(streams.filter(({ destroyed }) => destroyed).length).toBe(0);
 
-  // A stream between two pieces has no timeout, and would miss the jump of the clock. The timeout of a piece
-  // listens for the stream's end, as does the whole write.
-  while (streams.some((stream) => stream.listenerCount("close") < 2)) await nextTurn();
+  // A stream between two pieces has no timeout, and would miss the jump of the clock.
+  while (writing.size < streams.length) await nextTurn();
   // The client stops reading. The first interval still includes the bytes that were carried last.
   vi.advanceTimersByTime(2 * bounds.clientStalledMs);
   expect(streams.filter(({ destroyed }) => destroyed).length).toBe(200);

@@ -71,3 +71,14 @@ it("keeps a stalled output only for as long as it holds little memory", async ()
   await vi.advanceTimersByTimeAsync(bounds.clientStalledMs);
   expect([output.destroyed, vi.getTimerCount()]).toEqual([true, 0]);
 });
+
+it.each([0.5, 3])("gives a write the whole timeout, %d timeouts after the previous one", async (idle) => {
+  const { output } = reading(1);
+  output.write("a");
+  await vi.advanceTimersByTimeAsync(idle * bounds.clientStalledMs);
+  output.write(Buffer.alloc(10_000));
+  await vi.advanceTimersByTimeAsync(bounds.clientStalledMs - 1);
+  expect(output.destroyed).toBe(false);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(output.destroyed).toBe(true);
+});

@@ -26,52 +26,70 @@ export function tolerateStall(output: Writable, holdsLittle: () => boolean): voi
  */
 export function destroyWhenStalled(output: Writable): void {
   const { _write: write, _writev: writev } = output;
+  const timeout = new WriteTimeout(output);
   const split = (chunks: readonly Chunk[], done: WriteCallback): void =>
     writeInPieces(
       output,
       chunks.map(({ chunk, encoding }) => (typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk)),
-      (piece, sent) => write.call(output, piece, BUFFER, timed(output, sent)),
+      (piece, sent) => write.call(output, piece, BUFFER, timeout.start(sent)),
       done,
     );
   output._write = (chunk: Chunk["chunk"], encoding, done) => {
     if (chunk.length > PIECE_BYTES_MIN) split([{ chunk, encoding }], done);
-    else write.call(output, chunk, encoding, timed(output, done));
+    else write.call(output, chunk, encoding, timeout.start(done));
   };
   if (!writev) return;
   output._writev = (chunks: Chunk[], done) => {
     if (output.writableLength > PIECE_BYTES_MIN) split(chunks, done);
-    else writev.call(output, chunks, timed(output, done));
+    else writev.call(output, chunks, timeout.start(done));
   };
 }
 
 /** The encoding that Node.js passes with a Buffer. Its type declarations omit it. */
 const BUFFER = "buffer" as BufferEncoding;
 
-function timed(output: Writable, done: WriteCallback): WriteCallback {
-  if (output.destroyed) return done;
-  const session = sessionOf(output);
-  let sentBytes = bytesSentOn(session);
-  let isPending = true;
-  const destroy = (): void => {
-    if (isPending && tolerated.get(output)?.() !== true)
-      output.destroy(new Error("the client stopped reading"));
-  };
-  const timer = setInterval(() => {
-    const earlierBytes = sentBytes;
-    sentBytes = bytesSentOn(session);
-    if (session !== undefined && sentBytes - earlierBytes >= PIECE_BYTES_MAX) ifUnsaturated(session, destroy);
+/** Times the writes of an output, which has at most one in progress. They share a timer. */
+class WriteTimeout {
+  readonly #output: Writable;
+  #timer: NodeJS.Timeout | undefined;
+  /** The write in progress, with the bytes that its connection had sent when the timer last started. */
+  #pending: { sentBytes: number } | undefined;
+
+  constructor(output: Writable) {
+    this.#output = output;
+  }
+
+  /** Starts to time a write. Returns the callback to pass in place of `done`. */
+  start(done: WriteCallback): WriteCallback {
+    const output = this.#output;
+    if (output.destroyed) return done;
+    this.#pending = { sentBytes: bytesSentOn(sessionOf(output)) };
+    if (this.#timer === undefined) {
+      this.#timer = setTimeout(() => this.#check(), bounds.clientStalledMs).unref();
+      output.on("close", () => clearTimeout(this.#timer));
+    } else this.#timer.refresh();
+    return (error) => {
+      this.#pending = undefined;
+      done(error);
+    };
+  }
+
+  #check(): void {
+    const output = this.#output;
+    const write = this.#pending;
+    if (write === undefined) return;
+    this.#timer?.refresh();
+    const destroy = (): void => {
+      if (this.#pending === write && tolerated.get(output)?.() !== true)
+        output.destroy(new Error("the client stopped reading"));
+    };
+    const session = sessionOf(output);
+    const earlierBytes = write.sentBytes;
+    write.sentBytes = bytesSentOn(session);
+    if (session !== undefined && write.sentBytes - earlierBytes >= PIECE_BYTES_MAX)
+      ifUnsaturated(session, destroy);
     else destroy();
-  }, bounds.clientStalledMs).unref();
-  const cancel = (): void => {
-    isPending = false;
-    clearInterval(timer);
-  };
-  output.on("close", cancel);
-  return (error) => {
-    cancel();
-    output.off("close", cancel);
-    done(error);
-  };
+  }
 }
 
 /**
