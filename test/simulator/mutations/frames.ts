@@ -16,8 +16,9 @@ export const frameMutations: readonly Mutation[] = [
     edits: [
       {
         file: frames,
-        find: "    this.#bytes -= count;\n    this.#chunks = this.#bytes === 0 ? [] : [joined.subarray(count)];\n",
-        replace: "    this.#bytes = 0;\n    this.#chunks = [];\n",
+        find: "    this.#at += count;\n",
+        replace:
+          "    this.#at += count;\n    if (chunk !== first) [this.#at, this.#bytes] = [chunk.length, 0];\n",
       },
     ],
   },

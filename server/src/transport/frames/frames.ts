@@ -29,6 +29,9 @@ export function frameOf(payload: Uint8Array): Buffer {
 /** Finds the frames in the chunks that a socket delivers. */
 export class FrameReader {
   #chunks: Buffer[] = [];
+  /** Offset of the first unread byte in the first chunk. */
+  #at = 0;
+  /** Unread bytes in all chunks. */
   #bytes = 0;
   /** Length of the next frame, once that has been read. */
   #length: number | undefined;
@@ -43,7 +46,7 @@ export class FrameReader {
    * @throws RangeError as soon as its length is known to exceed `bytesMax`.
    */
   next(bytesMax: number): Buffer | undefined {
-    this.#length ??= this.take(LENGTH_BYTES)?.readUInt32BE();
+    this.#length ??= this.#read(LENGTH_BYTES, (chunk, at) => chunk.readUInt32BE(at));
     const length = this.#length;
     if (length === undefined) return undefined;
     if (length > bytesMax)
@@ -55,17 +58,31 @@ export class FrameReader {
 
   /** The next `count` bytes; undefined until they have arrived. They are copied only if they span chunks. */
   take(count: number): Buffer | undefined {
+    return this.#read(count, (chunk, at) => chunk.subarray(at, at + count));
+  }
+
+  /** Consumes `count` bytes, if they have arrived, and passes their position to `parse`. */
+  #read<Value>(count: number, parse: (chunk: Buffer, at: number) => Value): Value | undefined {
     if (this.#bytes < count) return undefined;
-    const [first] = this.#chunks;
-    if (first !== undefined && first.length >= count) {
-      if (first.length === count) this.#chunks.shift();
-      else this.#chunks[0] = first.subarray(count);
-      this.#bytes -= count;
-      return first.subarray(0, count);
-    }
-    const joined = Buffer.concat(this.#chunks, this.#bytes);
+    const first = this.#chunks[0];
+    const chunk = first !== undefined && first.length - this.#at >= count ? first : this.#join();
+    const value = parse(chunk, this.#at);
     this.#bytes -= count;
-    this.#chunks = this.#bytes === 0 ? [] : [joined.subarray(count)];
-    return joined.subarray(0, count);
+    this.#at += count;
+    if (this.#at === chunk.length) {
+      this.#chunks.shift();
+      this.#at = 0;
+    }
+    return value;
+  }
+
+  /** Replaces the chunks with one that holds their unread bytes. */
+  #join(): Buffer {
+    const joined = Buffer.concat(
+      this.#chunks.map((chunk, i) => (i === 0 ? chunk.subarray(this.#at) : chunk)),
+    );
+    this.#chunks = [joined];
+    this.#at = 0;
+    return joined;
   }
 }
