@@ -6,6 +6,7 @@ import {
   hostOf,
   type PeerMessage,
   PeerService,
+  type Written,
 } from "@quorate/proto";
 import type { Logger } from "pino";
 import { DialTargets } from "./dial-targets.js";
@@ -111,7 +112,7 @@ export class PeerLink {
   #isResolving = false;
   #logger: Logger;
   #channel: Client;
-  #call: ClientWritableStream<ExchangeRequest> | undefined;
+  #call: ClientWritableStream<Written<ExchangeRequest>> | undefined;
   /** The outgoing messages of the current call. */
   #queue: SendQueue | undefined;
   /**
@@ -135,7 +136,7 @@ export class PeerLink {
   /** Whether the last accepted call was ended by the peer or the network. */
   #ended = false;
   /** The call whose timeout was shortened because the peer is alive. */
-  #hurried: ClientWritableStream<ExchangeRequest> | undefined;
+  #hurried: ClientWritableStream<Written<ExchangeRequest>> | undefined;
   #closed = false;
 
   constructor(
@@ -268,7 +269,7 @@ export class PeerLink {
    * Sends messages. Heartbeats and other urgent messages use their own stream or, if it is unavailable,
    * overtake queued messages.
    */
-  send(messages: readonly PeerMessage[]): void {
+  send(messages: readonly Written<PeerMessage>[]): void {
     const sorted = this.#urgentMessages.sort(messages, performance.now());
     const areUrgentQueued = sorted.urgent.length === 0 ? undefined : this.#urgent?.send(sorted.urgent);
     const others = areUrgentQueued === undefined ? messages : sorted.others;
@@ -365,7 +366,7 @@ export class PeerLink {
     this.#channel.close();
     this.#channel = this.newClient();
     const method = service.exchange;
-    const call = this.#channel.makeClientStreamRequest<ExchangeRequest, ExchangeResponse>(
+    const call = this.#channel.makeClientStreamRequest<Written<ExchangeRequest>, ExchangeResponse>(
       method.path,
       method.requestSerialize,
       method.responseDeserialize,
@@ -440,13 +441,13 @@ export class PeerLink {
   }
 
   /** Handles a dial timeout. */
-  #dialTimedOut(call: ClientWritableStream<ExchangeRequest>): void {
+  #dialTimedOut(call: ClientWritableStream<Written<ExchangeRequest>>): void {
     if (this.#call !== call) return;
     this.#broken(call, `no response within ${this.#dialTimeoutMs} ms`);
     call.cancel();
   }
 
-  #broken(call: ClientWritableStream<ExchangeRequest>, problem: string): void {
+  #broken(call: ClientWritableStream<Written<ExchangeRequest>>, problem: string): void {
     if (this.#call !== call) return;
     this.#currentTargets.failed(this.#target, problem);
     this.#failed();

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { type DiscoverResponse, hostOf, type PeerMessage } from "@quorate/proto";
+import { type DiscoverResponse, hostOf, type PeerMessage, type Written } from "@quorate/proto";
 import type { Logger } from "pino";
 import type { ClusterEvidence } from "./cluster-evidence.js";
 import type { Dialling } from "./dialling.js";
@@ -78,7 +78,8 @@ export class Peers {
    * ID.
    */
   readonly #incarnations = new Map<number, string>();
-  readonly #queued = new Map<number, PeerMessage[]>();
+  /** At most one batch for each peer. */
+  #queued: { readonly peer: number; readonly messages: Written<PeerMessage>[] }[] = [];
   #ownAddress = "";
   #readdressed = false;
 
@@ -236,7 +237,7 @@ export class Peers {
     this.#links.get(id)?.close();
     this.#links.delete(id);
     this.#guests.delete(id);
-    this.#queued.delete(id);
+    this.#queued = this.#queued.filter(({ peer }) => peer !== id);
   }
 
   /** Whether the peer has a stream open to this node. */
@@ -254,18 +255,18 @@ export class Peers {
     return this.#links.get(peer);
   }
 
-  queue(peer: number, message: PeerMessage): void {
-    const queue = this.#queued.get(peer);
-    if (queue === undefined) this.#queued.set(peer, [message]);
-    else queue.push(message);
+  queue(peer: number, message: Written<PeerMessage>): void {
+    const batch = this.#queued.find((each) => each.peer === peer);
+    if (batch === undefined) this.#queued.push({ peer, messages: [message] });
+    else batch.messages.push(message);
   }
 
   /** Sends the queued messages. */
   flush(): void {
-    if (this.#queued.size === 0) return;
-    const batches = [...this.#queued];
-    this.#queued.clear();
-    for (const [peer, messages] of batches) this.#links.get(peer)?.send(messages);
+    if (this.#queued.length === 0) return;
+    const batches = this.#queued;
+    this.#queued = [];
+    for (const { peer, messages } of batches) this.#links.get(peer)?.send(messages);
   }
 
   close(): void {

@@ -1,4 +1,4 @@
-import type { PeerMessage } from "@quorate/proto";
+import type { PeerMessage, Written } from "@quorate/proto";
 import type { CallListener, OutgoingCall } from "./outgoing-call.js";
 import { SendQueue } from "./send-queue.js";
 
@@ -42,7 +42,7 @@ export class SideStream {
    * Returns whether all messages were queued. Until the peer accepts the stream, queues nothing and returns
    * undefined.
    */
-  send(messages: readonly PeerMessage[]): boolean | undefined {
+  send(messages: readonly Written<PeerMessage>[]): boolean | undefined {
     return this.#queue?.send(messages);
   }
 

@@ -1,10 +1,10 @@
-import type { PeerMessage } from "@quorate/proto";
+import type { PeerMessage, Written } from "@quorate/proto";
 import { isUrgent } from "./send-queue.js";
 
 /** One iteration's messages for a peer, grouped by stream. */
 export interface Sorted {
-  readonly urgent: readonly PeerMessage[];
-  readonly others: readonly PeerMessage[];
+  readonly urgent: readonly Written<PeerMessage>[];
+  readonly others: readonly Written<PeerMessage>[];
 }
 
 /**
@@ -27,10 +27,10 @@ export class UrgentMessages {
     this.#stayMs = heartbeatMs / 2;
   }
 
-  sort(messages: readonly PeerMessage[], nowMs: number): Sorted {
+  sort(messages: readonly Written<PeerMessage>[], nowMs: number): Sorted {
     const mayStay = nowMs - this.#urgentHeartbeatMs < this.#stayMs && messages.some(isOfEntries);
-    const urgent: PeerMessage[] = [];
-    const others: PeerMessage[] = [];
+    const urgent: Written<PeerMessage>[] = [];
+    const others: Written<PeerMessage>[] = [];
     for (const message of messages) {
       (isUrgent(message) && !(mayStay && isOfHeartbeat(message)) ? urgent : others).push(message);
     }
@@ -39,10 +39,10 @@ export class UrgentMessages {
   }
 }
 
-function isOfHeartbeat({ message }: PeerMessage): boolean {
+function isOfHeartbeat({ message }: Written<PeerMessage>): boolean {
   return message.case === "heartbeat" || message.case === "heartbeatResult";
 }
 
-function isOfEntries({ message }: PeerMessage): boolean {
+function isOfEntries({ message }: Written<PeerMessage>): boolean {
   return message.case === "appendEntries" || message.case === "appendEntriesResult";
 }

@@ -1,4 +1,4 @@
-import type { EntryTraces, PeerMessage } from "@quorate/proto";
+import type { EntryTraces, PeerMessage, Written } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import type { LogEntry } from "../../raft/index.js";
 import type { Span, Tracer } from "./tracer.js";
@@ -36,7 +36,7 @@ export class TracedEntries {
   }
 
   /** Attaches the entries' trace contexts to an outgoing message for a follower. */
-  addTo({ message }: PeerMessage): void {
+  addTo({ message }: Written<PeerMessage>): void {
     if (message.case !== "appendEntries" || this.#entries.size === 0) return;
     for (const entry of message.value.entries) {
       const traced = this.#entries.get(Number(entry.index));
