@@ -36,6 +36,17 @@ it("drops a delayed commit notice when entries follow, and never delays entries"
   expect(sent).toEqual([]);
 });
 
+it("gives a notice its own full delay after an earlier one was superseded", () => {
+  notices.holds(2, append(6), 0);
+  notices.holds(2, append(6, [entry]), 0);
+  vi.advanceTimersByTime(2);
+  notices.holds(2, append(7), 2);
+  vi.advanceTimersByTime(bounds.commitNoticeHeldMs - 1);
+  expect(sent).toEqual([]);
+  vi.advanceTimersByTime(1);
+  expect([sent, vi.getTimerCount()]).toEqual([[[2, append(7)]], 0]);
+});
+
 it("does not delay commit notices to a follower that has watches or has not reported whether it does", () => {
   notices.recordHeartbeat(2, false);
   expect([2, 3].map((to) => notices.holds(to, append(7), 0))).toEqual([false, false]);

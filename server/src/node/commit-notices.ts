@@ -4,9 +4,10 @@ import type { Message } from "../raft/index.js";
 /** Milliseconds for which a follower counts as waiting for commits after it forwards a request. */
 const WAITING_MS = 1_000;
 
-/** A delayed commit notice and the timer that will send it. */
+/** A follower's delayed commit notice and the timer that will send it. */
 interface Held {
-  readonly notice: Message;
+  /** Undefined once it is superseded. The timer stays until it fires, for the next notice to reuse. */
+  notice: Message | undefined;
   readonly timer: NodeJS.Timeout;
 }
 
@@ -34,13 +35,18 @@ export class CommitNotices {
   /** Called for each message that Raft sends. Returns true if the message is delayed. */
   holds(to: number, message: Message, nowMs: number): boolean {
     if (message.kind !== "appendEntries") return false;
-    const isWaiting = nowMs - (this.#forwardedMs.get(to) ?? Number.NEGATIVE_INFINITY) < WAITING_MS;
-    if (message.entries.length > 0 || isWaiting || !this.#unwatched.has(to)) {
-      this.#take(to);
+    const held = this.#held.get(to);
+    if (message.entries.length > 0 || this.#isWaiting(to, nowMs)) {
+      if (held !== undefined) held.notice = undefined;
       return false;
     }
-    const timer = this.#held.get(to)?.timer ?? setTimeout(() => this.#release(to), bounds.commitNoticeHeldMs);
-    this.#held.set(to, { notice: message, timer });
+    if (held === undefined) {
+      const timer = setTimeout(() => this.#release(to), bounds.commitNoticeHeldMs);
+      this.#held.set(to, { notice: message, timer });
+    } else {
+      if (held.notice === undefined) held.timer.refresh();
+      held.notice = message;
+    }
     return true;
   }
 
@@ -62,15 +68,14 @@ export class CommitNotices {
   }
 
   #release(to: number): void {
-    const notice = this.#take(to);
-    if (notice !== undefined) this.#send(to, notice);
+    const held = this.#held.get(to);
+    this.#held.delete(to);
+    clearTimeout(held?.timer);
+    if (held?.notice !== undefined) this.#send(to, held.notice);
   }
 
-  #take(to: number): Message | undefined {
-    const held = this.#held.get(to);
-    if (held === undefined) return undefined;
-    this.#held.delete(to);
-    clearTimeout(held.timer);
-    return held.notice;
+  #isWaiting(follower: number, nowMs: number): boolean {
+    const forwardedMs = this.#forwardedMs.get(follower) ?? Number.NEGATIVE_INFINITY;
+    return nowMs - forwardedMs < WAITING_MS || !this.#unwatched.has(follower);
   }
 }

@@ -69,7 +69,13 @@ export const serviceMutations: readonly Mutation[] = [
     violates: ["ASSERT"],
     caughtBy: "unit tests",
     tests: ["server/src/node/commit-notices.test.ts"],
-    edits: [{ file: "server/src/node/commit-notices.ts", find: " || isWaiting || ", replace: " || " }],
+    edits: [
+      {
+        file: "server/src/node/commit-notices.ts",
+        find: "nowMs - forwardedMs < WAITING_MS || ",
+        replace: "",
+      },
+    ],
   },
   {
     name: "silent-frames-never-given-up",
