@@ -86,6 +86,7 @@ export class WireWriter {
 
   bytes(value: Uint8Array | string, tag: number): void {
     const { length } = value;
+    if (typeof value === "string" && length <= SHORT_TEXT && this.#ascii(value, tag)) return;
     this.#reserve(length);
     this.#at -= length;
     if (typeof value === "string") this.#bytes.write(value, this.#at, "latin1");

@@ -4,6 +4,7 @@ import {
   CommandBatchSchema,
   type Command as CommandMessage,
   codecOf,
+  type Written,
 } from "@quorate/proto";
 import type { Command, CommandBody } from "../state-machine/command.js";
 import { leaseIdOf } from "../state-machine/leases/lease-id.js";
@@ -35,11 +36,11 @@ export interface CommandBatchData {
 
 /** Encodes a batch for the log and for peers. */
 export function encodeBatch(batch: CommandBatchData): Uint8Array {
-  const message: CommandBatch = {
+  const message: Written<CommandBatch> = {
     $typeName: "quorate.v1.CommandBatch",
     format: batch.commands.reduce((format, command) => Math.max(format, formatOfCommand(command)), 1),
     origin: batch.origin,
-    batchId: BigInt(batch.batchId),
+    batchId: batch.batchId,
     commands: batch.commands.map(commandToMessage),
   };
   return wire.encode(message);
@@ -56,13 +57,13 @@ export function decodeBatch(bytes: Uint8Array, known = NEWEST_LEVEL): CommandBat
   return { origin, batchId: Number(batchId), commands: commands.map(commandFromMessage) };
 }
 
-function commandToMessage(command: Command): CommandMessage {
+function commandToMessage(command: Command): Written<CommandMessage> {
   return {
     $typeName: "quorate.v1.Command",
-    sessionId: BigInt(command.sessionId),
-    sequence: BigInt(command.sequence),
-    lowestPending: BigInt(command.lowestPending),
-    after: command.after === undefined ? undefined : BigInt(command.after),
+    sessionId: command.sessionId,
+    sequence: command.sequence,
+    lowestPending: command.lowestPending,
+    after: command.after,
     user: command.user ?? "",
     attributed: command.attributed === true,
     byOperator: command.byOperator === true,
@@ -85,7 +86,7 @@ function commandFromMessage(message: CommandMessage): Command {
   };
 }
 
-function bodyToCase(body: CommandBody): CommandMessage["command"] {
+function bodyToCase(body: CommandBody): Written<CommandMessage["command"]> {
   switch (body.kind) {
     case "put":
       return { case: "put", value: putToMessage(body) };

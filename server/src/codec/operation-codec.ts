@@ -1,19 +1,16 @@
-import type { DeleteRangeCommand, FenceCommand, PutCommand, RangeCommand } from "@quorate/proto";
+import type { DeleteRangeCommand, FenceCommand, PutCommand, RangeCommand, Written } from "@quorate/proto";
 import type { DeleteRange, Fence, Put, Range } from "../state-machine/command.js";
 import type { Key } from "../state-machine/keys/key.js";
-import { leaseIdOf } from "../state-machine/leases/lease-id.js";
-import { keyFromBytes, keyToBytes, valueFromBytes, valueToBytes } from "./bytes.js";
-
-const oneKey = new Uint8Array(0);
-const noEnd = Uint8Array.of(0);
+import { leaseIdField, leaseIdOf } from "../state-machine/leases/lease-id.js";
+import { keyFromBytes, valueFromBytes } from "./bytes.js";
 
 /**
  * Encodes a range end: empty for a single key, and a zero byte for an unbounded range.
  * @throws RangeError if the end is "\0". No key sorts before it, and it would be decoded as unbounded.
  */
-export function endToBytes(end: Key | undefined): Uint8Array {
+export function endToWire(end: Key | undefined): string {
   if (end === "\0") throw new RangeError("a range cannot end at a single zero byte");
-  return end === undefined ? oneKey : end === "" ? noEnd : keyToBytes(end);
+  return end === "" ? "\0" : (end ?? "");
 }
 
 /** Decodes a range end. */
@@ -22,11 +19,11 @@ export function endFromBytes(bytes: Uint8Array): Key | undefined {
   return bytes.length === 1 && bytes[0] === 0 ? "" : keyFromBytes(bytes);
 }
 
-export function fenceToMessage({ key, token, owner }: Fence): FenceCommand {
+export function fenceToMessage({ key, token, owner }: Fence): Written<FenceCommand> {
   return {
     $typeName: "quorate.v1.FenceCommand",
-    key: keyToBytes(key),
-    token: BigInt(token),
+    key,
+    token,
     queued: owner !== "firstBelow",
     shared: owner === "anyQueued",
     countsEtcd: owner === "firstContender",
@@ -39,12 +36,12 @@ export function fenceFromMessage({ key, token, queued, shared, countsEtcd }: Fen
   return { key: keyFromBytes(key), token: Number(token), owner };
 }
 
-export function putToMessage(put: Put): PutCommand {
+export function putToMessage(put: Put): Written<PutCommand> {
   return {
     $typeName: "quorate.v1.PutCommand",
-    key: keyToBytes(put.key),
-    value: valueToBytes(put.value),
-    leaseId: BigInt(put.lease),
+    key: put.key,
+    value: put.value,
+    leaseId: leaseIdField(put.lease),
     sequential: put.sequential,
     returnPrevious: put.returnPrevious,
     ignoreValue: put.ignoreValue,
@@ -67,11 +64,11 @@ export function putFromMessage(message: PutCommand): Put {
   };
 }
 
-export function deleteToMessage(command: DeleteRange): DeleteRangeCommand {
+export function deleteToMessage(command: DeleteRange): Written<DeleteRangeCommand> {
   return {
     $typeName: "quorate.v1.DeleteRangeCommand",
-    key: keyToBytes(command.key),
-    rangeEnd: endToBytes(command.end),
+    key: command.key,
+    rangeEnd: endToWire(command.end),
     returnPrevious: command.returnPrevious,
     subtree: command.subtree,
   };
@@ -87,13 +84,13 @@ export function deleteFromMessage(message: DeleteRangeCommand): DeleteRange {
   };
 }
 
-export function rangeToMessage(range: Range): RangeCommand {
+export function rangeToMessage(range: Range): Written<RangeCommand> {
   return {
     $typeName: "quorate.v1.RangeCommand",
-    key: keyToBytes(range.key),
-    rangeEnd: endToBytes(range.end),
-    limit: BigInt(range.limit),
-    revision: BigInt(range.revision),
+    key: range.key,
+    rangeEnd: endToWire(range.end),
+    limit: range.limit,
+    revision: range.revision,
     keysOnly: range.keysOnly,
     countOnly: range.countOnly,
     children: range.childrenOf !== undefined,

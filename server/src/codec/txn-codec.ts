@@ -1,13 +1,13 @@
-import type { CompareCommand, TxnCommand, TxnOperationCommand } from "@quorate/proto";
+import type { CompareCommand, TxnCommand, TxnOperationCommand, Written } from "@quorate/proto";
 import type { Compare, Relation, Txn, TxnOperation } from "../state-machine/command.js";
 import { leaseIdOf } from "../state-machine/leases/lease-id.js";
-import { keyFromBytes, keyToBytes } from "./bytes.js";
+import { keyFromBytes } from "./bytes.js";
 import { UnknownFormat } from "./command-format.js";
 import {
   deleteFromMessage,
   deleteToMessage,
   endFromBytes,
-  endToBytes,
+  endToWire,
   putFromMessage,
   putToMessage,
   rangeFromMessage,
@@ -17,7 +17,7 @@ import {
 /** Maps relations to their quorate.v1.Relation enum values. */
 const relationNumbers: Record<Relation, number> = { equal: 1, notEqual: 2, less: 3, greater: 4 };
 
-export function txnToMessage(txn: Txn): TxnCommand {
+export function txnToMessage(txn: Txn): Written<TxnCommand> {
   return {
     $typeName: "quorate.v1.TxnCommand",
     compares: txn.compares.map(compareToMessage),
@@ -41,11 +41,11 @@ export function txnFromMessage(message: TxnCommand): Txn {
   };
 }
 
-function operationToMessage(operation: TxnOperation): TxnOperationCommand {
+function operationToMessage(operation: TxnOperation): Written<TxnOperationCommand> {
   return { $typeName: "quorate.v1.TxnOperationCommand", operation: operationToCase(operation) };
 }
 
-function operationToCase(operation: TxnOperation): TxnOperationCommand["operation"] {
+function operationToCase(operation: TxnOperation): Written<TxnOperationCommand["operation"]> {
   switch (operation.kind) {
     case "range":
       return { case: "range", value: rangeToMessage(operation) };
@@ -73,18 +73,18 @@ function operationFromMessage({ operation }: TxnOperationCommand): TxnOperation 
   }
 }
 
-function compareToMessage(compare: Compare): CompareCommand {
+function compareToMessage(compare: Compare): Written<CompareCommand> {
   return {
     $typeName: "quorate.v1.CompareCommand",
-    key: keyToBytes(compare.key),
-    rangeEnd: endToBytes(compare.end),
+    key: compare.key,
+    rangeEnd: endToWire(compare.end),
     subtree: compare.subtree,
     relation: relationNumbers[compare.relation],
     target: targetToCase(compare.target),
   };
 }
 
-function targetToCase(target: Compare["target"]): CompareCommand["target"] {
+function targetToCase(target: Compare["target"]): Written<CompareCommand["target"]> {
   switch (target.kind) {
     case "value":
       return { case: "value", value: target.value };
@@ -93,7 +93,7 @@ function targetToCase(target: Compare["target"]): CompareCommand["target"] {
     case "version":
     case "createRevision":
     case "modRevision":
-      return { case: target.kind, value: BigInt(target.number) };
+      return { case: target.kind, value: target.number };
   }
 }
 
