@@ -143,7 +143,16 @@ export const LIMITS_TAG = 8;
 export const USAGE_TAG = 9;
 export const HISTORY_ID_TAG = 10;
 
+const BYTE_DIGITS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+
 /** Formats the two 32-bit halves of a hash as 16 hexadecimal digits. */
 export function hexOf(a: number, b: number): string {
-  return (a >>> 0).toString(16).padStart(8, "0") + (b >>> 0).toString(16).padStart(8, "0");
+  return hexOfLane(a) + hexOfLane(b);
+}
+
+/** This runs for every log entry, and `toString(16)` formats large integers by floating-point division. */
+function hexOfLane(lane: number): string {
+  let digits = "";
+  for (let shift = 24; shift >= 0; shift -= 8) digits += BYTE_DIGITS[(lane >>> shift) & 0xff];
+  return digits;
 }

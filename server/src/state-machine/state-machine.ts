@@ -282,7 +282,7 @@ export class StateMachine {
   ): Application<Applied> {
     invariant(
       this.isApplied && index === this.#appliedIndex + 1,
-      `entry ${index} follows entry ${this.#appliedIndex}`,
+      () => `entry ${index} follows entry ${this.#appliedIndex}`,
     );
     this.#applier.beginEntry(index, term, isAwaited);
     this.#underWay = new Application(this.#applying(index, term, commands, configuration));

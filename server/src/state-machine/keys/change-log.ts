@@ -53,9 +53,9 @@ export class ChangeLog {
   push(change: Change): void {
     const last = this.#changes[this.#changes.length - 1];
     if (last !== undefined && this.length > 0) {
-      invariant(change.seq === last.seq + 1, `change ${change.seq} follows ${last.seq}`);
+      invariant(change.seq === last.seq + 1, () => `change ${change.seq} follows ${last.seq}`);
       const isInOrder = change.revision >= last.revision || last.revision < this.#firstRevision;
-      invariant(isInOrder, `revision ${change.revision} follows ${last.revision}`);
+      invariant(isInOrder, () => `revision ${change.revision} follows ${last.revision}`);
     }
     this.#changes.push(change);
     const bytes = bytesOf(change);
@@ -114,7 +114,7 @@ export class ChangeLog {
   from(revision: number, limit: number, seq = 0): Change[] {
     invariant(
       revision >= this.#firstRevision,
-      `revision ${revision} is before the window at ${this.#firstRevision}`,
+      () => `revision ${revision} is before the window at ${this.#firstRevision}`,
     );
     let low = this.#head;
     let high = this.#changes.length;

@@ -5,6 +5,8 @@ import { type Key, sequentialKey } from "./key.js";
 import { OrderedKeys } from "./ordered-keys.js";
 
 const markers = keyOfCluster("queued/");
+/** Matches a key whose last segment can be a lease ID. Testing it costs far less than formatting an ID. */
+const LEASE_NAME = /\/-?[1-9a-f][0-9a-f]{0,15}$/;
 
 /**
  * An index of etcd clients' entries in lock and election queues. A key `<lock>/<lease id in hex>` joins the
@@ -54,13 +56,12 @@ export class EtcdContenders {
 
 /** Whether the last segment of a key is the id of its lease, as etcd clients write it. */
 export function isNamedAfterLease({ key, lease }: Pick<Entry, "key" | "lease">): boolean {
-  return lease !== 0 && key.endsWith(`/${leaseIdHex(lease)}`);
+  return lease !== 0 && LEASE_NAME.test(key) && key.endsWith(`/${leaseIdHex(lease)}`);
 }
 
 /** Returns the key of an entry's marker, or undefined if the entry's name cannot be a lease ID. */
 export function markerOf(entry: Pick<Entry, "key" | "createRevision">): Key | undefined {
-  const name = entry.key.slice(entry.key.lastIndexOf("/"));
-  return /^\/-?[1-9a-f][0-9a-f]{0,15}$/.test(name) ? markers + positionOf(entry) : undefined;
+  return LEASE_NAME.test(entry.key) ? markers + positionOf(entry) : undefined;
 }
 
 /**

@@ -21,7 +21,7 @@ export class KeyRecords {
   /** Returns the record with the given ID. */
   at(id: number): KeyRecord {
     const block = this.#blocks[Math.floor(id / BLOCK_RECORDS)];
-    invariant(block !== undefined, `there is no record ${id}`);
+    invariant(block !== undefined, () => `there is no record ${id}`);
     return new KeyRecord(block, id);
   }
 

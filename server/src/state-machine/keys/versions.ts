@@ -38,7 +38,7 @@ export class Versions implements ValueSource {
   }
 
   #counted(seq: number, stored: ImageChange | undefined): ImageChange {
-    invariant(stored !== undefined, `change ${seq} is missing from the history`);
+    invariant(stored !== undefined, () => `change ${seq} is missing from the history`);
     this.storageReads += 1;
     this.#budget?.spend(STORAGE_READ_UNITS + ((stored.entry?.value.length ?? 0) >>> 12));
     return stored;

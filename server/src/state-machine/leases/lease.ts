@@ -171,7 +171,7 @@ export class LeaseTable {
     for (const key of this.#ids.from(`${idKey(id)}\0`)) {
       if (found.length === max) break;
       const lease = this.#leases.get(leaseIdOf(BigInt.asIntN(64, BigInt(key))));
-      invariant(lease !== undefined, `lease ${key} is missing`);
+      invariant(lease !== undefined, () => `lease ${key} is missing`);
       found.push(lease);
     }
     return found;
@@ -294,7 +294,7 @@ export class LeaseTable {
   /** Attaches a key to an existing lease. */
   attach(key: Key, id: LeaseId): void {
     const lease = this.#leases.get(id);
-    invariant(lease !== undefined, `lease ${id} of a key does not exist`);
+    invariant(lease !== undefined, () => `lease ${id} of a key does not exist`);
     lease.attached ??= new OrderedKeys();
     lease.attached.add(key);
   }
