@@ -49,7 +49,7 @@ export function extentOf(bodyBytes: number): number {
 
 /** Writes a header to the first bytes of `group`. */
 export function writeHeader(group: Buffer, header: GroupHeader): void {
-  MAGIC.copy(group, 0);
+  group.set(MAGIC);
   group.write(header.salt, SALT_AT, "hex");
   group.writeDoubleLE(header.sequence, SEQUENCE_AT);
   group.writeUInt32LE(header.bodyBytes, BODY_BYTES_AT);

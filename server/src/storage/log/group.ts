@@ -9,7 +9,7 @@ import {
   writeHeader,
 } from "./group-header.js";
 import { ENTRY_HEADER_BYTES, encodeMeta, type MetaRecord, writeEntry } from "./log-record.js";
-import { applyMask, isZeroSector, maskBody, maskFor } from "./mask.js";
+import { applyMask, isZeroSector, maskFor } from "./mask.js";
 
 /**
  * Initial size of the buffer in which groups are built, and the largest size that is retained between groups.
@@ -57,8 +57,9 @@ export class GroupWriter {
   finish(salt: string, sequence: number): { readonly bytes: Buffer; readonly mask: number } {
     const bytes = this.#buffer.subarray(0, this.extent).fill(0, this.#end);
     const mask = maskFor(bytes);
-    maskBody(mask, bytes);
-    const bodyChecksum = crc32(bytes.subarray(HEADER_BYTES));
+    const body = bytes.subarray(HEADER_BYTES);
+    applyMask(mask, body, HEADER_BYTES);
+    const bodyChecksum = crc32(body);
     writeHeader(bytes, { salt, sequence, bodyBytes: this.#end - HEADER_BYTES, mask, bodyChecksum });
     return { bytes, mask };
   }

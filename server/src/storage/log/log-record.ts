@@ -1,6 +1,5 @@
 import { crc32 } from "node:zlib";
 import type { HardState, LogEntry, LogPosition } from "../../raft/index.js";
-import { extended } from "../checksum.js";
 import { CorruptData } from "../errors.js";
 
 /**
@@ -68,13 +67,13 @@ export function writeEntry(target: Buffer, at: number, entry: LogEntry): void {
   target.writeDoubleLE(entry.index, at + 10);
   target.writeDoubleLE(entry.term, at + 18);
   target.set(entry.data, at + ENTRY_HEADER_BYTES);
-  target.writeUInt32LE(entryChecksum(target.subarray(at, at + ENTRY_HEADER_BYTES), entry.data), at + 6);
+  target.writeUInt32LE(entryChecksum(target, at, entry.data.length), at + 6);
 }
 
-/** Computes an entry's checksum, which covers everything except the checksum field. */
-function entryChecksum(header: Buffer, data: Uint8Array): number {
-  const length = crc32(header.subarray(0, 6));
-  return extended(crc32(header.subarray(10), length), data);
+/** Computes the checksum of the entry at `at`, which covers everything except the checksum field. */
+function entryChecksum(bytes: Buffer, at: number, dataBytes: number): number {
+  const before = crc32(bytes.subarray(at, at + 6));
+  return crc32(bytes.subarray(at + 10, at + ENTRY_HEADER_BYTES + dataBytes), before);
 }
 
 /**
@@ -85,7 +84,7 @@ export function readEntry(bytes: Buffer, at: number): LogEntry {
   const dataAt = at + ENTRY_HEADER_BYTES;
   if (bytes[at] !== TYPES.entry || dataAt > bytes.length) throw new CorruptData("is not a log entry");
   const data = bytes.subarray(dataAt, dataAt + bytes.readUInt32LE(at + 2));
-  if (entryChecksum(bytes.subarray(at, dataAt), data) !== bytes.readUInt32LE(at + 6)) {
+  if (entryChecksum(bytes, at, data.length) !== bytes.readUInt32LE(at + 6)) {
     throw new CorruptData("does not match its checksum");
   }
   const kind = entryKinds[bytes[at + 1] ?? 0];

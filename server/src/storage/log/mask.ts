@@ -1,4 +1,4 @@
-import { HEADER_BYTES, SECTOR_BYTES } from "./group-header.js";
+import { SECTOR_BYTES } from "./group-header.js";
 
 // A sector that is all zero means that a write did not reach it. So no written sector may be all zero, though
 // values of zeros are common. Where a group would have such a sector, all that follows its header is XORed
@@ -57,9 +57,4 @@ export function applyMask(mask: number, bytes: Uint8Array, offset: number): void
   for (let at = 0; at < bytes.length; at += 1) {
     bytes[at] = (bytes[at] ?? 0) ^ ((mask >>> (8 * ((offset + at) & 3))) & 0xff);
   }
-}
-
-/** Masks all that follows the header of a group. */
-export function maskBody(mask: number, group: Buffer): void {
-  applyMask(mask, group.subarray(HEADER_BYTES), HEADER_BYTES);
 }
