@@ -275,7 +275,8 @@ export class Node {
     this.onStateChange();
     this.#raft.applied(index);
     const { revision, hash } = machine;
-    events.applied({ index, revision, hash, batch, isConfiguration, ...result });
+    const { results, leasesGranted, leasesEnded } = result;
+    events.applied({ index, revision, hash, batch, isConfiguration, results, leasesGranted, leasesEnded });
     if (!applyBarrier.isOpen) yield* applyBarrier.ending();
   }
 

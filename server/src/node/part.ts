@@ -10,7 +10,9 @@ export interface StatePosition {
 }
 
 /** A log entry that a node has applied, and its effects. */
-export interface AppliedEntry extends StatePosition, Applied {
+export interface AppliedEntry
+  extends StatePosition,
+    Pick<Applied, "results" | "leasesGranted" | "leasesEnded"> {
   /** The batch of commands that it held; undefined for an entry without commands. */
   readonly batch: { readonly origin: bigint; readonly batchId: number } | undefined;
   /** Whether it changed the members of the cluster. */

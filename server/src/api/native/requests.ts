@@ -46,7 +46,8 @@ export function toPut(request: PutRequest): Put {
 }
 
 export function toDelete(request: DeleteRequest): DeleteRange {
-  return { kind: "delete", ...toCovered(request), returnPrevious: request.returnPrevious };
+  const { key, end, subtree } = toCovered(request);
+  return { kind: "delete", key, end, subtree, returnPrevious: request.returnPrevious };
 }
 
 /** The range covered by a delete or compare: the path's key and, with `recursive`, its subtree. */
@@ -135,7 +136,8 @@ function toCompare(request: CompareRequest): Compare {
   const relation = RELATIONS[request.relation];
   if (relation === undefined)
     throw new RequestError("INVALID_ARGUMENT", `unknown relation ${request.relation}`);
-  return { ...toCovered(request), relation, target: toTarget(request) };
+  const { key, end, subtree } = toCovered(request);
+  return { key, end, subtree, relation, target: toTarget(request) };
 }
 
 function toTarget({ target }: CompareRequest): Compare["target"] {
