@@ -63,6 +63,8 @@ const server = {
   /** Entry points built without code splitting, because their chunks would overwrite those of `main`. */
   unsplit: ["config-check-worker", "state-worker"],
   plugins: [asciiOnly],
+  // Node.js defines these globals as getters, and a single put uses them dozens of times.
+  inject: { performance: ["node:perf_hooks", "performance"], Buffer: ["node:buffer", "Buffer"] },
   // Not minified, so that stack traces show the real names. Comments are stripped to speed up startup.
   output: { format: "esm", comments: false },
 };
