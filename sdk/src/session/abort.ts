@@ -13,13 +13,15 @@ export function cancelOnAbort(
     cancel(new Cancelled(`${callName(operation.request.case)}: aborted`, { cause: signal.reason })),
   );
   // Unsubscribe when the operation ends, so that listeners do not accumulate on a long-lived signal.
-  const { succeed, fail } = operation;
-  operation.succeed = (response) => {
-    forget();
-    succeed(response);
-  };
-  operation.fail = (error) => {
-    forget();
-    fail(error);
+  // Do not assign function literals: V8 allocates those in the old generation, where they keep the whole call
+  // alive until a full collection.
+  operation.succeed = precededBy(forget, operation.succeed);
+  operation.fail = precededBy(forget, operation.fail);
+}
+
+function precededBy<Result>(first: () => void, callback: (result: Result) => void): (result: Result) => void {
+  return (result) => {
+    first();
+    callback(result);
   };
 }

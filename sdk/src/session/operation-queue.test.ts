@@ -1,10 +1,12 @@
 import { ErrorCode, type OperationResult, type Error as WireError } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { wireError } from "../../test-support/fake-store.js";
+import { promotedShare } from "../../test-support/promoted-share.js";
 import { bounds } from "../bounds.js";
 import type { OperationRequest } from "../calls/operation.js";
 import { Cancelled, NoQuorum, type QuorateError } from "../errors/quorate-error.js";
 import { deleteRequest, getRequest, putRequest } from "../kv/request.js";
+import { cancelOnAbort } from "./abort.js";
 import { OperationQueue } from "./operation-queue.js";
 import type { PendingOperation } from "./pending-operation.js";
 
@@ -430,4 +432,19 @@ describe("write order", () => {
     harness.queue.expire(1_000, undefined);
     expect(harness.errors.at(-1)?.code).toBe("OVERLOADED");
   });
+});
+
+it.each([
+  ["without a signal", undefined],
+  ["with a signal", new AbortController().signal],
+])("keeps finished operations %s out of the old generation", (_, signal) => {
+  const harness = new Harness();
+  const stream = {};
+  const share = promotedShare((path) => {
+    const operation = harness.add({ case: "get", value: getRequest(path, {}) });
+    if (signal !== undefined) cancelOnAbort(operation, signal, () => undefined);
+    harness.take(stream);
+    return () => harness.succeed(stream, operation);
+  });
+  expect(share).toBeLessThan(0.25);
 });

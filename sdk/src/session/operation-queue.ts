@@ -14,6 +14,7 @@ import {
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import { abandonedError, deadlineError, finalError } from "./operation-errors.js";
 import type { PendingOperation, StreamId } from "./pending-operation.js";
+import { SequenceMap } from "./sequence-map.js";
 import { orphanSuccessor, predecessorOf, WritePipeline } from "./write-pipeline.js";
 
 /** The minimum time before its deadline at which a mutation is still retried, in milliseconds. */
@@ -72,7 +73,7 @@ export interface ReplySummary {
 export class OperationQueue {
   readonly #options: OperationQueueOptions;
   /** The pending operations by sequence, in ascending order. */
-  readonly #pending = new Map<number, PendingOperation>();
+  readonly #pending = new SequenceMap<PendingOperation>();
   /**
    * Sequences of mutations that may have been applied: they were abandoned, or their responses were
    * unreadable.
@@ -192,7 +193,7 @@ export class OperationQueue {
   }
 
   #enqueue(operation: PendingOperation): void {
-    this.#pending.set(operation.sequence, operation);
+    this.#pending.add(operation.sequence, operation);
     if (isMutation(operation.request)) this.#lastMutation = operation.sequence;
     if (operation.isPipelined) this.#writes.add(operation);
     else this.#ready.push(operation);
