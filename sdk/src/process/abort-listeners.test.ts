@@ -1,5 +1,6 @@
 import { getEventListeners } from "node:events";
 import { expect, it } from "vitest";
+import { promotedShare } from "../../test-support/promoted-share.js";
 import { onAbort } from "./abort-listeners.js";
 
 it("notifies all subscribers through one abort listener, which is removed with the last subscriber", () => {
@@ -32,4 +33,10 @@ it("skips an abort listener that an earlier listener unsubscribed", () => {
   const forget = onAbort(controller.signal, () => told.push("second"));
   controller.abort();
   expect(told).toEqual(["first"]);
+});
+
+it("keeps the removed listeners of a long-lived signal out of the old generation", () => {
+  const { signal } = new AbortController();
+  onAbort(signal, () => undefined);
+  expect(promotedShare((payload) => onAbort(signal, () => payload))).toBeLessThan(0.25);
 });

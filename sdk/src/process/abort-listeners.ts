@@ -1,5 +1,13 @@
-/** The listeners of each signal. */
-const listeners = new WeakMap<AbortSignal, Set<() => void>>();
+import { Listeners } from "./listeners.js";
+
+/** The listeners of one signal. */
+interface Callbacks {
+  readonly waiting: Listeners;
+  /** Removes the native listener that calls them. */
+  readonly stop: () => void;
+}
+
+const listeners = new WeakMap<AbortSignal, Callbacks>();
 
 /**
  * Registers an abort listener and returns a function that removes it. The listener is not called if the
@@ -9,17 +17,15 @@ const listeners = new WeakMap<AbortSignal, Set<() => void>>();
  * and adding one gets slower as their number grows.
  */
 export function onAbort(signal: AbortSignal, listener: () => void): () => void {
-  const own = () => listener();
   let callbacks = listeners.get(signal);
   if (callbacks === undefined) {
     callbacks = listen(signal);
     listeners.set(signal, callbacks);
   }
-  callbacks.add(own);
-  const waiting = callbacks;
+  const remove = callbacks.waiting.add(listener);
   return () => {
-    if (!waiting.delete(own) || waiting.size > 0) return;
-    if (listeners.get(signal) === waiting) stop(signal);
+    remove();
+    if (callbacks.waiting.isEmpty && listeners.get(signal) === callbacks) callbacks.stop();
   };
 }
 
@@ -46,22 +52,16 @@ export function abortWith(stop: AbortController, causes: readonly AbortSignal[])
   };
 }
 
-/** Maps each signal to the function that removes its native listener. */
-const stops = new WeakMap<AbortSignal, () => void>();
-
-function listen(signal: AbortSignal): Set<() => void> {
-  const callbacks = new Set<() => void>();
-  const notify = (): void => {
-    stop(signal);
-    for (const listener of [...callbacks]) if (callbacks.delete(listener)) listener();
+function listen(signal: AbortSignal): Callbacks {
+  const waiting = new Listeners();
+  const stop = (): void => {
+    signal.removeEventListener("abort", notify);
+    listeners.delete(signal);
   };
-  stops.set(signal, () => signal.removeEventListener("abort", notify));
-  signal.addEventListener("abort", notify, { once: true });
-  return callbacks;
-}
-
-function stop(signal: AbortSignal): void {
-  stops.get(signal)?.();
-  stops.delete(signal);
-  listeners.delete(signal);
+  const notify = (): void => {
+    stop();
+    waiting.notify();
+  };
+  signal.addEventListener("abort", notify);
+  return { waiting, stop };
 }

@@ -22,6 +22,7 @@ import { LeaseThread } from "../lease/thread/lease-thread.js";
 import type { ClientOptions, ConnectionState } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
 import { lazyAbortController } from "../process/lazy-abort-controller.js";
+import { Listeners } from "../process/listeners.js";
 import { throwIfAborted } from "../process/timeout.js";
 import type { OperationQueue } from "./operation-queue.js";
 import { OperationSender } from "./operation-sender.js";
@@ -59,7 +60,7 @@ export class Session implements OperationRunner, Renewer {
   readonly #queue: OperationQueue;
   readonly #connection: SessionConnection;
   readonly #renewals: KeepAlives;
-  readonly #lapseListeners = new Set<(reason: QuorateError) => void>();
+  readonly #lapseListeners = new Listeners<QuorateError>();
   /** Callbacks to run once the session is no longer in doubt: renewed, expired or closing. */
   readonly #doubtWaiters = new Set<() => void>();
   /** Checks the clock on access, so that a paused process sees the loss before its timers fire. */
@@ -202,8 +203,7 @@ export class Session implements OperationRunner, Renewer {
    * function that unsubscribes it.
    */
   onLapse(listener: (reason: QuorateError) => void): () => void {
-    this.#lapseListeners.add(listener);
-    return () => this.#lapseListeners.delete(listener);
+    return this.#lapseListeners.add(listener);
   }
 
   run<T>(
@@ -391,7 +391,7 @@ export class Session implements OperationRunner, Renewer {
     const { settled, lastError, expired } = this.#queue.receive(
       stream,
       reply.results,
-      performance.now(),
+      stream.receivedAtMs,
       reply.queuedMs,
     );
     if (expired !== undefined) this.#expire(expired);
@@ -449,7 +449,7 @@ export class Session implements OperationRunner, Renewer {
       this.#endReason ??
       new SessionExpired(`session ${this.sessionId} may have expired: no keepalive succeeded within its TTL`);
     this.#lost.abort(reason);
-    for (const listener of [...this.#lapseListeners]) listener(reason);
+    this.#lapseListeners.notify(reason);
     this.#states.suspended();
   }
 

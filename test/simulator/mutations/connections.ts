@@ -93,8 +93,8 @@ export const connectionMutations: readonly Mutation[] = [
   }),
   outage("lapsed-session-is-connected", "`state` stays connected through a loss of quorum", "CLIENT", {
     file: "sdk/src/session/session.ts",
-    find: "listener(reason);\n    this.#states.suspended();",
-    replace: "listener(reason);",
+    find: "notify(reason);\n    this.#states.suspended();",
+    replace: "notify(reason);",
   }),
   {
     name: "losing-dial-continues",
