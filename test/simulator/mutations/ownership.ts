@@ -72,7 +72,7 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: queueWait,
-        find: "  own.onGone = (reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason));\n",
+        find: "  own.onGone((reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason)));\n",
         replace: "",
       },
     ],

@@ -258,7 +258,7 @@ export const stateMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/ownership/contender.ts",
-        find: "    own.onGone = (reason) => this.#end(reason);\n",
+        find: "    own.onGone((reason) => this.#end(reason));\n",
         replace: "",
       },
     ],

@@ -60,7 +60,7 @@ export class Contender implements Ownership {
     if (client.lapsed) {
       this.#end(new SessionExpired(`${key}: the session may have expired while the ownership was acquired`));
     }
-    own.onGone = (reason) => this.#end(reason);
+    own.onGone((reason) => this.#end(reason));
   }
 
   /**
@@ -73,7 +73,7 @@ export class Contender implements Ownership {
     key: string,
     value: string | Uint8Array,
     options: AcquireOptions & WaitListener & HoldLimit,
-    turn: Turn = exclusiveTurn,
+    turn: Omit<Turn, "onWait"> = exclusiveTurn,
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
     const account = new WaitAccount();
@@ -81,7 +81,7 @@ export class Contender implements Ownership {
     // A caller that listens for the entry also has the timeout, and explains it.
     const onQueued = turn.onQueued ?? account.request(lock, [key, ...turn.others]);
     const contend = async (stop: AbortController): Promise<Contender> => {
-      const admitted = await waitInQueue(client, key, value, stop, { ...turn, onWait, onQueued });
+      const admitted = await waitInQueue(client, key, value, stop, { onWait, onQueued, ...turn });
       return new Contender(client, admitted, turn.shared, options.holdMaxMs);
     };
     return whileWaiting(client, lock, options, contend, account);

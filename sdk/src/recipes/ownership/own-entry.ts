@@ -60,9 +60,9 @@ export class OwnEntry {
 
   /**
    * Sets the listener to call when the entry is deleted or can no longer be watched. If that has already
-   * happened, it is called immediately.
+   * happened, it is called immediately. It is not a setter, for the reason given in `cancelOnAbort`.
    */
-  set onGone(listener: (reason: QuorateError) => void) {
+  onGone(listener: (reason: QuorateError) => void): void {
     this.#onGone = listener;
     if (this.#gone !== undefined) listener(this.#gone);
   }

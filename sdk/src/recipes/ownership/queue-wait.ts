@@ -30,7 +30,7 @@ export async function waitInQueue(
   turn.onQueued?.(entry);
   if (!turn.shared && turn.lock === undefined) warnOfMixedKinds(client, entered);
   const own = new OwnEntry(client, entry, awaitsNotification(entered, turn));
-  own.onGone = (reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason));
+  own.onGone((reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason)));
   try {
     await wait(client, entered, stop.signal, turn, own.turn);
     stop.signal.throwIfAborted();
