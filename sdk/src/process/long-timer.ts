@@ -6,11 +6,14 @@ export interface LongTimer {
   cancel(): void;
 }
 
+const never: LongTimer = { cancel: () => undefined };
+
 /**
  * Like setTimeout, but supports any delay, and never fires for Infinity. Keeps the process alive while
  * pending, unless `keepsAlive` is false.
  */
 export function after(delayMs: number, callback: () => void, keepsAlive = true): LongTimer {
+  if (delayMs === Number.POSITIVE_INFINITY) return never;
   const dueAtMs = performance.now() + delayMs;
   let timer: NodeJS.Timeout | undefined;
   const arm = (): void => {
@@ -18,6 +21,6 @@ export function after(delayMs: number, callback: () => void, keepsAlive = true):
     timer = setTimeout(leftMs > DELAY_MAX_MS ? arm : callback, Math.min(DELAY_MAX_MS, Math.max(0, leftMs)));
     if (!keepsAlive) timer.unref();
   };
-  if (delayMs !== Number.POSITIVE_INFINITY) arm();
+  arm();
   return { cancel: () => clearTimeout(timer) };
 }

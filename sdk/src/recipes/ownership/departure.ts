@@ -1,6 +1,5 @@
 import { duration } from "../../errors/duration.js";
 import { Closed, HistoryChanged, OutcomeUnknown, SessionExpired } from "../../errors/quorate-error.js";
-import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
 import type { TxnCompare, TxnOp } from "../../kv/txn.js";
 import { pause, RETRY_PAUSE_MS } from "../../process/retry.js";
@@ -19,8 +18,10 @@ export function leaveQueue(
   onMissing?: () => void,
 ): Promise<void> {
   // Delete recursively, because a release request may be stored below the entry.
-  const then = [op.delete(path, { recursive: true }), ...others.map((other) => op.delete(other))];
-  return deleteFromSession(client, compare.createRevision(path).equals(token), then, onMissing);
+  const then: TxnOp[] = [{ kind: "delete", path, options: { recursive: true } }];
+  for (const other of others) then.push(op.delete(other));
+  const target = { attribute: "createRevision", number: token } as const;
+  return deleteFromSession(client, { path, recursive: false, relation: "equal", target }, then, onMissing);
 }
 
 /**

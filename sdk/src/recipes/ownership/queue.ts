@@ -109,9 +109,10 @@ export function frontOfQueue(key: string, isReader: boolean): TxnOp {
  * Whether the front of the queue has a contender ahead of the given entry, and no ordinary sequential key.
  */
 export function isBehindContender({ key, token }: QueueEntry, { nodes }: Listing): boolean {
-  const ahead = nodes.flatMap(({ entry }) =>
-    isContender(key, entry) && entry.createRevision < token ? entry : [],
-  );
+  const ahead = nodes
+    .map(({ entry }) => entry)
+    .filter((entry) => entry !== undefined)
+    .filter((entry) => entry.createRevision < token && isContender(key, entry));
   return ahead.length > 0 && !ahead.some(isItem);
 }
 

@@ -10,7 +10,7 @@ import {
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
 import type { Listing } from "../../kv/outcome.js";
-import { putOperation } from "../../kv/txn.js";
+import type { TxnOp } from "../../kv/txn.js";
 import type { WithdrawOptions } from "../../process/call-options.js";
 import { pause, retryTemporary } from "../../process/retry.js";
 import { untilDeadline, within } from "../../process/timeout.js";
@@ -99,8 +99,8 @@ export async function enterQueue(
   // Abandoning it could leave an orphaned entry that blocks the queue for the lifetime of the session.
   const timedOut = blocking ? undefined : new AbortController();
   const withdraw = timedOut?.signal ?? abandoned;
-  const then = [
-    putOperation(key, value, { sequential: true, lease: "session" }),
+  const then: TxnOp[] = [
+    { kind: "put", path: key, value, options: { sequential: true, lease: "session" } },
     frontOfQueue(key, shared && lock !== undefined),
   ];
   const compares =
@@ -117,7 +117,10 @@ export async function enterQueue(
     // Also check the listing: a cluster with older members does not reject the put when an etcd client is
     // queued.
     const isBehindEtcd =
-      waitsForEtcd || front.nodes.some(({ entry }) => entry && isEtcdContender(key, entry));
+      waitsForEtcd ||
+      front.nodes.some(
+        ({ entry }) => entry && entry.createRevision !== revision && isEtcdContender(key, entry),
+      );
     return { entry: { key, path: entryPath(key, revision), token: revision }, front, isBehindEtcd };
   };
   // If an etcd client is in the queue, the cluster rejects the first put with InvalidArgument. Retry with
