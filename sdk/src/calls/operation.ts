@@ -3,6 +3,7 @@ import {
   type Fence,
   type Operation,
   type OperationResult,
+  type TxnOperation,
   type TxnRequest,
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
@@ -56,20 +57,21 @@ export function responseOf(result: OperationResult["result"]): OperationResponse
 
 /**
  * Converts a response with `convert`. If conversion fails for a read, rethrows the error. If it fails for a
- * mutation, which has already been applied, throws OutcomeUnknown. `mutation` is the mutation's ID if it ran
- * on a session.
+ * mutation, which has already been applied, throws OutcomeUnknown. `mutationId` returns the mutation's ID if
+ * it ran on a session.
  */
 export function converted<T>(
   request: OperationRequest,
   response: OperationResponse,
   convert: (response: OperationResponse) => T,
-  mutation?: MutationId,
+  mutationId?: () => MutationId,
 ): T {
   try {
     return convert(response);
   } catch (cause) {
     if (!isMutation(request)) throw cause;
     const message = `${callName(request.case)}: cannot decode the response: ${String(cause)}`;
+    const mutation = mutationId?.();
     throw new OutcomeUnknown(message, mutation === undefined ? { cause } : { cause, mutation });
   }
 }
@@ -98,11 +100,11 @@ export function isSerializable({ case: kind, value }: Operation["operation"]): b
 }
 
 function mutates(txn: TxnRequest): boolean {
-  for (const { operation } of [...txn.then, ...txn.otherwise]) {
-    if (operation.case === "put" || operation.case === "delete") return true;
-    if (operation.case === "txn" && mutates(operation.value)) return true;
-  }
-  return false;
+  return txn.then.some(isChange) || txn.otherwise.some(isChange);
+}
+
+function isChange({ operation }: TxnOperation): boolean {
+  return operation.case !== undefined && isMutation(operation);
 }
 
 /** Upper bound on the bytes that protobuf tags, lengths and numbers add to an operation. */
@@ -158,7 +160,12 @@ function txnBytes(txn: TxnRequest): number {
     bytes += OPERATION_OVERHEAD_BYTES + textBytes(condition.path);
     if (condition.target.case === "value") bytes += condition.target.value.length;
   }
-  for (const { operation } of [...txn.then, ...txn.otherwise]) {
+  return bytes + branchBytes(txn.then) + branchBytes(txn.otherwise);
+}
+
+function branchBytes(branch: readonly TxnOperation[]): number {
+  let bytes = 0;
+  for (const { operation } of branch) {
     if (operation.case !== undefined) bytes += operationBytes(operation);
   }
   return bytes;

@@ -86,8 +86,8 @@ export class OperationSender {
           succeed: (response) => {
             this.#retainedBytes += retainedBytes(response);
             try {
-              const mutation = this.#options.mutationId(operation.sequence);
-              resolve(converted(request, response, convert, mutation));
+              const mutationId = (): MutationId => this.#options.mutationId(operation.sequence);
+              resolve(converted(request, response, convert, mutationId));
             } catch (error) {
               if (error instanceof OutcomeUnknown) queue.doubt(operation.sequence);
               reject(error);
