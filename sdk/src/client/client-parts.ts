@@ -86,7 +86,7 @@ export class ClientParts implements InternalClient {
       boundary,
       closed,
     });
-    this.leases = new RenewedLeases(this.routes.runner, this.routes.renewer);
+    this.leases = new RenewedLeases(this.routes.runner, this.routes.renewer, closed);
 
     this.follower = new ClusterFollower({
       pool,

@@ -8,26 +8,27 @@ import type { Renewer } from "./renewer.js";
 export class RenewedLeases {
   readonly #runner: OperationRunner;
   readonly #renewer: Renewer;
+  readonly #closed: AbortSignal;
   readonly #leases = new Set<Lease>();
-  #isClosed = false;
 
-  constructor(runner: OperationRunner, renewer: Renewer) {
+  /** `closed` is the client's signal, which is aborted before `close` is called. */
+  constructor(runner: OperationRunner, renewer: Renewer, closed: AbortSignal) {
     this.#runner = runner;
     this.#renewer = renewer;
+    this.#closed = closed;
   }
 
   async grant(ttlMs: number, options: MutationOptions): Promise<Lease> {
     const lease = await Lease.grant(this.#runner, this.#renewer, ttlMs, options, (ended) =>
       this.#leases.delete(ended),
     );
-    if (this.#isClosed) lease.end(new Closed("the client is closed"));
+    if (this.#closed.aborted) lease.end(new Closed("the client is closed"));
     else this.#leases.add(lease);
     return lease;
   }
 
   /** Stops the renewals. The leases then expire by their TTLs. */
   close(reason: Closed): void {
-    this.#isClosed = true;
     for (const lease of [...this.#leases]) lease.end(reason);
   }
 }
