@@ -1,7 +1,6 @@
 import type { Operation, OperationResult } from "@quorate/proto";
 import { bounds } from "../bounds.js";
-import { isMutation, type OperationRequest, type OperationResponse, responseOf } from "../calls/operation.js";
-import { currentTrace } from "../calls/trace-context.js";
+import { isMutation, responseOf } from "../calls/operation.js";
 import { callName } from "../errors/call-name.js";
 import { isTransient, retryAfterMsOf } from "../errors/classification.js";
 import {
@@ -13,7 +12,7 @@ import {
 } from "../errors/quorate-error.js";
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import { abandonedError, deadlineError, finalError } from "./operation-errors.js";
-import type { PendingOperation, StreamId } from "./pending-operation.js";
+import { type OperationSpec, PendingOperation, type StreamId } from "./pending-operation.js";
 import { SequenceMap } from "./sequence-map.js";
 import { orphanSuccessor, predecessorOf, WritePipeline } from "./write-pipeline.js";
 
@@ -34,17 +33,6 @@ export interface OperationQueueOptions {
   readonly doubtSpanMax: number;
   readonly backoff: BackoffOptions;
   readonly random: () => number;
-}
-
-/** An operation to enqueue. */
-export interface OperationSpec {
-  readonly request: OperationRequest;
-  readonly bytes: number;
-  readonly timeoutMs: number;
-  /** Whether the timeout restarts while the response is arriving. */
-  readonly isPage?: boolean;
-  readonly succeed: (response: OperationResponse) => void;
-  readonly fail: (error: QuorateError) => void;
 }
 
 /** A summary of how a reply affected the pending operations. */
@@ -162,33 +150,9 @@ export class OperationQueue {
   /** Adds an operation. Throws Overloaded when too many are pending. */
   add(spec: OperationSpec, nowMs: number): PendingOperation {
     if (this.isFull) throw this.overloaded();
-    const deadlineMs = nowMs + spec.timeoutMs;
-    const operation: PendingOperation = {
-      sequence: this.#nextSequence++,
-      request: spec.request,
-      trace: currentTrace(),
-      bytes: spec.bytes,
-      deadlineMs,
-      isPage: spec.isPage === true,
-      hasProgressed: undefined,
-      timeoutMs: spec.timeoutMs,
-      succeed: spec.succeed,
-      fail: spec.fail,
-      stream: undefined,
-      uncertain: false,
-      withdrawal: undefined,
-      sentAtMs: 0,
-      retries: 0,
-      retryAtMs: 0,
-      lastError: undefined,
-      settled: false,
-      isPipelined: spec.request.case === "txn" || isMutation(spec.request),
-      isOrphaned: false,
-      earlier: undefined,
-      later: undefined,
-    };
+    const operation = new PendingOperation(this.#nextSequence++, spec, nowMs);
     this.#enqueue(operation);
-    if (deadlineMs < this.#earliestDeadlineMs) this.#earliestDeadlineMs = deadlineMs;
+    this.#earliestDeadlineMs = Math.min(this.#earliestDeadlineMs, operation.deadlineMs);
     return operation;
   }
 
