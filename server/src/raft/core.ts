@@ -368,10 +368,10 @@ export class RaftCore {
 
   /**
    * Records a message from the current leader, which shows that it is alive even if its connections had
-   * closed.
+   * closed. A timeout that was shortened or extended for an election is drawn again.
    */
   recordLeaderContact(): void {
-    if (!this.early.isLeaderGone) return;
+    if (!this.early.isLeaderGone && !this.#isCampaignPostponed) return;
     this.early.leaderAlive();
     this.resetElectionTimer();
   }

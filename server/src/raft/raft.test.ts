@@ -84,6 +84,21 @@ describe("elections", () => {
     expect(raft.isLeader).toBe(true);
   });
 
+  test("a postponement ends when the leader is heard again", () => {
+    const network = new Network(5, () => () => 0.2);
+    network.elect(5);
+    const { raft } = network.node(2);
+    const { term, lastIndex } = raft.status();
+    const request = { term: term + 1, preVote: true, transfer: false, lastIndex, lastTerm: term };
+    network.tick([2], 10);
+    raft.step(1, { kind: "requestVote", ...request });
+    network.propose(5, "after a pause");
+    network.settle();
+    network.isolate(2);
+    network.tick([2], 11);
+    expect(raft.status().role).toBe("preCandidate");
+  });
+
   test("the same vote received twice counts once", () => {
     const network = new Network(5);
     network.lost = ({ to, message }) => message.kind === "requestVote" && !message.preVote && to > 2;
