@@ -1,8 +1,9 @@
-// Usage: npm run bench -- [checker | leak | start | storage | turns | document] [options].
+// Usage: npm run bench -- [checker | count | leak | start | storage | turns | document] [options].
 // Every subcommand accepts --help.
 import { benchChecker } from "./checker/checker.js";
 import { compare } from "./comparison/compare.js";
 import { documentResults } from "./comparison/document.js";
+import { benchCount } from "./count/count.js";
 import { benchLeak } from "./leak.js";
 import { leaveNothing } from "./leave-nothing.js";
 import { benchStart } from "./start.js";
@@ -11,6 +12,7 @@ import { benchTurns } from "./turns/turns.js";
 
 const benchmarks = new Map<string, (args: string[]) => void | Promise<void>>([
   ["checker", benchChecker],
+  ["count", benchCount],
   ["leak", benchLeak],
   ["start", benchStart],
   ["storage", benchStorage],

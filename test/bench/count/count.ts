@@ -1,0 +1,57 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { root } from "../../cli/cli-run.js";
+import { compileLibraries } from "./counted-process.js";
+import { measure, shipped } from "./measure.js";
+import { callNames, roles } from "./plan.js";
+import { countTable, functionList } from "./report.js";
+
+const USAGE = `npm run bench -- count [options]
+  --calls LIST        some of ${callNames}; compare only counts of the same list
+  --roles LIST        some of ${roles}; fewer are quicker
+  --checkout FOLDER   count another built checkout instead of this one
+  --baseline FOLDER   also count this built checkout, and compare
+  --functions N       list the N functions with the most instructions, for each call and role`;
+
+/** Counts the instructions, allocated bytes and system calls of single calls. */
+export async function benchCount(args: string[]): Promise<void> {
+  const { values } = parseArgs({
+    args,
+    options: {
+      calls: { type: "string", default: callNames.join() },
+      roles: { type: "string", default: roles.join() },
+      checkout: { type: "string", default: root },
+      baseline: { type: "string" },
+      functions: { type: "string", default: "0" },
+      help: { type: "boolean", default: false },
+    },
+  });
+  if (values.help) {
+    process.stdout.write(`${USAGE}\n`);
+    return;
+  }
+  const plan = { calls: chosen("call", values.calls, callNames), roles: chosen("role", values.roles, roles) };
+  if (!/^\d+$/.test(values.functions)) throw new Error("--functions needs a whole number, such as 40");
+  const checkouts = [values.checkout, values.baseline].filter((each) => each !== undefined);
+  for (const checkout of checkouts) requireBuilt(checkout);
+  await compileLibraries();
+  process.stderr.write(`Counting on Node.js ${process.versions.node}. This takes several minutes.\n`);
+  const [counts = [], baseline] = await Promise.all(checkouts.map((checkout) => measure(checkout, plan)));
+  const length = Number(values.functions);
+  const lists = length === 0 ? [] : counts.map((count) => functionList(count, length));
+  process.stdout.write(`${[...lists, countTable(counts, baseline)].join("\n\n")}\n`);
+}
+
+function chosen<Name extends string>(kind: string, list: string, known: readonly Name[]): Name[] {
+  const names = list.split(",");
+  const unknown = names.find((name) => !known.some((each) => each === name));
+  if (unknown !== undefined) throw new Error(`no such ${kind}: ${unknown}; there are ${known.join(", ")}`);
+  return known.filter((name) => names.includes(name));
+}
+
+function requireBuilt(checkout: string): void {
+  const missing = Object.values(shipped).find((file) => !existsSync(resolve(checkout, file)));
+  if (missing !== undefined)
+    throw new Error(`${checkout} has no ${missing}: run node scripts/prepare.mjs there`);
+}

@@ -1,0 +1,55 @@
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { freePorts } from "../../cluster/free-ports.js";
+import { CountedProcess, ring } from "./counted-process.js";
+import type { CallName, ClientTask, Plan, Role } from "./plan.js";
+import type { Profile } from "./profile.js";
+
+/** The files of a checkout that are counted. */
+export const shipped = { server: "server/bundle/main.js", sdk: "sdk/dist/index.js" };
+
+const CLIENT = fileURLToPath(import.meta.resolve("./client.js"));
+const nodes = ring.filter((name) => name !== "client");
+type NodeName = (typeof nodes)[number];
+const listeners = ["client", "peer", "http"] as const;
+
+/** What a window of one call cost one process. */
+export interface Count extends Profile {
+  readonly call: CallName;
+  readonly role: Role;
+  /** Allocated on the JavaScript heap. */
+  readonly bytes: number;
+}
+
+/** Runs three nodes and a client of a built checkout, and returns a count for each call and role. */
+export async function measure(checkout: string, plan: Plan): Promise<Count[]> {
+  const dir = mkdtempSync(join(tmpdir(), "count-"));
+  const ports = await freePorts(nodes.length * listeners.length);
+  const address = (name: NodeName, listener: (typeof listeners)[number]): string =>
+    `127.0.0.1:${ports[nodes.indexOf(name) * listeners.length + listeners.indexOf(listener)]}`;
+  const start = (name: NodeName): CountedProcess => {
+    const flags = [
+      ...["--name", name, "--data-dir", "data", "--leader-priority", name === "leader" ? "100" : "0"],
+      ...["--initial-cluster", nodes.map((each) => `${each}=${address(each, "peer")}`).join(",")],
+      ...listeners.flatMap((listener) => [`--${listener}-listen`, address(name, listener)]),
+    ];
+    return new CountedProcess(name, [resolve(checkout, shipped.server), ...flags], dir, plan);
+  };
+  await using leader = start("leader");
+  await using follower = start("follower");
+  await using other = start("other-follower");
+  const task: ClientTask = {
+    sdk: pathToFileURL(resolve(checkout, shipped.sdk)).href,
+    leaderEndpoint: address("leader", "client"),
+    serverPids: [leader.pid, follower.pid, other.pid],
+    calls: plan.calls,
+  };
+  await using client = new CountedProcess("client", [CLIENT, JSON.stringify(task)], dir, plan);
+  await Promise.race([leader.ended, follower.ended, other.ended, client.ended]);
+  const processes = { leader, follower, client };
+  return plan.calls.flatMap((call, at) =>
+    plan.roles.map((role) => ({ call, role, ...processes[role].window(at + 1) })),
+  );
+}
