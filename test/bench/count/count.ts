@@ -37,7 +37,10 @@ export async function benchCount(args: string[]): Promise<void> {
   for (const checkout of checkouts) requireBuilt(checkout);
   await compileLibraries();
   process.stderr.write(`Counting on Node.js ${process.versions.node}. This takes several minutes.\n`);
-  const [counts = [], baseline] = await Promise.all(checkouts.map((checkout) => measure(checkout, plan)));
+  // If one checkout fails, the other need not run for minutes.
+  const stop = new AbortController();
+  const runs = checkouts.map((checkout) => measure(checkout, plan, stop.signal));
+  const [counts = [], baseline] = await Promise.all(runs).finally(() => stop.abort());
   const length = Number(values.functions);
   const lists = length === 0 ? [] : counts.map((count) => functionList(count, length));
   process.stdout.write(`${[...lists, countTable(counts, baseline)].join("\n\n")}\n`);

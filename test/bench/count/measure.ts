@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -24,7 +25,7 @@ export interface Count extends Profile {
 }
 
 /** Runs three nodes and a client of a built checkout, and returns a count for each call and role. */
-export async function measure(checkout: string, plan: Plan): Promise<Count[]> {
+export async function measure(checkout: string, plan: Plan, signal: AbortSignal): Promise<Count[]> {
   const dir = mkdtempSync(join(tmpdir(), "count-"));
   const ports = await freePorts(nodes.length * listeners.length);
   const address = (name: NodeName, listener: (typeof listeners)[number]): string =>
@@ -47,7 +48,8 @@ export async function measure(checkout: string, plan: Plan): Promise<Count[]> {
     calls: plan.calls,
   };
   await using client = new CountedProcess("client", [CLIENT, JSON.stringify(task)], dir, plan);
-  await Promise.race([leader.ended, follower.ended, other.ended, client.ended]);
+  await Promise.race([leader.ended, follower.ended, other.ended, client.ended, once(signal, "abort")]);
+  signal.throwIfAborted();
   const processes = { leader, follower, client };
   return plan.calls.flatMap((call, at) =>
     plan.roles.map((role) => ({ call, role, ...processes[role].window(at + 1) })),
