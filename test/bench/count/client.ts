@@ -34,6 +34,6 @@ for (let round = 0; round <= WARM_UP_WINDOWS; round++) {
     await signalAll();
   }
 }
-const { name, role } = await client.status();
-if (name !== "leader" || role !== "leader") throw new Error("the wrong node leads: run the count again");
+const { role } = await client.status(task.leaderEndpoint);
+if (role !== "leader") throw new Error("the wrong node leads: run the count again");
 process.exit(0);
