@@ -23,10 +23,11 @@
 // A put or a get needs two rounds, so timers fire as they would at 1,000 calls a second.
 #define ROUND_NS 500000
 #define SECOND_NS 1000000000
+#define MONOTONIC_START_S 1
 
 static struct ring {
   _Atomic int64_t elapsed_ns;
-  _Atomic int64_t monotonic_start_s, wall_start_s;
+  _Atomic int64_t wall_start_s;
   _Atomic int may_run[PROCESSES];
   _Atomic int had_event;
 } *ring;
@@ -63,9 +64,6 @@ __attribute__((constructor)) static void join_ring(void) {
   ring = mmap(NULL, sizeof *ring, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   if (ring == MAP_FAILED) abort();
   if (position == 0) {
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    ring->monotonic_start_s = now.tv_sec;
     ring->wall_start_s = time(NULL);
   } else {
     await_flag(&ring->may_run[position]);
@@ -114,9 +112,14 @@ int fdatasync(int file) {
 }
 
 int clock_gettime(clockid_t clock, struct timespec *now) {
-  if (!is_main) return syscall(SYS_clock_gettime, clock, now);
   int is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-  now->tv_sec = (is_wall ? ring->wall_start_s : ring->monotonic_start_s) + ring->elapsed_ns / SECOND_NS;
+  // A shared libnode reads the origin of performance.now() before join_ring runs.
+  if (!ring && !is_wall) {
+    *now = (struct timespec){MONOTONIC_START_S, 0};
+    return 0;
+  }
+  if (!is_main) return syscall(SYS_clock_gettime, clock, now);
+  now->tv_sec = (is_wall ? ring->wall_start_s : MONOTONIC_START_S) + ring->elapsed_ns / SECOND_NS;
   // Real readings are no whole milliseconds, which V8 would store as small integers.
   now->tv_nsec = ring->elapsed_ns % SECOND_NS + (ring->elapsed_ns > 0);
   return 0;
