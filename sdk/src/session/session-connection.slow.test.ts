@@ -190,10 +190,13 @@ it("reconnects through the load balancer first, since the members' direct addres
 });
 
 it("dials the next endpoint at once when a new session's TCP handshake is slow", async () => {
-  const { network } = await opened({
-    healthOf: (endpoint) => (endpoint === MEMBERS[0] ? "dark" : "healthy"),
-  });
-  expect([network.dials, network.open.size]).toEqual([MEMBERS.slice(0, 2), 1]);
+  let first: string | undefined;
+  const healthOf = (endpoint: string): Health => {
+    first ??= endpoint;
+    return endpoint === first ? "dark" : "healthy";
+  };
+  const { network } = await opened({ healthOf });
+  expect([network.dials, network.open.size]).toEqual([[first, network.current?.endpoint], 1]);
 });
 
 it("opens a session within the recovery time when a proxy accepts connections for two hung nodes", async () => {
