@@ -36,6 +36,8 @@ it.each([
     "the server closed the connection without responding: it is stopping, is down behind a proxy, or requires TLS. To use TLS, pass --tls-ca (`tls` in the SDK, --peer-tls-ca between nodes)",
   ],
   ["Connection dropped", "the connection was lost"],
+  ["read ECONNRESET", "the connection was lost"],
+  ["Write error: write EPIPE", "the connection was lost"],
   ["a node said ECONNREFUSED", "a node said ECONNREFUSED"],
 ])("explains the connection error %j as %j", (details, told) => {
   expect(connectionProblem(details)).toBe(told);

@@ -25,6 +25,9 @@ const meanings: readonly (readonly [found: RegExp, meaning: string, mayBeExpiry?
   [/alert (?:unknown ca|.*certificate)/, "the server rejected the client certificate", true],
 ];
 
+/** How grpc-js reports the end of an established connection, depending on which side had unread data. */
+const LOST = /^(?:Connection dropped|(?:Write error: )?(?:read|write) (?:ECONNRESET|EPIPE))$/;
+
 /**
  * Explains a connection failure, given the details of a gRPC status. Unrecognized details are returned with
  * the timestamp and notes that grpc-js adds removed. `expiresMs` is when the client's certificate expires,
@@ -38,7 +41,7 @@ export function connectionProblem(details: string, expiresMs = Number.POSITIVE_I
     }
     if (meaning !== undefined) return meaning;
   }
-  if (details === "Connection dropped") return "the connection was lost";
+  if (LOST.test(details)) return "the connection was lost";
   const reason = details
     .replace(/^No connection established\. Last error: (?:Error: )?/, "")
     .replace(/\.? ?Resolution note: .*$/, "")
