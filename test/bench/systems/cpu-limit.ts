@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -13,7 +14,7 @@ export class CpuLimit implements Disposable {
 
   /** @throws Error if the cgroup cannot be created. */
   constructor(name: string, cores: number) {
-    this.#group = join(ROOT, `quorate-bench-${process.pid}-${name}`);
+    this.#group = join(ROOT, `quorate-bench-${randomUUID()}-${name}`);
     try {
       mkdirSync(this.#group);
       writeFileSync(join(this.#group, QUOTA_FILE), String(Math.round(cores * PERIOD_US)), { flag: "r+" });
