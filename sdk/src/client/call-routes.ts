@@ -57,14 +57,14 @@ type Start<Target, Options, Result> = (target: Target, remaining: Options) => Pr
  * 2. The next session that works. Calls wait for it, in order, while `sessions.isUnsettled`: the current one
  *    has expired and is being replaced, or has gone unrenewed for so long that it may have expired.
  * 3. A unary RPC to any node, if the client has no session or a session's stream cannot carry the call in
- * time.
+ *    time.
  *
  * The error of a call on any route passes the `CallBoundary` unchanged. The boundary only notes a
  * HistoryChanged, which means that the cluster was rebuilt. Registrations (`register`) normally move to the
  * new cluster, but an application whose other calls fail there cannot work, and must not be registered as if
  * it did.
  *
- * `action` is the name of a call, or of its operation in the protocol. It appears only in error messages.
+ * `action` is the name of a call. It appears only in error messages.
  */
 export class CallRoutes implements ClientSessions, TransactionClient {
   /** Lets this client's conflicting `transact` calls take turns. */
@@ -228,7 +228,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     run: (request, convert, options) => {
       const { sessions, unary, boundary } = this.#parts;
       if (sessions === undefined) return boundary.pass(unary.run(request, convert, options));
-      return this.#runOnSession(sessions, request.case, options, ({ session }, remaining) =>
+      return this.#runOnSession(sessions, callName(request.case), options, ({ session }, remaining) =>
         session.run(request, convert, remaining),
       );
     },
@@ -267,7 +267,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     start: Start<BoundClient, Options, Result>,
   ): Promise<Result> {
     const call = sessions.isUnsettled
-      ? this.#runOnNextSession(sessions, callName(action), options, start)
+      ? this.#runOnNextSession(sessions, action, options, start)
       : start(this.#boundTo(sessions.current), options);
     return this.#parts.boundary.pass(call);
   }

@@ -50,6 +50,16 @@ export interface EndpointOrder {
   readonly costOf?: (endpoint: string) => number;
 }
 
+interface KnownEndpoint {
+  /**
+   * A random number. If all clients had one order, those of a node would all choose the same spare, and fail
+   * over to the same node.
+   */
+  readonly sortKey: number;
+  /** Until when the endpoint is tried after the others because it has failed. */
+  demotedUntilMs: number;
+}
+
 /**
  * Tracks a client's known endpoints, their health and distance, and the expected history ID. The session,
  * keepalives, unary calls and watches share one pool, so what any of them learns is visible to all.
@@ -67,8 +77,7 @@ export class EndpointPool {
   connectedAtMs = Number.NEGATIVE_INFINITY;
   /** When an endpoint last failed. */
   failedAtMs = Number.NEGATIVE_INFINITY;
-  /** The known endpoints, and until when each is tried after the others because it has failed. */
-  readonly #demotedUntilMs = new Map<string, number>();
+  readonly #known = new Map<string, KnownEndpoint>();
   /** The endpoints that the application configured. They are never removed. */
   readonly given: readonly string[];
   /** The endpoints that the members advertise; empty until a server has listed them. */
@@ -77,11 +86,6 @@ export class EndpointPool {
   readonly #listeners: Partial<Record<PoolEvent, Set<() => void>>> = {};
   /** Whether the pool adds endpoints that servers advertise. */
   readonly learns: boolean;
-  /**
-   * A random sort key for each known endpoint. If all clients had one order, those of a node would all choose
-   * the same spare, and fail over to the same node.
-   */
-  readonly #sortKeys = new Map<string, number>();
   readonly #random: () => number;
   #rotation: number;
   #suspectedAtMs = Number.NEGATIVE_INFINITY;
@@ -104,11 +108,11 @@ export class EndpointPool {
   }
 
   get endpoints(): string[] {
-    return [...this.#demotedUntilMs.keys()];
+    return [...this.#known.keys()];
   }
 
   get hasAlternatives(): boolean {
-    return this.#demotedUntilMs.size > 1;
+    return this.#known.size > 1;
   }
 
   get members(): readonly string[] {
@@ -159,10 +163,8 @@ export class EndpointPool {
   }
 
   #add(endpoint: string): void {
-    const known = this.#demotedUntilMs;
-    if (known.has(endpoint) || known.size >= ENDPOINTS_MAX) return;
-    known.set(endpoint, 0);
-    this.#sortKeys.set(endpoint, this.#random());
+    if (this.#known.has(endpoint) || this.#known.size >= ENDPOINTS_MAX) return;
+    this.#known.set(endpoint, { sortKey: this.#random(), demotedUntilMs: 0 });
   }
 
   /**
@@ -175,8 +177,7 @@ export class EndpointPool {
     if (!this.learns) return;
     for (const known of this.endpoints) {
       if (this.given.includes(known) || endpoints.includes(known)) continue;
-      this.#demotedUntilMs.delete(known);
-      this.#sortKeys.delete(known);
+      this.#known.delete(known);
       this.proximity.forget(known);
     }
     for (const endpoint of endpoints) this.learn(endpoint);
@@ -187,8 +188,7 @@ export class EndpointPool {
    * that the caller avoids. Equal ones rotate, in an order of this client's own.
    */
   candidates(nowMs: number, { first, preferred, isAvoided, costOf = () => 0 }: EndpointOrder = {}): string[] {
-    const keyOf = (endpoint: string): number => this.#sortKeys.get(endpoint) ?? 0;
-    const all = this.endpoints.sort((a, b) => keyOf(a) - keyOf(b));
+    const all = [...this.#known].sort(([, a], [, b]) => a.sortKey - b.sortKey).map(([endpoint]) => endpoint);
     const start = this.#rotation++ % all.length;
     const rotated = [...all.slice(start), ...all.slice(0, start)];
     const rank = (endpoint: string): number => {
@@ -208,7 +208,7 @@ export class EndpointPool {
 
   /** Whether the endpoint has failed recently. */
   hasFailed(endpoint: string, nowMs: number): boolean {
-    return nowMs < (this.#demotedUntilMs.get(endpoint) ?? 0);
+    return nowMs < (this.#known.get(endpoint)?.demotedUntilMs ?? 0);
   }
 
   /** Reports that a dial has succeeded. */
@@ -229,12 +229,14 @@ export class EndpointPool {
   }
 
   succeeded(endpoint: string): void {
-    if (this.#demotedUntilMs.has(endpoint)) this.#demotedUntilMs.set(endpoint, 0);
+    const known = this.#known.get(endpoint);
+    if (known !== undefined) known.demotedUntilMs = 0;
   }
 
   /** Reports that a connection to the endpoint broke or could not be opened. */
   failed(endpoint: string, nowMs: number): void {
-    if (this.#demotedUntilMs.has(endpoint)) this.#demotedUntilMs.set(endpoint, nowMs + bounds.moveRetryMs);
+    const known = this.#known.get(endpoint);
+    if (known !== undefined) known.demotedUntilMs = nowMs + bounds.moveRetryMs;
     this.failedAtMs = nowMs;
     // A survey's dials would compete with those of the recovering fleet.
     this.proximity.failed(endpoint, nowMs + this.pacing.surveySpreadMs);

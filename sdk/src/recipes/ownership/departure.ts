@@ -17,7 +17,8 @@ export function leaveQueue(
   others: readonly string[] = [],
   onMissing?: () => void,
 ): Promise<void> {
-  // Delete recursively, because a release request may be stored below the entry.
+  // Every release runs this, so it avoids `op` and `compare`, which would validate the SDK's own path.
+  // The delete is recursive, because a release request may be stored below the entry.
   const then: TxnOp[] = [{ kind: "delete", path, options: { recursive: true } }];
   for (const other of others) then.push(op.delete(other));
   const target = { attribute: "createRevision", number: token } as const;
