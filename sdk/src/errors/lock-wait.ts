@@ -21,7 +21,7 @@ export interface LockContender {
 /** Why a lock, permit or leadership was not acquired within its timeout. */
 export type LockWait =
   | {
-      /** At the deadline, the cluster confirmed that others hold the lock or were ahead in its queue. */
+      /** At or just before the deadline, the cluster confirmed that others were ahead of this call. */
       readonly reason: "busy";
       /** The lock. For `lockAll`, the one that the call was waiting for. */
       readonly key: string;

@@ -37,7 +37,7 @@ export class MultiLock extends Handle implements AsyncDisposable {
     const { value, holdMaxMs } = options;
     const onWait = atMostOnce(options.onWait);
     const what = keys.join(", ");
-    const account = new WaitAccount();
+    const account = new WaitAccount(client, options.timeoutMs);
     const acquire = async ({ signal }: AbortController): Promise<MultiLock> => {
       for (;;) {
         const locks: Lock[] = [];

@@ -28,7 +28,7 @@ export class Permit extends Held {
     blocking = true,
   ): Promise<Permit> {
     const { value = "", holdMaxMs } = options;
-    const account = new WaitAccount();
+    const account = new WaitAccount(client, options.timeoutMs);
     const onQueued = account.request(key, [holdersOf(key), waitersOf(key)]);
     const turn: Turn = { shared: true, others: [], blocking, onWait: atMostOnce(options.onWait), onQueued };
     const acquire = async (stop: AbortController): Promise<Permit> => {

@@ -76,7 +76,7 @@ export class Contender implements Ownership {
     turn: Omit<Turn, "onWait"> = exclusiveTurn,
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
-    const account = new WaitAccount();
+    const account = new WaitAccount(client, options.timeoutMs);
     const lock = turn.lock ?? key;
     // A caller that listens for the entry also has the timeout, and explains it.
     const onQueued = turn.onQueued ?? account.request(lock, [key, ...turn.others]);

@@ -28,7 +28,9 @@ const SURVEY_NODES = 32;
  */
 const deniedClients = new WeakSet<ContenderReader>();
 
-const surveys = new SharedReads<Awaited<ReturnType<typeof survey>>>();
+export type QueueSurvey = Awaited<ReturnType<typeof survey>>;
+
+const surveys = new SharedReads<QueueSurvey>();
 const descriptions = new SharedReads<LockContender>();
 
 /**

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { eventually, sleep } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
 import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { FakeLink } from "../../../test-support/fake-link.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 
@@ -110,6 +111,34 @@ it.each([
     expect(performance.now() - beganMs).toBeGreaterThanOrEqual(timeoutMs + moreMs);
   },
 );
+
+it.each([
+  ["lock", ["/l"]],
+  ["writeLock", ["/l"]],
+  ["semaphore", ["/l", 1]],
+  ["campaign", ["/l", "ann"]],
+  ["lockAll", [["/k", "/l"]]],
+])("%s %j says busy on time although a round trip takes longer than the allowance", async (call, given) => {
+  const node = await startNode();
+  const link = await FakeLink.to(node);
+  const [holder, client] = [await open(node), await open(link.endpoint, { followLeader: false })];
+  await (call === "lockAll" ? holder.lock("/l") : holder[call](...given));
+  link.delayMs = 150;
+  expect(await errorWithin(2_200, client[call](...given, { timeoutMs: 2_000 }))).toMatchObject({
+    wait: { reason: "busy", key: "/l", holding: 1, waiting: 0 },
+  });
+});
+
+it("a lock of a distant cluster reads nothing for an explanation once it is acquired", async () => {
+  const node = await startNode();
+  const link = await FakeLink.to(node);
+  const client = await open(link.endpoint, { followLeader: false });
+  link.delayMs = 150;
+  const kinds = record(node);
+  await client.lockAll(["/k", "/l"], { timeoutMs: 2_000 });
+  await sleep(2_500);
+  expect(kinds).toEqual(["txn", "txn"]);
+});
 
 it("calls that share an explanation each keep their own limit and signal, and what they have learned", async () => {
   const node = await startNode();

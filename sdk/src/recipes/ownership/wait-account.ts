@@ -4,10 +4,11 @@ import type { LockContender, LockWait } from "../../errors/lock-wait.js";
 import type { QuorateError } from "../../errors/quorate-error.js";
 import { waitTimeout } from "../../errors/wait-timeout.js";
 import { abortWith } from "../../process/abort-listeners.js";
+import { after, type LongTimer } from "../../process/long-timer.js";
 import { unlessAborted } from "../../process/timeout.js";
 import { ownsAny } from "./owned-keys.js";
 import type { QueueClient } from "./queue-client.js";
-import { describeHolder, surveyQueues } from "./queue-survey.js";
+import { describeHolder, type QueueSurvey, surveyQueues } from "./queue-survey.js";
 import { described } from "./who.js";
 
 /** The share of a timeout by which its explanation may delay the error. */
@@ -23,59 +24,93 @@ const EXPLANATION_MS_MAX = 1_000;
  */
 const SILENCE_MS = 900;
 
+/** The time to allow for a read of the queue, as a multiple of the time that the call's entry took. */
+const SURVEY_ROUND_TRIPS = 2;
+
 /**
  * Notes how far an acquisition has come, in order to explain its timeout.
  *
- * Invariant: it reads nothing before the timeout, and says `busy` only if the cluster confirms that.
+ * Invariant: it says `busy` only if the cluster confirms that. It reads nothing before the timeout, unless
+ * the cluster is too distant to respond afterwards; then it starts less than `EXPLANATION_MS_MAX` earlier.
  */
 export class WaitAccount {
+  readonly #client: QueueClient;
+  readonly #deadlineMs: number;
+  /** By how long the explanation may delay the error. */
+  readonly #allowanceMs: number;
   #key = "";
   #queues: string[] = [];
   #sentAtMs = 0;
   /** The token of the call's entry, once the cluster has confirmed it. */
   #token: number | undefined;
+  #earlyStart: LongTimer | undefined;
+  /** The queue shortly before the deadline. It is used if no later read completes in time. */
+  #earlySurvey: QueueSurvey | undefined;
+
+  constructor(client: QueueClient, timeoutMs = Number.POSITIVE_INFINITY) {
+    this.#client = client;
+    this.#deadlineMs = performance.now() + timeoutMs;
+    const shareMs = EXPLANATION_SHARE * timeoutMs;
+    this.#allowanceMs = Math.min(Math.max(shareMs, EXPLANATION_MS_MIN), EXPLANATION_MS_MAX);
+  }
 
   /** Notes a request for `key`, which waits for `queues`. Returns the listener for its queue entry. */
   request(key: string, queues: string[]): (entry: { readonly token: number }) => void {
+    this.cancel();
     this.#sentAtMs = performance.now();
-    [this.#key, this.#queues, this.#token] = [key, queues, undefined];
+    [this.#key, this.#queues, this.#token, this.#earlySurvey] = [key, queues, undefined, undefined];
     return ({ token }) => {
+      this.#planEarlySurvey(performance.now() - this.#sentAtMs);
       this.#token = token;
     };
   }
 
+  /** Cancels a read that has not started, because the request has ended. */
+  cancel(): void {
+    this.#earlyStart?.cancel();
+  }
+
+  #planEarlySurvey(roundTripMs: number): void {
+    const leadMs = Math.min(SURVEY_ROUND_TRIPS * roundTripMs, EXPLANATION_MS_MAX) - this.#allowanceMs;
+    if (leadMs <= 0) return;
+    const key = this.#key;
+    this.#earlyStart = after(Math.max(this.#deadlineMs - leadMs - performance.now(), 0), async () => {
+      const survey = await this.#survey().catch(() => undefined);
+      // `lockAll` may have moved on to its next key.
+      if (key === this.#key) this.#earlySurvey = survey;
+    });
+  }
+
+  #survey(): Promise<QueueSurvey> {
+    return surveyQueues(this.#client.reader, this.#key, this.#queues, EXPLANATION_MS_MAX);
+  }
+
   /**
-   * Builds the error for a timeout of `timeoutMs`, from what it learns within a share of that time and before
-   * `signal` is aborted. `message` says what was not acquired. Never rejects.
+   * Builds the error for the timeout, from what it learns within its allowance and before `signal` is
+   * aborted. `message` says what was not acquired. Never rejects.
    */
-  async explain(
-    client: QueueClient,
-    message: string,
-    timeoutMs: number,
-    signal: AbortSignal | undefined,
-  ): Promise<QuorateError> {
-    const failure = client.lastError(message);
+  async explain(message: string, signal: AbortSignal | undefined): Promise<QuorateError> {
+    const failure = this.#client.lastError(message);
     const stop = new AbortController();
     const forget = signal && abortWith(stop, [signal]);
-    const limitMs = Math.min(Math.max(EXPLANATION_SHARE * timeoutMs, EXPLANATION_MS_MIN), EXPLANATION_MS_MAX);
     // Not a Deadline, which would extend itself in a busy process.
-    const timer = setTimeout(() => stop.abort(), limitMs);
-    const [wait, why] = await this.#find(client, failure !== undefined, stop.signal);
+    const timer = setTimeout(() => stop.abort(), this.#allowanceMs);
+    const [wait, why] = await this.#find(failure !== undefined, stop.signal);
     clearTimeout(timer);
     forget?.();
     const which = wait.reason !== "busy" || message.startsWith(`${wait.key}:`) ? "" : `${wait.key} is `;
     return Object.assign(failure ?? waitTimeout(`${message}: ${which}${why}`), { wait });
   }
 
-  async #find(client: QueueClient, hasFailed: boolean, stop: AbortSignal): Promise<[LockWait, string]> {
-    const [key, ownToken] = [this.#key, this.#token];
+  async #find(hasFailed: boolean, stop: AbortSignal): Promise<[LockWait, string]> {
+    const [client, key, ownToken] = [this.#client, this.#key, this.#token];
     const isSilent = ownToken === undefined && performance.now() - this.#sentAtMs >= SILENCE_MS;
     if (hasFailed || isSilent) return [{ reason: "no-response", key }, "no node responded"];
     if (ownToken === undefined) return [{ reason: "unknown", key }, "no node had confirmed the request yet"];
     const own = ownsAny(client, this.#queues) ? "another call of this client" : undefined;
     // The reads are shared with calls that may have more time, so this call only stops waiting for them.
     const inTime = <T>(read: Promise<T>) => unlessAborted(read, stop).catch(() => undefined);
-    const survey = await inTime(surveyQueues(client.reader, key, this.#queues, EXPLANATION_MS_MAX));
+    const survey = (await inTime(this.#survey())) ?? this.#earlySurvey;
     const others = survey?.contenders.filter(({ token }) => token !== ownToken) ?? [];
     if (survey === undefined || !others.some(({ state, token }) => state === "holds" || token < ownToken)) {
       const why = survey ? "its turn came too late" : "no node said in time who holds the lock";

@@ -54,12 +54,13 @@ export async function whileWaiting<T>(
   } catch (error) {
     // The contender has left the queue by now, so the explanation delays nobody else.
     if (late !== undefined && account !== undefined) {
-      throw withCallers(await account.explain(client, late, timeoutMs, signal));
+      throw withCallers(await account.explain(late, signal));
     }
     // After an abort, throw the abort reason instead of the error that the abort caused.
     return client.boundary.rethrow(withCallers(stop.signal.aborted ? stop.signal.reason : error));
   } finally {
     deadline.cancel();
+    account?.cancel();
     lapse();
     forget?.();
   }
