@@ -8,6 +8,12 @@ it("replaces a section and its subsections, and leaves the rest of the document 
   expect(withSection(document, "## D", "new")).toBe(document.replace("stays", "new"));
 });
 
+it("replaces a subsection up to the next heading of its own or a higher level", () => {
+  expect(withSection(document, "### C", "new")).toBe(document.replace("older", "new"));
+  const withSibling = document.replace("## D", "### D");
+  expect(withSection(withSibling, "### C", "new")).toBe(withSibling.replace("older", "new"));
+});
+
 it("throws when the section does not exist", () => {
   expect(() => withSection(document, "## E", "new")).toThrow('no "## E"');
 });

@@ -5,19 +5,18 @@ import { markdownTable } from "../../docs/markdown-table.js";
 import { trials } from "../trials/trials.js";
 import { plot } from "./plot.js";
 import { figures, memory, throughput, trial } from "./report.js";
-import type { Results } from "./results.js";
+import type { Results, TrialRow } from "./results.js";
 
 const DOCUMENT = join(root, "docs/performance.md");
 const LOADS = "## Side by side";
 const DETAILS = join(root, "docs/benchmark-results.md");
 const LATENCY = "## Latency, CPU time and memory";
-const TRIALS = "## Faults, many clients, many keys";
 const TIMEOUT_NOTE = "Waits of 5 s and 10 s are the trial's request timeout, after which the client retries.";
 const PLOT = join(root, "docs/performance.svg");
 
 /**
  * Updates the docs from a results file written with `--output`: throughput and its plot in
- * docs/performance.md, latency and trials in docs/benchmark-results.md.
+ * docs/performance.md, latency and trials in docs/benchmark-results.md. The tables of other trials stay.
  */
 export function documentResults([file, ...others]: string[]): void {
   if (file === undefined || file.startsWith("-") || others.length > 0) {
@@ -38,7 +37,11 @@ export function documentResults([file, ...others]: string[]): void {
     details = withSection(details, LATENCY, aboutLatency(results));
     writeFileSync(PLOT, plot(results));
   }
-  if (results.trials.length > 0) details = withSection(details, TRIALS, aboutTrials(results));
+  for (const row of results.trials) {
+    const heading = `### ${capitalized(trials[row.trial].title)}`;
+    if (details.includes(`\n${heading}\n`)) details = withSection(details, heading, aboutTrial(results, row));
+    else process.stderr.write(`skipped ${row.trial}: add the heading "${heading}" to ${DETAILS}\n`);
+  }
   writeFileSync(DOCUMENT, document);
   writeFileSync(DETAILS, details);
 }
@@ -71,15 +74,12 @@ function aboutLatency(results: Results): string {
   ].join("\n\n");
 }
 
-/** The results of the fault, fleet and store-size trials, in Markdown. */
-function aboutTrials(results: Results): string {
+/** Formats the results of one trial as Markdown. */
+function aboutTrial(results: Results, row: TrialRow): string {
   return [
     `${measuredOn(results)}.`,
-    ...results.trials.flatMap((row) => [
-      `### ${capitalized(trials[row.trial].title)}`,
-      markdownTable(trial(results, row)),
-      ...(row.trial === "client-wait" ? [TIMEOUT_NOTE] : []),
-    ]),
+    markdownTable(trial(results, row)),
+    ...(row.trial === "client-wait" ? [TIMEOUT_NOTE] : []),
   ].join("\n\n");
 }
 
@@ -94,13 +94,14 @@ function capitalized(text: string): string {
 }
 
 /**
- * Replaces the body of the section under a second-level heading with `text`.
+ * Replaces the body of the section under a heading with `text`, including its subsections.
  * @throws Error if the heading does not exist.
  */
 export function withSection(document: string, heading: string, text: string): string {
   const begin = document.indexOf(`\n${heading}\n`);
   if (begin < 0) throw new Error(`there is no "${heading}"`);
   const from = begin + heading.length + 2;
-  const end = document.indexOf("\n## ", from);
-  return `${document.slice(0, from)}\n${text}\n${end < 0 ? "" : document.slice(end)}`;
+  const level = heading.indexOf(" ");
+  const length = document.slice(from).search(new RegExp(`\n#{1,${level}} `));
+  return `${document.slice(0, from)}\n${text}\n${length < 0 ? "" : document.slice(from + length)}`;
 }

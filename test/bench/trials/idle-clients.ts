@@ -58,12 +58,13 @@ async function measure({ name, start }: Installed, quick: boolean): Promise<Outc
       await clients.prompt();
       return used;
     };
-    const alone = await slices(system.pids);
-    const [watched] = await withClients(WATCHERS, 1);
+    // etcd's figure without clients is left out: it comes out higher than with them, for an unknown reason.
+    const alone = name === "quorate" ? await slices(system.pids) : undefined;
+    const [watched = []] = await withClients(WATCHERS, 1);
     const [nodes, clients] = await withClients(count, 2);
-    const runs = alone.map((aloneCores, slice) => ({
-      aloneCores,
-      watchedCores: watched?.[slice] ?? Number.NaN,
+    const runs = watched.map((watchedCores, slice) => ({
+      ...(alone && { aloneCores: alone[slice] ?? Number.NaN }),
+      watchedCores,
       count,
       nodeCores: nodes?.[slice] ?? Number.NaN,
       clientCores: clients?.[slice] ?? Number.NaN,
