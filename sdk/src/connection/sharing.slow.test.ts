@@ -72,6 +72,14 @@ it.each([false, true])(
   },
 );
 
+it("a key's history is not read on the session's connection", async () => {
+  const link = await FakeLink.to(await startNode());
+  const client = await open(link.endpoint, { followLeader: false });
+  // Only the route matters: the fake node keeps no history.
+  await Promise.allSettled([client.history("/a").next()]);
+  expect(link.connections).toBe(2);
+});
+
 it("a first mutation passes a proxy whose node has stopped", async () => {
   const proxy = createHttp2Server((_, response) => response.writeHead(502).end());
   await once(proxy.listen(0, "127.0.0.1"), "listening");

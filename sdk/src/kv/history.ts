@@ -1,6 +1,7 @@
 import { EventKind, grpcServiceDefinition, type HistoryResponse, KVService } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import type { UnaryCalls } from "../calls/unary-runner.js";
+import { traffic } from "../connection/traffic.js";
 import { Compacted, Internal } from "../errors/quorate-error.js";
 import type { CallOptions } from "../process/call-options.js";
 import { interruptible } from "../process/interruptible-generator.js";
@@ -75,6 +76,7 @@ async function readPage(
         },
         mutation: false,
         needsQuorum: true,
+        traffic: traffic.bulkCalls,
       },
       options,
     );
