@@ -80,6 +80,19 @@ it("a key's history is not read on the session's connection", async () => {
   expect(link.connections).toBe(2);
 });
 
+it("a call does not wait for the events of a watch that has ended", async () => {
+  const node = await startNode();
+  const link = await FakeLink.to(node);
+  const writer = await open(node, { session: false });
+  const client = await open(link.endpoint, { followLeader: false, session: false });
+  const watch = client.watch("/data");
+  await eventually(() => node.watches.count === 1);
+  link.downloadBytesPerMs = 150;
+  for (let count = 0; count < 20; count++) await writer.put("/data", Buffer.alloc(100_000));
+  for await (const _ of watch) break;
+  await expect(client.get("/a", { timeoutMs: 3_000 })).resolves.toBeUndefined();
+});
+
 it("a first mutation passes a proxy whose node has stopped", async () => {
   const proxy = createHttp2Server((_, response) => response.writeHead(502).end());
   await once(proxy.listen(0, "127.0.0.1"), "listening");

@@ -9,7 +9,8 @@ import {
 import type { Connection } from "../connection/connection.js";
 import type { Connections } from "../connection/connections.js";
 import { Dialler, type Evidence } from "../connection/dialler.js";
-import type { Traffic } from "../connection/traffic.js";
+import { BULK_BYTES, type Traffic } from "../connection/traffic.js";
+import { receivedBytes } from "../endpoints/channel.js";
 import type { EndpointPool, SessionPlace } from "../endpoints/endpoint-pool.js";
 import { mayBeForeign, Rejections } from "../endpoints/rejections.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
@@ -287,10 +288,14 @@ export class WatchStream {
     const forgetSurveys = this.#pool.on("survey", () => {
       if (this.#pool.proximity.isFar(endpoint)) this.#move("a nearer node");
     });
+    const bytesBefore = receivedBytes(connection.channel);
     const forget = (): void => {
       forgetSurveys();
       health.stop();
       connection.release(this.#traffic);
+      // Events of the ended watches may still be on their way, and would delay the connection's next user.
+      const mayHaveBacklog = receivedBytes(connection.channel) - bytesBefore > BULK_BYTES;
+      if (mayHaveBacklog && !this.#user.wantsStream && !connection.isUsed) connection.retire();
     };
     connection.hold(this.#traffic);
     const openedAtMs = performance.now();
