@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
+import * as channels from "../endpoints/channel.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { NoQuorum, Unavailable } from "../errors/quorate-error.js";
 import { Connections } from "./connections.js";
@@ -65,6 +66,16 @@ describe("dials", () => {
     });
     expect(network.dials.length).toBeGreaterThanOrEqual(min);
     expect(network.dials.length).toBeLessThanOrEqual(max);
+  });
+
+  it("dials a healthy node while the handshakes of another keep failing", async () => {
+    const { network, get } = owner();
+    network.healthOf = (endpoint) => (endpoint === NODE ? "down" : "healthy");
+    vi.spyOn(channels, "receivedBytes").mockReturnValue(1_000);
+    await repeat(10_000, 50, () => get(NODE));
+    expect(network.dials.length).toBeLessThan(20);
+    get(MEMBERS[1]);
+    expect(network.dials.at(-1)).toBe(MEMBERS[1]);
   });
 
   it("starts each incident without the backoff of the last", async () => {

@@ -26,7 +26,12 @@ export class DialBudget {
     if (this.#hasJustFailed(endpoint)) return false;
     const isDiallingEndpoint = (connection: Connection): boolean =>
       connection.endpoint === endpoint && connection.isUsable && !connection.isEstablished;
-    const counted = this.#recent.filter((each) => each.isFruitless || isDiallingEndpoint(each));
+    // One node's bad certificate must not use up the dials of the others.
+    const hasFailedElsewhere = (connection: Connection): boolean =>
+      connection.endpoint !== endpoint && connection.closed.aborted && !connection.isEstablished;
+    const counted = this.#recent.filter(
+      (each) => (each.isFruitless && !hasFailedElsewhere(each)) || isDiallingEndpoint(each),
+    );
     const latest = counted.at(-1);
     const burst = isRepeat ? 1 : bounds.dialBurst;
     const doublings = counted.length - burst;
