@@ -326,6 +326,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       const isAborted = this.#options.signal?.aborted === true;
       if (isAborted || error.code === "DEADLINE_EXCEEDED") callHealth.gaveUpAtMs = performance.now();
       if (!isAborted) pool.failed(endpoint, performance.now());
+      // The next call has no other endpoint to prefer, but it avoids a connection with a pending check.
+      if (error.code === "DEADLINE_EXCEEDED" && pool.mayBeBalancer(endpoint)) void connection.check();
     }
     // A denied call says nothing about the connection.
     if (error.code !== "PERMISSION_DENIED") connection.rejected(error);

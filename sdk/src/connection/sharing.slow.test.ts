@@ -93,6 +93,17 @@ it("a call does not wait for the events of a watch that has ended", async () => 
   await expect(client.get("/a", { timeoutMs: 3_000 })).resolves.toBeUndefined();
 });
 
+it("behind a balancer, a connection on which a mutation has timed out does not get the next", async () => {
+  const node = await startNode();
+  node.memberEndpoints = ["127.0.0.1:1", "127.0.0.1:2"];
+  const link = await FakeLink.to(node);
+  const client = await open(link.endpoint, { followLeader: false, session: false });
+  await client.members();
+  link.forget();
+  await expect(client.put("/a", "1", { timeoutMs: 200 })).rejects.toHaveProperty("code", "OUTCOME_UNKNOWN");
+  await expect(client.put("/a", "2")).resolves.toHaveProperty("revision");
+});
+
 it("a first mutation passes a proxy whose node has stopped", async () => {
   const proxy = createHttp2Server((_, response) => response.writeHead(502).end());
   await once(proxy.listen(0, "127.0.0.1"), "listening");
