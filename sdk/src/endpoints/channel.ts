@@ -5,7 +5,6 @@ import { bounds } from "../bounds.js";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
 import { Deadline } from "../process/deadline.js";
-import { DELAY_MAX_MS } from "../process/long-timer.js";
 import type { ChannelSecurity } from "./channel-security.js";
 import { observingDials } from "./dials.js";
 import { targetOf } from "./name-resolver.js";
@@ -92,7 +91,6 @@ export function openChannel(
     "grpc.keepalive_time_ms": PING.intervalMs,
     "grpc.keepalive_timeout_ms": PING.timeoutMs,
     "grpc.keepalive_permit_without_calls": 1,
-    "grpc.client_idle_timeout_ms": DELAY_MAX_MS,
   });
   if (tls !== undefined) tlsSources.set(channel, tls);
   return channel;
