@@ -249,3 +249,18 @@ it("a quiet client sends a write on a new connection without a confirmation, des
   await new UnaryRunner(connections, resolveOptions({}), () => undefined).run(put, () => undefined, {});
   expect(node.pings.map(({ confirm }) => confirm)).toEqual([false]);
 });
+
+it("a holder whose connection breaks does not move its watch to a spare that hangs", async () => {
+  const working = await startNode();
+  const link = await FakeLink.to(await startNode(working.store));
+  const client = await open([working.endpoint, link.endpoint], { sessionTtlMs: 5_000 });
+  await client.lock("/lock");
+  await pause(5_000);
+  expect(link.connections).toBe(1);
+  link.darken();
+  const creates = working.watches.creates.length;
+  working.stop();
+  await working.start();
+  await pause(3_000);
+  expect(working.watches.creates.length).toBeGreaterThan(creates);
+});

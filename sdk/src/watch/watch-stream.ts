@@ -249,9 +249,10 @@ export class WatchStream {
     );
   }
 
-  /** Returns what a node must show by a ping. Watches that have no stream to lose try any node. */
+  /** Returns what a node must show by a ping. Watches that have no stream to lose need no quorum. */
   #evidenceBeforeMove(connection: Connection): Evidence {
-    if (!this.isOpen && !this.#hasLeftWorkingNode) return "none";
+    // A spare stays open when its node hangs, and a holder has no heartbeats that would soon show this.
+    if (!this.isOpen && !this.#hasLeftWorkingNode) return this.#user.isAwaited ? "none" : "response";
     // The session's welcome has just shown a quorum there. In a busy cluster, a ping would outlast its head
     // start, and every holder would dial further nodes.
     if (this.#current?.moveReason === "failover" && !connection.mayLackQuorum) return "none";
