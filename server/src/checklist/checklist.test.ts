@@ -41,7 +41,7 @@ it.each([
   expect(checklistOf(options, isAuthOn).warnings.map(({ check }) => check)).toEqual(checks);
 });
 
-it("warns once about an unusable backup directory, notices its repair, and creates nothing", async () => {
+it("warns once about an unusable backup directory, checks it only until its repair, and creates nothing", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-checklist-"));
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => {
@@ -62,9 +62,8 @@ it("warns once about an unusable backup directory, notices its repair, and creat
   expect(warn.mock.calls).toEqual([[expect.stringContaining("not a directory")]]);
 
   rmSync(join(folder, "volume"));
-  await nextCheck();
-  expect(checklist.warnings).toEqual([]);
+  vi.runOnlyPendingTimers();
+  while (checklist.warnings.length > 0) await new Promise(setImmediate);
   expect(readdirSync(folder)).toEqual([]);
-  checklist.stop();
   expect(vi.getTimerCount()).toBe(0);
 });

@@ -2,7 +2,7 @@ import type { Logger } from "pino";
 import type { ServerOptions } from "../options/server-options.js";
 import { type ConfigurationWarning, configurationWarnings } from "./configuration-warnings.js";
 
-/** Milliseconds between checks of the backup directory. They are rare because it may be on a remote disk. */
+/** Milliseconds between checks of a backup directory that cannot be written. */
 const BACKUP_DIR_CHECK_MS = 60_000;
 
 /** The dependencies of {@link Checklist}. */
@@ -46,6 +46,8 @@ export class Checklist {
     this.#backupDirProblem = await this.#parts.directoryProblem?.(this.#parts.options.backupDir);
     if (this.#isStopped) return;
     this.#logNewWarnings();
+    // A call to a remote disk that hangs keeps the process from exiting, so a working one is left alone.
+    if (this.#backupDirProblem === undefined) return;
     // Scheduled only now, so that a hung disk blocks just one thread of the pool that also syncs the log.
     this.#timer = setTimeout(() => void this.#checkBackupDir(), BACKUP_DIR_CHECK_MS);
   }
