@@ -175,10 +175,10 @@ tests:
               summary: n3 has lost files of its data directory
               description: "It acknowledges no writes. Take a backup before you stop it: `quorate runbook damaged-data-directory`"
 
-  - name: a node that rejects large reads
+  - name: a node that delays large reads
     interval: 1m
     input_series:
-      - { series: 'quorate_response_memory_rejections_total{job="q", instance="n3"}', values: 0 0 1 1 }
+      - { series: 'quorate_response_memory_stalls_total{job="q", instance="n3"}', values: 0 0 1 1 }
     alert_rule_test:
       - { alertname: QuorateUnreadResponses, eval_time: 1m }
       - alertname: QuorateUnreadResponses
@@ -186,7 +186,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: q, instance: n3, severity: warning }
             exp_annotations:
-              summary: n3 rejects large reads
+              summary: n3 delays large reads
               description: "Unread responses fill its memory for them. Look for hung or very slow clients that read large values."
 
   - name: a node that drops log lines

@@ -104,10 +104,10 @@ groups:
           summary: "{{ $labels.instance }} has lost files of its data directory"
           description: "It acknowledges no writes. Take a backup before you stop it: `quorate runbook damaged-data-directory`"
       - alert: QuorateUnreadResponses
-        expr: increase(quorate_response_memory_rejections_total[5m]) > 0
+        expr: increase(quorate_response_memory_stalls_total[5m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} rejects large reads"
+          summary: "{{ $labels.instance }} delays large reads"
           description: "Unread responses fill its memory for them. Look for hung or very slow clients that read large values."
       - alert: QuorateLogLinesDropped
         expr: increase(quorate_log_lines_dropped_total[5m]) > 0

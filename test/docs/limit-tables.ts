@@ -164,7 +164,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     [
       "Other unread responses to reads and unary requests, per node",
       `1/${1 / server.unreadHeapShare} of the heap limit, at most ${bytes(server.unreadBytesMax)}; after ${time(server.unreadSettledMs)}, a response counts 1/${1 / server.unreadSettledWeight} against that share, but fully against that maximum. Beyond half of that, each connection gets one large response at a time. Responses of up to ${bytes(server.unreadMediumBytes)} have another 1/${1 / server.unreadSpareShare} of this budget`,
-      `reads above ${bytes(server.streamUnsentBytesMin)} wait, and get \`OVERLOADED\` if [nobody makes room](#memory) for ${time(server.unreadStuckMs)}. A unary write uses the memory of large etcd responses, and gets \`OUTCOME_UNKNOWN\` if that is full too`,
+      `reads above ${bytes(server.streamUnsentBytesMin)} wait. A unary write uses the memory of large etcd responses, and gets \`OUTCOME_UNKNOWN\` if that is full too`,
     ],
     ["Time that a read waits for its `minRevision`", time(server.minRevisionWaitMs), "`FUTURE_REVISION`"],
   ],

@@ -73,7 +73,7 @@ export function nodeFindings({ nodes }: ClusterSurvey): Finding[] {
         ...tlsFiles(report, nodes),
         ...auditLog(report),
         ...droppedLogLines(report.logLinesDropped),
-        ...rejectedReads(report.readsWithoutMemory),
+        ...stalledReads(report.readsWithoutMemory),
         ...(report.consoleExposed === true ? [exposedConsole] : []),
         ...slowDisk(report),
         ...stalledState(report),
@@ -155,10 +155,10 @@ export function droppedLogLines(lines = 0): NodeFinding[] {
   return [{ severity: "risky", check: "log output", problem, advice }];
 }
 
-/** Reports the reads that a node rejected for lack of response memory, if any. */
-export function rejectedReads(reads = 0): NodeFinding[] {
+/** Reports the reads that a node delayed for lack of response memory, if any. */
+export function stalledReads(reads = 0): NodeFinding[] {
   if (reads === 0) return [];
-  const problem = `it has rejected ${count(reads, "large read")}, because unread responses filled its memory for them`;
+  const problem = `it has delayed ${count(reads, "large read")}, because unread responses filled its memory for them`;
   const advice =
     "Look for hung or very slow clients that read large values; the node resets hung ones after a minute. A higher heap limit (--max-old-space-size), up to 2 GiB, makes more room.";
   return [{ severity: "wrong", check: "responses", problem, advice }];

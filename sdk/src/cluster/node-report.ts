@@ -75,7 +75,7 @@ export interface NodeReport {
   readonly retainedResultBytesMax?: number;
   /** The number of audit records lost since the node last wrote one successfully; absent if none. */
   readonly auditRecordsLost?: number;
-  /** Reads rejected because unread responses filled their memory; absent after five minutes without one. */
+  /** Reads stalled because unread responses filled their memory; absent after five minutes without one. */
   readonly readsWithoutMemory?: number;
   /** The number of log lines dropped since the node's log output last caught up; absent if none. */
   readonly logLinesDropped?: number;

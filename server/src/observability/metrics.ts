@@ -33,9 +33,9 @@ export interface Measured {
   readonly rejectedConnections: ReadonlyMap<string, number>;
   /** Number of requests rejected by per-user limits, by limit. */
   readonly limitRejections: ReadonlyMap<string, number>;
-  /** The budgets for unread responses, and the number of reads that they rejected. */
+  /** The budgets for unread responses, and the number of reads that they stalled. */
   readonly unread: Readonly<Record<"paged" | "spare" | "large", { readonly usedShare: number }>> & {
-    readonly rejected: number;
+    readonly stalled: number;
   };
   /** Calls that were not admitted, by the code of their error. */
   readonly rejectedCalls: ReadonlyMap<string, number>;
@@ -268,10 +268,10 @@ export const metricDefinitions = {
     read: ({ unread }) =>
       (["paged", "spare", "large"] as const).map((budget) => [{ budget }, unread[budget].usedShare]),
   },
-  response_memory_rejections_total: {
+  response_memory_stalls_total: {
     type: "counter",
-    help: "Reads rejected because the unread responses of other connections fill their budget",
-    read: ({ unread }) => unread.rejected,
+    help: "Reads stalled because the unread responses of other connections fill their budget",
+    read: ({ unread }) => unread.stalled,
   },
   log_lines_dropped_total: {
     type: "counter",

@@ -10,7 +10,7 @@ import {
   droppedLogLines,
   exposedConsole,
   lostFiles,
-  rejectedReads,
+  stalledReads,
 } from "@quorate/common/health/node-checks";
 import type { TlsOptions } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -74,7 +74,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
   if (metric("quorate_data_files_lost") === 1) problems.push(lostFiles);
   // Only notes, because a counter does not tell whether the condition has passed. Older nodes have neither.
   const sinceStart = [
-    ...rejectedReads(metric("quorate_response_memory_rejections_total") || 0),
+    ...stalledReads(metric("quorate_response_memory_stalls_total") || 0),
     ...droppedLogLines(metric("quorate_log_lines_dropped_total") || 0),
   ];
   for (const each of sinceStart)

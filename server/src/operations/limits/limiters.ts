@@ -176,15 +176,10 @@ export class Limiter {
     };
   }
 
-  /** Reserves memory for a response that does not fit now. `done` gets a failure if none becomes free. */
-  awaitMemory(
-    address: string,
-    bytes: number,
-    done: (failure?: Failure) => void,
-    isGone: () => boolean,
-  ): Reservation {
-    const waiter = { isGone, rejected: () => done(this.#unread.reject()) };
-    return this.#budgetFor(address, bytes).reserve(this, bytes, done, laneOf(address, bytes), waiter);
+  /** Reserves memory for a response that does not fit now. */
+  awaitMemory(address: string, bytes: number, granted: () => void, isGone: () => boolean): Reservation {
+    const waiter = { isGone, stalled: () => this.#unread.countStall() };
+    return this.#budgetFor(address, bytes).reserve(this, bytes, granted, laneOf(address, bytes), waiter);
   }
 
   #budgetFor(address: string, bytes: number): ResponseMemory {

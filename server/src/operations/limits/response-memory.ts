@@ -19,8 +19,8 @@ export interface Lane {
 export interface Waiter {
   /** No memory is kept free for a client that is gone. */
   isGone(): boolean;
-  /** Called instead of granting the memory, if other lanes hold it and free none. */
-  rejected(): void;
+  /** Called once if other lanes hold the memory and free none. The read keeps waiting. */
+  stalled(): void;
 }
 
 interface Claim {
@@ -44,8 +44,8 @@ const CHECK_MS = 250;
  * so a user who does not read responses cannot starve the others. With lanes, half of the budget is kept for
  * those that hold nothing, so a few slow clients cannot starve any other, whoever owns them.
  *
- * A read waits for as long as the queue advances, slow clients keep reading, or its own lane has a response
- * unread. Otherwise it is rejected after `bounds.unreadStuckMs`.
+ * A read is reported as stalled after `bounds.unreadStuckMs`, unless the queue advances, slow clients keep
+ * reading, or its own lane has a response unread. It is never rejected: a congested link looks the same.
  */
 export class ResponseMemory {
   readonly bytesMax: number;
@@ -164,19 +164,18 @@ export class ResponseMemory {
   #scheduleCheck(): void {
     this.#nextCheck ??= setTimeout(() => {
       this.#nextCheck = undefined;
-      this.#rejectStuck();
+      this.#reportStuck();
       if (this.#waiting.size > 0) this.#scheduleCheck();
     }, CHECK_MS).unref();
   }
 
-  #rejectStuck(): void {
+  #reportStuck(): void {
     const isMoving = this.#hasAdvanced || this.#areSlowClientsReading();
     for (const claim of this.#waiting.keys()) {
+      if (claim.stuckMs >= bounds.unreadStuckMs) continue;
       const isStuck = !isMoving && this.#hasEmptyLane(claim);
       claim.stuckMs = isStuck ? claim.stuckMs + CHECK_MS : 0;
-      if (claim.stuckMs < bounds.unreadStuckMs) continue;
-      this.#reservationOf(claim).release();
-      claim.waiter?.rejected();
+      if (claim.stuckMs >= bounds.unreadStuckMs) claim.waiter?.stalled();
     }
     this.#hasAdvanced = false;
   }

@@ -1,15 +1,7 @@
 import { getHeapStatistics } from "node:v8";
 import { bounds } from "../../bounds.js";
-import type { Failure } from "../../node/failure.js";
 import { ResponseMemory } from "./response-memory.js";
 import { UnsentBytes } from "./unsent-bytes.js";
-
-const noMemory: Failure = {
-  kind: "failure",
-  code: "OVERLOADED",
-  message:
-    "this node's memory for responses is full, because other clients are not reading theirs: retry after a delay, or use another node",
-};
 
 /** A node's budgets for the responses that clients have yet to read. */
 export class UnreadResponses {
@@ -25,16 +17,16 @@ export class UnreadResponses {
   readonly small = new ResponseMemory(bounds.smallResponsesBytesMax);
   /** Separate accounting for the replies of streams. */
   readonly streams = new UnsentBytes();
-  #rejected = 0;
+  #stalled = 0;
   #recent = { count: 0, untilMs: 0 };
 
-  /** The number of reads rejected for lack of memory since the node started. */
-  get rejected(): number {
-    return this.#rejected;
+  /** The number of reads stalled for lack of memory since the node started. */
+  get stalled(): number {
+    return this.#stalled;
   }
 
   /** The number of such reads since `bounds.unreadReportedMs` last passed without one. */
-  get recentlyRejected(): number {
+  get recentlyStalled(): number {
     return performance.now() < this.#recent.untilMs ? this.#recent.count : 0;
   }
 
@@ -43,10 +35,9 @@ export class UnreadResponses {
     for (const memory of [this.paged, this.spare]) memory.observeSlowClients(areReading);
   }
 
-  /** Counts a read that got no memory, and returns its error. */
-  reject(): Failure {
-    this.#rejected += 1;
-    this.#recent = { count: this.recentlyRejected + 1, untilMs: performance.now() + bounds.unreadReportedMs };
-    return noMemory;
+  /** Counts a read that waits for memory that nobody frees. */
+  countStall(): void {
+    this.#stalled += 1;
+    this.#recent = { count: this.recentlyStalled + 1, untilMs: performance.now() + bounds.unreadReportedMs };
   }
 }

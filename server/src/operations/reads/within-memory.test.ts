@@ -21,7 +21,7 @@ let operations: Operations;
 let limiters: Limiters;
 
 beforeEach(() => {
-  // Only the tests of rejections, which control the clock, let a read wait long enough.
+  // Only the tests of stalls, which control the clock, let a read wait long enough.
   vi.spyOn(bounds, "unreadStuckMs", "get").mockReturnValue(Infinity);
   vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(ROOM * VALUE_BYTES);
   state = new TestMachine();
@@ -176,7 +176,7 @@ describe("when unread responses fill the budget", () => {
     expect(served.length * 100_000).toBeLessThanOrEqual((1 + bounds.unreadSpareShare) * ROOM * VALUE_BYTES);
   });
 
-  it("a read is rejected and reported if nobody makes room, although smaller reads complete", async () => {
+  it("a read keeps waiting and is reported if nobody makes room, although smaller reads complete", async () => {
     const fleet = calls(ROOM, (at) => call(get, at));
     const hung = await unread(fleet);
     for (let step = 0; step < 3; step++) {
@@ -185,18 +185,21 @@ describe("when unread responses fill the budget", () => {
       await unread(fleet);
       vi.advanceTimersByTime(STUCK_MS / 3);
     }
-    expect(fleet.at(-1).outcome).toMatchObject({ code: "OVERLOADED" });
-    expect(limiters.unread.recentlyRejected).toBe(ROOM - hung.length);
+    vi.advanceTimersByTime(2 * STUCK_MS);
+    expect(limiters.unread.recentlyStalled).toBe(ROOM - hung.length);
+    for (const each of hung) each.end();
+    await unread(fleet);
+    for (const { outcome } of fleet) expect(outcome).toMatchObject({ kind: "range" });
     for (const each of fleet) each.end();
     vi.advanceTimersByTime(bounds.unreadReportedMs);
-    const { recentlyRejected, rejected, paged } = limiters.unread;
-    expect([recentlyRejected, rejected, paged.usedShare]).toEqual([0, ROOM - hung.length, 0]);
+    const { recentlyStalled, stalled, paged } = limiters.unread;
+    expect([recentlyStalled, stalled, paged.usedShare]).toEqual([0, ROOM - hung.length, 0]);
   });
 
   it.each([
     ["a fleet that reads slowly", (at) => at, STUCK_MS / 2],
     ["one client on a very slow link", () => 0, 5 * STUCK_MS],
-  ])("no read is rejected for %s", async (_who, connectionOf, msPerResponse) => {
+  ])("no read is reported for %s", async (_who, connectionOf, msPerResponse) => {
     const fleet = calls(2 * ROOM, (at) => call(get, connectionOf(at)));
     for (const _ of fleet) {
       const [first] = await unread(fleet);
@@ -204,5 +207,6 @@ describe("when unread responses fill the budget", () => {
       first.end();
     }
     for (const { outcome } of fleet) expect(outcome).toMatchObject({ kind: "range" });
+    expect(limiters.unread.stalled).toBe(0);
   });
 });

@@ -1,5 +1,4 @@
 import { bounds } from "../../bounds.js";
-import type { Failure } from "../../node/failure.js";
 import { isProblem, type Problem } from "../errors.js";
 import type { Reservation } from "../limits/response-memory.js";
 import type { Client } from "../origin.js";
@@ -20,10 +19,7 @@ export function endWithinMemory<Found extends { readonly kind: string }>(
 ): (outcome: Found | Problem) => void {
   let reservation: Reservation | undefined;
   let reservedBytes = 0;
-  const resume = (failure?: Failure): void => {
-    if (failure === undefined) pace.run(again, end, client);
-    else done(failure);
-  };
+  const resume = (): void => pace.run(again, end, client);
   const end = (outcome: Found | Problem): void => {
     const bytes = isProblem(outcome) ? 0 : bytesOf(outcome);
     // The reservation is exchanged for one of the real size. A result may have grown a little meanwhile.

@@ -1018,7 +1018,7 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
   retainedResultBytesMax?: bigint | undefined;
 
   /**
-   * Reads rejected because unread responses filled its memory for them. Absent after five minutes without one.
+   * Reads stalled because unread responses filled its memory for them. Absent after five minutes without one.
    *
    * @generated from field: optional int64 reads_without_memory = 33;
    */

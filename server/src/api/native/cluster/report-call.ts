@@ -36,7 +36,7 @@ export interface Reported {
   readonly auditSink?: { readonly lost?: number } | undefined;
   /** Undefined if the node writes no log. */
   readonly logOutput?: { readonly droppedInOutage: number } | undefined;
-  readonly unread: { readonly recentlyRejected: number };
+  readonly unread: { readonly recentlyStalled: number };
   /** Whether the console serves keys to other machines without authentication. */
   readonly isConsoleExposed: () => boolean;
   /** What the node lacks for production. */
@@ -104,7 +104,7 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
     })),
     ...(reported.auditSink?.lost ? { auditRecordsLost: uint(reported.auditSink.lost) } : {}),
     ...(logOutput?.droppedInOutage ? { logLinesDropped: uint(logOutput.droppedInOutage) } : {}),
-    ...(unread.recentlyRejected > 0 ? { readsWithoutMemory: uint(unread.recentlyRejected) } : {}),
+    ...(unread.recentlyStalled > 0 ? { readsWithoutMemory: uint(unread.recentlyStalled) } : {}),
     ...(reported.isConsoleExposed() ? { consoleExposed: true } : {}),
     configuration: { warnings: reported.checklist.warnings },
     ...(backups === undefined ? {} : { backups: backupsReport(backups.report) }),
