@@ -68,6 +68,16 @@ describe("dials", () => {
     expect(network.dials.length).toBeLessThanOrEqual(max);
   });
 
+  it("does not renew a lease behind a pending call, whose response may be large", async () => {
+    const { get } = owner();
+    const ofCall = get(NODE, traffic.smallCalls);
+    await run(1_000);
+    ofCall.served(true);
+    expect(get(NODE, traffic.renewals) === ofCall).toBe(true);
+    ofCall.hold(traffic.smallCalls);
+    expect(get(NODE, traffic.renewals) === ofCall).toBe(false);
+  });
+
   it("dials a healthy node while the handshakes of another keep failing", async () => {
     const { network, get } = owner();
     network.healthOf = (endpoint) => (endpoint === NODE ? "down" : "healthy");

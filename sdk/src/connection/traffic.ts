@@ -4,7 +4,7 @@ export type TrafficKind = "session" | "watches" | "calls" | "renewals" | "backgr
 /** What a user of a connection sends and receives. */
 export interface Traffic {
   readonly kind: TrafficKind;
-  /** Whether its data could delay traffic of another kind on the same connection. */
+  /** Whether it and traffic of another kind could delay each other on the same connection. */
   delays(other: TrafficKind): boolean;
 }
 
@@ -18,7 +18,8 @@ const light = (kind: TrafficKind): Traffic => ({ kind, delays: () => false });
 /** The traffic that does not change while it uses a connection. */
 export const traffic = {
   hellos: light("session"),
-  renewals: light("renewals"),
+  // The size of a response is unknown beforehand, and one large value can outlast a short TTL on a slow link.
+  renewals: { kind: "renewals", delays: (other) => other === "calls" },
   background: light("background"),
   smallCalls: light("calls"),
   bulkCalls: { kind: "calls", delays: () => true },
