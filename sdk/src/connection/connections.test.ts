@@ -78,6 +78,21 @@ describe("dials", () => {
     expect(get(NODE, traffic.renewals) === ofCall).toBe(false);
   });
 
+  it.each([
+    ["fails", async () => new Unavailable("refused")],
+    ["hangs", () => new Promise(() => undefined)],
+  ])("renews a lease behind a pending call if a new connection %s", async (_, handshake) => {
+    const { get } = owner();
+    const ofCall = get(NODE, traffic.smallCalls);
+    await run(1_000);
+    ofCall.served(true);
+    ofCall.hold(traffic.smallCalls);
+    vi.spyOn(channels, "channelReady").mockImplementation(handshake);
+    get(NODE, traffic.renewals);
+    await run(1_000);
+    expect(get(NODE, traffic.renewals) === ofCall).toBe(true);
+  });
+
   it("dials a healthy node while the handshakes of another keep failing", async () => {
     const { network, get } = owner();
     network.healthOf = (endpoint) => (endpoint === NODE ? "down" : "healthy");

@@ -186,7 +186,7 @@ export class Connections {
     return connection.isEstablished ? endpointCosts.established : endpointCosts.dialling;
   }
 
-  /** Takes the first of four possibilities. None is a connection on which the search is already waiting. */
+  /** Takes the first of five possibilities. None is a connection on which the search is already waiting. */
   #chooseOrDial(endpoint: string, traffic: Traffic, tried: Tried): Connection | undefined {
     const choices = this.#choicesAt(endpoint, traffic, tried);
     const isUntried = (connection: Connection): boolean => !tried.attempts.has(connection);
@@ -195,16 +195,23 @@ export class Connections {
     const ready = choices.trusted.filter((each) => each.isEstablished && isUntried(each));
     if (ready.length > 0) return ready.find((each) => !each.needsCheck) ?? ready[0];
 
-    // 2. A new dial. The budget is stricter if the endpoint already has a connection for this traffic.
+    // 2. For a renewal that cannot get its own connection, that of the calls. It may be slow, but it works.
+    if (traffic.kind === "renewals" && this.#areDialsFailing(endpoint, choices, tried)) {
+      const works = (each: Connection): boolean => each.isEstablished && !each.isDoubted && !each.isCongested;
+      const shared = choices.usable.find((each) => works(each) && isUntried(each));
+      if (shared !== undefined) return shared;
+    }
+
+    // 3. A new dial. The budget is stricter if the endpoint already has a connection for this traffic.
     const isRepeat = choices.admitting.length > 0;
     if (this.#needsDial(endpoint, choices, tried) && this.#budget.allows(endpoint, { isRepeat }))
       return this.#dial(endpoint);
 
-    // 3. The latest dial that is already under way.
+    // 4. The latest dial that is already under way.
     const pending = choices.trusted.findLast((each) => !each.isEstablished);
     if (pending !== undefined && isUntried(pending)) return pending;
 
-    // 4. A doubted connection, as the last resort. Only the newest shows where the address leads now.
+    // 5. A doubted connection, as the last resort. Only the newest shows where the address leads now.
     const newest = choices.offered.findLast((each) => each.isEstablished);
     if (newest !== undefined && isUntried(newest)) return newest;
     return undefined;
@@ -216,6 +223,13 @@ export class Connections {
     const offered = admitting.filter((each) => each !== leaving || this.pool.isOneNode(endpoint));
     const trusted = offered.filter((each) => !each.isDoubted);
     return { usable, admitting, offered, trusted };
+  }
+
+  /** Whether the endpoint's latest dial has failed, or a pending one has had its head start. */
+  #areDialsFailing(endpoint: string, { trusted }: Choices, tried: Tried): boolean {
+    if (this.#dialHistories.get(endpoint)?.error !== undefined) return true;
+    const headStartMs = this.pool.pacing.headStartMs();
+    return trusted.some((each) => !each.isEstablished && hasWaited(each, tried, headStartMs));
   }
 
   /**
