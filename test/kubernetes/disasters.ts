@@ -7,9 +7,14 @@ const ORDINALS = [0, 1, 2];
 
 /**
  * Copies the volumes of a running installation into another namespace, where the chart is not installed yet.
- * Nothing may write meanwhile, because tar is no snapshot.
+ * No client may write meanwhile, because tar is no snapshot.
  */
-export function copyVolumes(from: Installation, to: Installation, image: string, manual: Manual): void {
+export async function copyVolumes(
+  from: Installation,
+  to: Installation,
+  image: string,
+  manual: Manual,
+): Promise<void> {
   const claims = ORDINALS.map((ordinal) => `data-quorate-${ordinal}`);
   for (const claim of claims) {
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "10Gi" } } };
@@ -27,7 +32,9 @@ export function copyVolumes(from: Installation, to: Installation, image: string,
   to.kubectl("wait", "pod/copier", "--for", "condition=Ready", "--timeout", "5m");
   for (const ordinal of ORDINALS) {
     const archive = "cd /data && tar -cz identity.json peers.json state.db* log";
-    from.shell(`kubectl exec quorate-${ordinal} -- sh -c '${archive}' >volume.tgz`, manual.directory);
+    const download = `kubectl exec quorate-${ordinal} -- sh -c '${archive}' >volume.tgz`;
+    // tar fails if a file changes, as the log does when a stopped client's session expires.
+    await retry(() => from.shell(download, manual.directory));
     to.shell(`kubectl exec --stdin copier -- tar -xzC /${claims[ordinal]} <volume.tgz`, manual.directory);
   }
   to.kubectl("delete", "pod", "copier");

@@ -143,7 +143,7 @@ export async function runScenario({
   await step("a copy of the volumes in another namespace", async () => {
     using copy = new Installation(kubeconfig, `quorate-copy-${suffix}`);
     stopClient(fresh);
-    copyVolumes(fresh, copy, image, manual);
+    await copyVolumes(fresh, copy, image, manual);
     await startClient(fresh);
     install(copy);
     await checkCopy(fresh, copy);
