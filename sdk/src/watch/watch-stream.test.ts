@@ -1,3 +1,5 @@
+import { create } from "@bufbuild/protobuf";
+import { WatchCreateSchema } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { Connections } from "../connection/connections.js";
@@ -129,4 +131,14 @@ it.each([
   stream.replace(new Error("no quorum"));
   while (dials.length === 0) await run(1);
   expect(performance.now() - endedAtMs).toBeCloseTo(pauseMs, -1);
+});
+
+it("reports its watches as unserved when their node falls silent, although the stream stays open", async () => {
+  const { holder, network, stream } = await holdersWatch(3);
+  holder.unserved = vi.fn();
+  network.healthOf = () => "hung";
+  stream.send({ case: "create", value: create(WatchCreateSchema, { watchId: 1n, heartbeats: true }) });
+  await run(5_000);
+  expect(stream.isOpen).toBe(true);
+  expect(holder.unserved).toHaveBeenCalled();
 });

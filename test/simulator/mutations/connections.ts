@@ -46,11 +46,20 @@ export const connectionMutations: readonly Mutation[] = [
     find: "isUnaccepted(each) && !each.isUsed",
     replace: "!each.isEstablished && !each.isUsed",
   }),
-  outage("lagging-node-sends-progress", "a holder stays on a follower that is far behind", "PROGRESS", {
-    file: "server/src/api/native/holder-progress.ts",
-    find: "#currentUntilMs = Number.NEGATIVE_INFINITY",
-    replace: "#currentUntilMs = Number.POSITIVE_INFINITY",
-  }),
+  {
+    name: "lagging-node-sends-progress",
+    wrong: "a holder stays on a follower that is far behind",
+    violates: ["PROGRESS"],
+    caughtBy: "unit tests",
+    tests: ["server/src/api/native/holder-progress.test.ts"],
+    edits: [
+      {
+        file: "server/src/api/native/holder-progress.ts",
+        find: "#currentUntilMs = Number.NEGATIVE_INFINITY",
+        replace: "#currentUntilMs = Number.POSITIVE_INFINITY",
+      },
+    ],
+  },
   outage(
     "each-of-several-endpoints-is-one-node",
     "behind two balancers, a session stays on a cut-off node",
@@ -86,11 +95,20 @@ export const connectionMutations: readonly Mutation[] = [
       replace: "pool.session === undefined",
     },
   ),
-  outage("open-stream-serves-watch", "behind a proxy, a watch that no node serves never fails", "PROGRESS", {
-    file: watchStream,
-    find: "else this.#user.unserved(health.failure);",
-    replace: "",
-  }),
+  {
+    name: "open-stream-serves-watch",
+    wrong: "behind a proxy, a watch that no node serves never fails",
+    violates: ["PROGRESS"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/watch/watch-stream.test.ts"],
+    edits: [
+      {
+        file: watchStream,
+        find: "else this.#user.unserved(health.failure);",
+        replace: "",
+      },
+    ],
+  },
   outage("lapsed-session-is-connected", "`state` stays connected through a loss of quorum", "CLIENT", {
     file: "sdk/src/session/session.ts",
     find: "notify(reason);\n    this.#states.suspended();",
