@@ -92,9 +92,15 @@ const values = {
    */
   historyRecheckMs: 2_000,
   /**
-   * The intervals double up to this mean. Each check dials every endpoint, for as long as the client runs.
+   * The intervals double up to this mean. Each check tries every endpoint, for as long as the client runs.
    */
   historyRecheckMaxMs: 12_000,
+  /**
+   * How long a failing watch stream is kept although an endpoint leads to a different cluster. This outlasts
+   * an election or a pause of its node. The connection to a machine that has lost power stays open far
+   * longer.
+   */
+  failingWatchKeptMs: 8_000,
   /**
    * Minimum interval between moves of the session stream to another endpoint, in case leadership changes
    * rapidly.

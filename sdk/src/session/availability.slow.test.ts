@@ -242,6 +242,36 @@ it("a watch and a lock outlast another cluster that briefly responds at the only
   expect([(await next).value?.path, lock.signal.aborted]).toEqual(["/a", false]);
 });
 
+describe("when a watch's node is silent, and the endpoints lead to another cluster", () => {
+  it("the watch ends with HISTORY_CHANGED before its connection times out", async () => {
+    const { first, second, client } = await twoSites({ session: false });
+    const watch = client.watch("/a", { initial: true, progress: true, unservedTimeoutMs: 15_000 });
+    await watch.next();
+    for (const { node, link } of [first, second]) {
+      link.forget();
+      node.historyId = "b".repeat(16);
+    }
+    await expect(watch.next()).rejects.toMatchObject({ code: "HISTORY_CHANGED" });
+  });
+
+  it("the watch keeps its stream through a pause of the node", async () => {
+    const { first, second, client, store } = await twoSites({ session: false });
+    const next = client.watch("/a").next();
+    await eventually(() => first.node.watches.count + second.node.watches.count === 1);
+    await pause(50);
+    const { link } = first.node.watches.count === 1 ? first : second;
+    link.darken();
+    for (const { node } of [first, second]) {
+      node.onPing = ErrorCode.HISTORY_CHANGED;
+      node.watches.refusal = ErrorCode.HISTORY_CHANGED;
+    }
+    await pause(4_000);
+    link.heal();
+    store.apply({ case: "put", value: putRequest("/a", "1", {}, undefined, 0) });
+    expect((await next).value?.path).toBe("/a");
+  });
+});
+
 it("an idle session, a held lock and a watch send no pings", async () => {
   const { first, second, client } = await twoSites({ sessionTtlMs: 1_500 });
   await client.lock("/lock");

@@ -6,6 +6,7 @@ import {
   WatchService,
   type Entry as WireEntry,
 } from "@quorate/proto";
+import { bounds } from "../bounds.js";
 import type { Connection } from "../connection/connection.js";
 import type { Connections } from "../connection/connections.js";
 import { Dialler, type Evidence } from "../connection/dialler.js";
@@ -40,6 +41,8 @@ interface CurrentStream {
   readonly openedAtMs: number;
   /** Whether the server has accepted a watch on this stream, which shows that the client is authenticated. */
   letIn: boolean;
+  /** When it began to fail; undefined while it works. */
+  failingSinceMs?: number | undefined;
   /** Why the stream must move: the session has left a failing node, or other traffic needs the connection. */
   moveReason?: "failover" | "sharing";
   /** Stops listening to the pool, and releases the connection. */
@@ -131,8 +134,7 @@ export class WatchStream {
       hedgeDelayMs: () => pool.pacing.headStartMs(),
       pauseMs: (round, spentMs) => backoffMs(round, options.backoff, Math.random) - spentMs,
       onError: (_, error) => {
-        // Only the rejections of a stream can end the watches.
-        if (mayBeForeign(error)) this.#hasLeftWorkingNode = false;
+        if (mayBeForeign(error)) this.#foreignNodeRejectedPing();
         if (!this.isOpen) user.unserved(error);
       },
     });
@@ -259,6 +261,17 @@ export class WatchStream {
     return "quorum";
   }
 
+  /**
+   * A rebuilt cluster confirms no ping, and only its rejections of a stream can end the watches. So the
+   * search stops requiring a quorum, unless there is a stream that may still recover.
+   */
+  #foreignNodeRejectedPing(): void {
+    this.#hasLeftWorkingNode = false;
+    const { health, failingSinceMs } = this.#current ?? {};
+    if (health?.failure === undefined || failingSinceMs === undefined) return;
+    if (performance.now() - failingSinceMs >= bounds.failingWatchKeptMs) this.replace(health.failure);
+  }
+
   async #tryNode(connection: Connection): Promise<void> {
     // Without the await, an open connection would start the watches before their caller has returned.
     await Promise.resolve();
@@ -282,6 +295,7 @@ export class WatchStream {
     const { endpoint } = connection;
     const health = new WatchHealth(connection, this.#connections, () => {
       if (health !== this.#current?.health) return;
+      current.failingSinceMs = health.isFailing ? performance.now() : undefined;
       if (health.failure === undefined) this.#user.recovered();
       else this.#user.unserved(health.failure);
       this.update(this.#holderDelayMs(current));

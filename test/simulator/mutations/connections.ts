@@ -148,6 +148,20 @@ export const connectionMutations: readonly Mutation[] = [
     edits: [{ file: "sdk/src/session/session-succession.ts", find: "2 * meanMs", replace: "meanMs" }],
   },
   {
+    name: "dead-stream-hides-rebuilt-cluster",
+    wrong: "a watch waits for its dead connection to time out, although its cluster has been rebuilt",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/session/availability.slow.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/watch/watch-stream.ts",
+        find: ">= bounds.failingWatchKeptMs",
+        replace: ">= 100 * bounds.failingWatchKeptMs",
+      },
+    ],
+  },
+  {
     name: "each-call-dials",
     wrong: "a busy client dials without a limit while its cluster has no quorum",
     violates: ["CLIENT"],
