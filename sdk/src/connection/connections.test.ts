@@ -78,6 +78,15 @@ describe("dials", () => {
     expect(get(NODE, traffic.renewals) === ofCall).toBe(false);
   });
 
+  it("sends a call behind a pending renewal, without a dial", async () => {
+    const { get } = owner();
+    const ofRenewal = get(NODE, traffic.renewals);
+    await run(1_000);
+    ofRenewal.served(true);
+    ofRenewal.hold(traffic.renewals);
+    expect(get(NODE, traffic.smallCalls) === ofRenewal).toBe(true);
+  });
+
   it.each([
     ["fails", async () => new Unavailable("refused")],
     ["hangs", () => new Promise(() => undefined)],

@@ -25,10 +25,15 @@ export const traffic = {
   bulkCalls: { kind: "calls", delays: () => true },
 } as const satisfies Record<string, Traffic>;
 
-/** Whether two users need separate connections. `isCongested`: data has just delayed a response there. */
-export function conflicts(a: Traffic, b: Traffic, isCongested: boolean): boolean {
-  if (a.kind === b.kind || a.kind === "background" || b.kind === "background") return false;
-  return isCongested || a.delays(b.kind) || b.delays(a.kind);
+/**
+ * Whether `wanted` needs another connection than that of `user`. `isCongested`: data has just delayed a
+ * response there.
+ */
+export function conflicts(user: Traffic, wanted: Traffic, isCongested: boolean): boolean {
+  if (user.kind === wanted.kind || user.kind === "background" || wanted.kind === "background") return false;
+  if (isCongested || wanted.delays(user.kind)) return true;
+  // A pending renewal is ahead of any later call, and is too small to delay it.
+  return user.kind !== "renewals" && user.delays(wanted.kind);
 }
 
 /** Whether the traffic includes the application's watches, which never share a connection with calls. */
