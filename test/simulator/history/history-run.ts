@@ -27,10 +27,10 @@ const NOTIFY_MAX_MS = 80_000;
 /** Maximum number of saved watch positions that clients try to resume from after a data loss. */
 const BOOKMARKS_MAX = 3;
 /**
- * The promise in docs/guarantees.md: from `afterMs` after its cluster was replaced, an idle client dials each
+ * The promise in docs/guarantees.md: from `afterMs` after its cluster was replaced, an idle client tries each
  * endpoint at most once in `intervalMs`. It is observed for `windowMs`.
  */
-const IDLE_DIALS = { afterMs: 30_000, intervalMs: 9_000, windowMs: 18_000 };
+const IDLE_SEARCHES = { afterMs: 30_000, intervalMs: 9_000, windowMs: 18_000 };
 /** The share of data losses after which the run is long enough for that check. */
 const IDLE_SHARE = 0.3;
 const TRACED_EVENTS = 4_000;
@@ -98,7 +98,7 @@ export class HistoryRun {
         .map(({ name }) => `${name} has no history`),
     );
     this.#lookAtWhatIsStored();
-    if (idle !== undefined) this.#checkDials(idle);
+    if (idle !== undefined) this.#checkSearches(idle);
   }
 
   /** Starts a default client that only discovers a service, and so keeps running in the new history. */
@@ -115,15 +115,18 @@ export class HistoryRun {
     return process.footprint;
   }
 
-  #checkDials(footprint: Footprint): void {
+  /** A search on a connection that is still open needs no dial, so its streams are counted too. */
+  #checkSearches(footprint: Footprint): void {
     this.#hasAccidents = false;
-    this.#runFor(IDLE_DIALS.afterMs);
-    const before = footprint.dials.length;
-    this.#runFor(IDLE_DIALS.windowMs);
-    const dials = footprint.dials.length - before;
-    const dialsMax = this.#options.nodes * (1 + IDLE_DIALS.windowMs / IDLE_DIALS.intervalMs);
-    if (dials > dialsMax)
-      violated("CLIENT", "an idle client of a replaced cluster dials too often", { dials, dialsMax });
+    this.#runFor(IDLE_SEARCHES.afterMs);
+    const dialsBefore = footprint.dials.length;
+    const streamsBefore = footprint.sessionStreams;
+    this.#runFor(IDLE_SEARCHES.windowMs);
+    const dials = footprint.dials.length - dialsBefore;
+    const streams = footprint.sessionStreams - streamsBefore;
+    const max = this.#options.nodes * (1 + IDLE_SEARCHES.windowMs / IDLE_SEARCHES.intervalMs);
+    if (dials > max || streams > max)
+      violated("CLIENT", "an idle client looks for its replaced cluster too often", { dials, streams, max });
   }
 
   get #era(): number {

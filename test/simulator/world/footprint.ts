@@ -26,6 +26,8 @@ export class Footprint {
   /** Whether a node has listed the members. Until then, any endpoint may be a balancer. */
   knowsMembers = false;
   readonly dials: Dial[] = [];
+  /** The number of streams that the client has started to open or resume a session. */
+  sessionStreams = 0;
 
   /** Describes the open handles that `isSelected` accepts. */
   describe(isSelected: (handle: Handle) => boolean): string[] {

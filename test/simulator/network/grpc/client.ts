@@ -237,6 +237,8 @@ export class Client implements Handle {
     metadata?: unknown,
     options?: unknown,
   ): ClientCall {
+    const { footprint } = this.#process;
+    if (footprint !== undefined && path.endsWith("SessionService/Connect")) footprint.sessionStreams++;
     return this.#make(path, serialize, deserialize, metadata, options);
   }
 
