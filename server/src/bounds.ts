@@ -211,7 +211,7 @@ const values = {
    * Milliseconds after which a read that waits for other connections' memory is reported, if none of them has
    * made room meanwhile. It is below the default timeout of the SDK and etcdctl.
    */
-  unreadStuckMs: 3_000,
+  unreadStalledMs: 3_000,
   /** Milliseconds for which a node's report includes such reads after the last one. */
   unreadReportedMs: 300_000,
   /** Maximum number of concurrent gRPC health watches. Each has a timer that polls for changes. */

@@ -28,13 +28,13 @@ interface Claim {
   readonly lane: Lane | undefined;
   readonly waiter?: Waiter | undefined;
   /** For how long it has waited for other lanes, since one of them last made room. */
-  stuckMs: number;
+  stalledMs: number;
   bytes: number;
 }
 
 /** The part of its owner's memory that counts against an empty lane. One owner gets at most four fifths. */
 const EMPTY_LANE_WEIGHT = 1 / 4;
-/** Milliseconds between checks for stuck reads. A pause of the node counts as only one interval. */
+/** Milliseconds between checks for stalled reads. A pause of the node counts as only one interval. */
 const CHECK_MS = 250;
 
 /**
@@ -44,7 +44,7 @@ const CHECK_MS = 250;
  * so a user who does not read responses cannot starve the others. With lanes, half of the budget is kept for
  * those that hold nothing, so a few slow clients cannot starve any other, whoever owns them.
  *
- * A read is reported as stalled after `bounds.unreadStuckMs`, unless the queue advances, slow clients keep
+ * A read is reported as stalled after `bounds.unreadStalledMs`, unless the queue advances, slow clients keep
  * reading, or its own lane has a response unread. It is never rejected: a congested link looks the same.
  */
 export class ResponseMemory {
@@ -102,14 +102,14 @@ export class ResponseMemory {
 
   /** Counts `bytes` at once, whether or not they fit. */
   take(owner: object, bytes: number, lane?: Lane): Reservation {
-    const claim = { owner, lane, bytes, stuckMs: 0 };
+    const claim = { owner, lane, bytes, stalledMs: 0 };
     this.#add(claim, bytes);
     return this.#reservationOf(claim);
   }
 
   /** Reserves `bytes`, capped at the total limit, and then calls `granted` asynchronously. */
   reserve(owner: object, bytes: number, granted: () => void, lane?: Lane, waiter?: Waiter): Reservation {
-    const claim = { owner, lane, waiter, stuckMs: 0, bytes: Math.min(bytes, this.bytesMax) };
+    const claim = { owner, lane, waiter, stalledMs: 0, bytes: Math.min(bytes, this.bytesMax) };
     this.#waiting.set(claim, granted);
     if (waiter !== undefined) this.#scheduleCheck();
     this.#schedule();
@@ -164,18 +164,18 @@ export class ResponseMemory {
   #scheduleCheck(): void {
     this.#nextCheck ??= setTimeout(() => {
       this.#nextCheck = undefined;
-      this.#reportStuck();
+      this.#reportStalled();
       if (this.#waiting.size > 0) this.#scheduleCheck();
     }, CHECK_MS).unref();
   }
 
-  #reportStuck(): void {
+  #reportStalled(): void {
     const isMoving = this.#hasAdvanced || this.#areSlowClientsReading();
     for (const claim of this.#waiting.keys()) {
-      if (claim.stuckMs >= bounds.unreadStuckMs) continue;
-      const isStuck = !isMoving && this.#hasEmptyLane(claim);
-      claim.stuckMs = isStuck ? claim.stuckMs + CHECK_MS : 0;
-      if (claim.stuckMs >= bounds.unreadStuckMs) claim.waiter?.stalled();
+      if (claim.stalledMs >= bounds.unreadStalledMs) continue;
+      const isStalled = !isMoving && this.#hasEmptyLane(claim);
+      claim.stalledMs = isStalled ? claim.stalledMs + CHECK_MS : 0;
+      if (claim.stalledMs >= bounds.unreadStalledMs) claim.waiter?.stalled();
     }
     this.#hasAdvanced = false;
   }

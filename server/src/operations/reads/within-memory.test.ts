@@ -12,7 +12,7 @@ import { type Origin, RequestClient } from "../origin.js";
 const VALUE_BYTES = 300_000;
 /** The number of values that the node's memory holds. */
 const ROOM = 20;
-const STUCK_MS = bounds.unreadStuckMs;
+const STALLED_MS = bounds.unreadStalledMs;
 
 type Read = (origin: Origin, done: (outcome: unknown) => void) => void;
 
@@ -22,7 +22,7 @@ let limiters: Limiters;
 
 beforeEach(() => {
   // Only the tests of stalls, which control the clock, let a read wait long enough.
-  vi.spyOn(bounds, "unreadStuckMs", "get").mockReturnValue(Infinity);
+  vi.spyOn(bounds, "unreadStalledMs", "get").mockReturnValue(Infinity);
   vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(ROOM * VALUE_BYTES);
   state = new TestMachine();
   state.run({ kind: "grant", ttlMs: 1_000, lease: 7, session: false });
@@ -157,7 +157,7 @@ describe("when unread responses fill the budget", () => {
   const getDocument: Read = (origin, done) => operations.read(origin, range("/document"), done);
 
   beforeEach(() => {
-    vi.spyOn(bounds, "unreadStuckMs", "get").mockReturnValue(STUCK_MS);
+    vi.spyOn(bounds, "unreadStalledMs", "get").mockReturnValue(STALLED_MS);
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
     state.run(put("/document", new Uint8Array(100_000)));
   });
@@ -183,9 +183,9 @@ describe("when unread responses fill the budget", () => {
       expect(fleet.at(-1).outcome).toBeUndefined();
       (await unread([call(getSmall, -1)]))[0].end();
       await unread(fleet);
-      vi.advanceTimersByTime(STUCK_MS / 3);
+      vi.advanceTimersByTime(STALLED_MS / 3);
     }
-    vi.advanceTimersByTime(2 * STUCK_MS);
+    vi.advanceTimersByTime(2 * STALLED_MS);
     expect(limiters.unread.recentlyStalled).toBe(ROOM - hung.length);
     for (const each of hung) each.end();
     await unread(fleet);
@@ -197,8 +197,8 @@ describe("when unread responses fill the budget", () => {
   });
 
   it.each([
-    ["a fleet that reads slowly", (at) => at, STUCK_MS / 2],
-    ["one client on a very slow link", () => 0, 5 * STUCK_MS],
+    ["a fleet that reads slowly", (at) => at, STALLED_MS / 2],
+    ["one client on a very slow link", () => 0, 5 * STALLED_MS],
   ])("no read is reported for %s", async (_who, connectionOf, msPerResponse) => {
     const fleet = calls(2 * ROOM, (at) => call(get, connectionOf(at)));
     for (const _ of fleet) {
