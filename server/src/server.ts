@@ -163,6 +163,7 @@ class Server implements RunningServer {
       const clients = this.#buildServices(node, identity);
       clients.guard.callers.pendingRootToken = rootToken;
       addInspectionService(this.#peerServer, node.peerCalls.admission, clients.inspect);
+      await node.openFiles();
       await this.#listenForPeers(node, identity);
       await clients.listen();
       this.#checklist?.start();

@@ -346,6 +346,11 @@ export class Node {
     });
   }
 
+  /** Resolves once the node has all its files open, so that it can outlive their deletion. */
+  openFiles(): Promise<void> {
+    return this.#parts.state.openWriter();
+  }
+
   /** Stops participating in Raft, fails pending requests, and writes the state to disk. */
   async stop(): Promise<void> {
     if (!this.#turns.end()) return;

@@ -18,6 +18,12 @@ export interface StateStorage extends HistoryReader {
    */
   lostFile?(): string | undefined;
 
+  /**
+   * Opens the file for writing, which otherwise happens at the first write. Once this has resolved, writes
+   * succeed even if the file is deleted or moved.
+   */
+  openWriter?(): Promise<void>;
+
   /** The state's metadata; undefined if nothing was written yet. */
   meta(): StateMeta | undefined;
 

@@ -43,8 +43,8 @@ export function openDatabase(file: string): Database {
 }
 
 /** Opens a connection without configuring it further. */
-export function connect(file: string): Database {
-  return openSqlite(file, { timeout: BUSY_TIMEOUT_MS });
+export function connect(file: string, { fileMustExist = false } = {}): Database {
+  return openSqlite(file, { timeout: BUSY_TIMEOUT_MS, fileMustExist });
 }
 
 /** Checkpoints the write-ahead log into the database file, syncing both. */

@@ -114,6 +114,11 @@ export class StateKeeper implements HistoryReader {
     return this.#flusher;
   }
 
+  /** See {@link StateStorage.openWriter}. */
+  async openWriter(): Promise<void> {
+    await this.#store.openWriter?.();
+  }
+
   /** See {@link StateStorage.lostFile}. */
   lostFile(): string | undefined {
     return this.#store.lostFile?.();

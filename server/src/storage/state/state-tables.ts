@@ -59,7 +59,7 @@ export function openStateDatabase(file: string): Database {
 
 /** Opens an additional connection to a state file that this process already has open. */
 export function connectWriter(file: string): Database {
-  return connect(file).exec(SETTINGS);
+  return connect(file, { fileMustExist: true }).exec(SETTINGS);
 }
 
 /**

@@ -23,6 +23,7 @@ export interface ThreadData {
 
 /** The calls that `state-worker.ts` implements. */
 export interface StateCalls {
+  open: { argument: undefined; result: undefined };
   write: { argument: readonly DeltaPart[]; result: undefined };
   sync: { argument: undefined; result: boolean };
   maintain: { argument: undefined; result: undefined };

@@ -40,6 +40,7 @@ function checkWanted(): void {
 const calls: {
   [Name in keyof StateCalls]: (argument: StateCalls[Name]["argument"]) => StateCalls[Name]["result"];
 } = {
+  open: () => void open(),
   write: (parts) => {
     for (const part of parts) open().writer.write(part);
     if (parts.at(-1)?.kind === "commit") open().writer.deletePending();

@@ -1,4 +1,4 @@
-import { statSync } from "node:fs";
+import { existsSync, rmSync, statSync } from "node:fs";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { del, put, type TestMachine } from "../../state-machine/machine.test-support.js";
 import { finish } from "../../state-machine/steps.js";
@@ -38,6 +38,20 @@ it("the reader sees tables and columns that the writer thread has added", async 
   t.turnOn("anna").by("anna", put("/a", largeValue(0)));
   await write(t);
   expect(store.changesFrom(1, 100)).toEqual(t.machine.changeLog.from(1, 100));
+});
+
+it("an opened writer completes its first write after the file is deleted", async () => {
+  const t = withLargeValues(2);
+  await store.openWriter();
+  rmSync(file);
+  await write(t);
+  expect(store.changesFrom(1, 100)).toEqual(t.machine.changeLog.from(1, 100));
+});
+
+it("the writer does not create an empty file in place of a deleted one", async () => {
+  rmSync(file);
+  await expect(store.openWriter()).rejects.toMatchObject({ code: "SQLITE_CANTOPEN" });
+  expect(existsSync(file)).toBe(false);
 });
 
 it("a copy made during writes is consistent, and in the format that older members read", async () => {

@@ -29,6 +29,10 @@ export class ThreadedState extends StateReader implements StateStorage {
     return new ThreadedState(openStateDatabase(file), file);
   }
 
+  openWriter(): Promise<void> {
+    return this.#writer.call("open", undefined);
+  }
+
   *writing(delta: StateDelta): Steps<Promise<void>> {
     const parts: DeltaPart[] = [];
     for (const part of partsOf(delta)) {
@@ -93,7 +97,10 @@ export class ThreadedState extends StateReader implements StateStorage {
 
   replaceWith(file: string): ThreadedState {
     replaceDatabase(this.file, file, () => this.db.close());
-    return ThreadedState.open(this.file);
+    const replacement = ThreadedState.open(this.file);
+    // Ignore the error here, since the first write fails with the same one.
+    replacement.openWriter().catch(() => undefined);
+    return replacement;
   }
 
   /**
