@@ -55,9 +55,10 @@ export interface UnaryRequest<Request extends Message, Response extends Message>
  * limited to a number of days.
  */
 export function sendUnary<Request extends Message, Response extends Message>(
-  { channel, endpoint }: Connection,
+  connection: Connection,
   unary: UnaryRequest<Request, Response>,
 ): Promise<UnaryAttempt<Response>> {
+  const { channel, endpoint } = connection;
   const { method, request, bytes, timeoutMs, isPage, signal, sessionSecret, trace, onStart } = unary;
   const metadata = metadataFor(unary.history);
   if (sessionSecret !== undefined) metadata.set(metadataNames.sessionSecret, sessionSecret);
@@ -96,6 +97,7 @@ export function sendUnary<Request extends Message, Response extends Message>(
       done,
     );
     grpcCall.on("metadata", (headers: Metadata) => {
+      connection.receivedHeaders(headers);
       history = historyIn(headers);
     });
     // Created last, so that the deadline does not leak if the channel throws.

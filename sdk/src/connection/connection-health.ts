@@ -5,6 +5,7 @@ import { downloadProgress } from "../endpoints/transfer-progress.js";
 import { NoQuorum, type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import type { CallFailure } from "../errors/wire-error.js";
 import { onAbort } from "../process/abort-listeners.js";
+import { elapsedMs } from "../process/elapsed.js";
 import { LightAbortController } from "../process/light-abort-controller.js";
 import type { Connection } from "./connection.js";
 import type { Connections } from "./connections.js";
@@ -51,7 +52,7 @@ type State =
   | { readonly name: "idle" }
   | { readonly name: "waiting"; readonly dueAtMs: number }
   | Silence
-  | { readonly name: "failing"; readonly error: QuorateError };
+  | { readonly name: "failing"; readonly error: QuorateError; readonly sinceMs: number };
 
 /** Silence is counted in this many steps, so that a blocked event loop only delays the count. */
 const STEPS = 5;
@@ -115,6 +116,11 @@ export class ConnectionHealth {
   /** Why the connection is failing; undefined if it is not. */
   get failure(): QuorateError | undefined {
     return this.#state.name === "failing" ? this.#state.error : undefined;
+  }
+
+  /** For how long the connection has been failing, in milliseconds. */
+  get failingForMs(): number {
+    return this.#state.name === "failing" ? elapsedMs(this.#state.sinceMs) : 0;
   }
 
   /** Called when the user has sent a request, whose response or heartbeat is due within `withinMs`. */
@@ -288,7 +294,7 @@ export class ConnectionHealth {
     const hasSentNothing = state.name === "overdue" && !state.isAlive && !(error instanceof NoQuorum);
     if (hasSentNothing) this.#connection.markSilent();
     this.#connections.disturbed();
-    this.#state = { name: "failing", error };
+    this.#state = { name: "failing", error, sinceMs: performance.now() };
     this.#user.onChange();
   }
 }

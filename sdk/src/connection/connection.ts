@@ -1,4 +1,4 @@
-import { type Client, connectivityState } from "@grpc/grpc-js";
+import { type Client, connectivityState, type Metadata } from "@grpc/grpc-js";
 import { bounds } from "../bounds.js";
 import { closeChannel } from "../endpoints/channel.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -13,6 +13,8 @@ import { type PingResult, SharedPing } from "./shared-ping.js";
 import { conflicts, FEW_REQUESTS, mayFlood, type Traffic, traffic } from "./traffic.js";
 
 const NEVER = Number.NEGATIVE_INFINITY;
+/** Matches the `server` header of nginx, and of a common distribution of it. */
+const NGINX = /^(nginx|openresty)/;
 
 /**
  * One socket to one address, from its dial to its close. A broken connection is replaced, not reconnected.
@@ -32,6 +34,8 @@ export class Connection {
   respondedAtMs: number | undefined;
   /** Whether a request has had a response. A proxy completes handshakes for a stopped node too. */
   hasResponded = false;
+  /** Whether a response has come through nginx, which makes a handshake with a node for each stream. */
+  isThroughNginx = false;
   /** When the last user left. */
   releasedAtMs = performance.now();
   readonly #pool: EndpointPool;
@@ -161,6 +165,11 @@ export class Connection {
       if (conflicts(load, wanted, this.isCongested)) return false;
     }
     return true;
+  }
+
+  receivedHeaders(headers: Metadata): void {
+    const [server] = headers.get("server");
+    if (server !== undefined) this.isThroughNginx = NGINX.test(String(server));
   }
 
   /** Records any response of a node. */

@@ -32,8 +32,10 @@ interface Choices {
   readonly admitting: readonly Connection[];
   /** Without the one that the caller is leaving, unless every connection reaches the same node anyway. */
   readonly offered: readonly Connection[];
-  /** Those that are not doubted. */
+  /** Those that are not doubted, nor withheld from a hedge. */
   readonly trusted: readonly Connection[];
+  /** Whether a connection through nginx was withheld from a hedge. */
+  readonly hasWithheld: boolean;
 }
 
 const nothingTried: Tried = { attempts: new Map() };
@@ -64,6 +66,10 @@ const endpointCosts = { established: -2, dialling: -1, unconnected: 0, occupied:
  * - A handshake continues when its users have gone, and its connection is kept.
  * - Every dial is within the budget. It is either for a user (`#needsDial`), or for a *spare*: an unused
  *   connection to a second node, which lets the client fail over without a dial.
+ *
+ * Behind nginx, a stream costs a handshake too. nginx starts that at once, whereas it accepts connections
+ * only when it has time for them. A *hedge* is an attempt beside a stream or request that may still succeed.
+ * A fleet's hedges on kept connections would overload nginx, so those connections are *withheld* from them.
  */
 export class Connections {
   /** The known endpoints, with their distances and recent failures. */
@@ -96,6 +102,11 @@ export class Connections {
    */
   get isQuiet(): boolean {
     return this.#spare.isQuiet;
+  }
+
+  get isBehindNginx(): boolean {
+    for (const each of this.#open) if (each.isThroughNginx) return true;
+    return false;
   }
 
   /** Returns all endpoints in the order in which to try them: by health and distance, and then by cost. */
@@ -142,13 +153,18 @@ export class Connections {
   /**
    * Pings the connections that `traffic` could use, and that have not responded since another one failed
    * (`needsCheck`). A search calls this whenever it must ping one connection. After a NAT has forgotten them
-   * all, a search that pinged them in turn would dial too late.
+   * all, a search that pinged them in turn would dial too late. Behind nginx, its hedges dial anyway.
    */
   checkSuspects(traffic: Traffic): void {
     for (const each of this.#open) {
       const isCandidate = each.isEstablished && each.isUsable && !each.isDoubted && each.admits(traffic);
-      if (isCandidate && each.needsCheck) void each.check();
+      if (isCandidate && each.needsCheck && !each.isThroughNginx) void each.check();
     }
+  }
+
+  /** Whether nginx has had no time for the endpoint's latest dial. A ping would then only add to its work. */
+  isProxyBusy(endpoint: string): boolean {
+    return this.isBehindNginx && this.#isQueued(endpoint);
   }
 
   /** Called when a stream or a call has lost its node. The client stops being quiet. */
@@ -195,34 +211,52 @@ export class Connections {
     const ready = choices.trusted.filter((each) => each.isEstablished && isUntried(each));
     if (ready.length > 0) return ready.find((each) => !each.needsCheck) ?? ready[0];
 
+    // A withheld connection stands in for a dial that is over the budget, not for a slow one.
+    const mayFallBack = !(choices.hasWithheld && this.#isQueued(endpoint));
+
     // 2. For a renewal that cannot get its own connection, that of the calls. It may be slow, but it works.
-    if (traffic.kind === "renewals" && this.#areDialsFailing(endpoint, choices, tried)) {
+    if (traffic.kind === "renewals" && mayFallBack && this.#areDialsFailing(endpoint, choices, tried)) {
       const works = (each: Connection): boolean => each.isEstablished && !each.isDoubted && !each.isCongested;
       const shared = choices.usable.find((each) => works(each) && isUntried(each));
       if (shared !== undefined) return shared;
     }
 
     // 3. A new dial. The budget is stricter if the endpoint already has a connection for this traffic.
-    const isRepeat = choices.admitting.length > 0;
+    const isRepeat = choices.admitting.length > 0 && !choices.hasWithheld;
     if (this.#needsDial(endpoint, choices, tried) && this.#budget.allows(endpoint, { isRepeat }))
-      return this.#dial(endpoint);
+      return this.#dial(endpoint, { replacesWithheld: choices.hasWithheld });
 
     // 4. The latest dial that is already under way.
     const pending = choices.trusted.findLast((each) => !each.isEstablished);
     if (pending !== undefined && isUntried(pending)) return pending;
 
-    // 5. A doubted connection, as the last resort. Only the newest shows where the address leads now.
+    // 5. A doubted or withheld connection. Only the newest shows where the address leads now.
     const newest = choices.offered.findLast((each) => each.isEstablished);
-    if (newest !== undefined && isUntried(newest)) return newest;
+    if (mayFallBack && newest !== undefined && isUntried(newest)) return newest;
     return undefined;
   }
 
-  #choicesAt(endpoint: string, traffic: Traffic, { leaving }: Tried): Choices {
+  #choicesAt(endpoint: string, traffic: Traffic, tried: Tried): Choices {
     const usable = [...this.#open].filter((each) => each.endpoint === endpoint && each.isUsable);
     const admitting = usable.filter((each) => this.admits(each, traffic));
-    const offered = admitting.filter((each) => each !== leaving || this.pool.isOneNode(endpoint));
-    const trusted = offered.filter((each) => !each.isDoubted);
-    return { usable, admitting, offered, trusted };
+    const offered = admitting.filter((each) => each !== tried.leaving || this.pool.isOneNode(endpoint));
+    const isWithheld = (each: Connection): boolean =>
+      each.isThroughNginx && !tried.attempts.has(each) && this.#isHedge(traffic, tried);
+    const trusted = offered.filter((each) => !each.isDoubted && !isWithheld(each));
+    return { usable, admitting, offered, trusted, hasWithheld: usable.some(isWithheld) };
+  }
+
+  /** Whether the search's next attempt runs beside a stream or request that may still succeed. */
+  #isHedge(traffic: Traffic, { leaving, attempts }: Tried): boolean {
+    if (traffic.isHedge) return true;
+    // A quiet client's moves are already paced, and should use its spare.
+    return !this.isQuiet && (leaving !== undefined || attempts.size > 0);
+  }
+
+  /** Whether the endpoint's newest connection is being dialled. A full accept queue delays even TCP. */
+  #isQueued(endpoint: string): boolean {
+    const newest = [...this.#open].findLast((each) => each.endpoint === endpoint);
+    return newest !== undefined && !newest.isEstablished;
   }
 
   /** Whether the endpoint's latest dial has failed, or a pending one has had its head start. */
@@ -275,7 +309,7 @@ export class Connections {
     return ranking.hasUntried;
   }
 
-  #dial(endpoint: string): Connection {
+  #dial(endpoint: string, { replacesWithheld = false } = {}): Connection {
     const history = this.#dialHistoryOf(endpoint);
     const onLastUserLeft = (): void => this.#limitChecksIfIdle();
     const connection = new Connection(this.pool, endpoint, history.ranking, onLastUserLeft);
@@ -285,18 +319,18 @@ export class Connections {
     void connection.dialled.then((error) => {
       if (connection.closed.aborted) return;
       history.error = error;
-      if (error === undefined) this.#dialSucceeded(connection);
+      if (error === undefined) this.#dialSucceeded(connection, replacesWithheld);
       else this.#dialFailed(connection);
     });
     return connection;
   }
 
-  /** The new connection replaces the doubted ones to its endpoint that nobody uses. */
-  #dialSucceeded(connection: Connection): void {
+  /** The new connection replaces the unused ones to its endpoint that are doubted or were withheld. */
+  #dialSucceeded(connection: Connection, replacesWithheld: boolean): void {
     this.pool.connected(connection);
     for (const each of this.#open) {
-      const isReplaced = each.endpoint === connection.endpoint && each.isDoubted && !each.isUsed;
-      if (isReplaced) each.retire();
+      if (each.endpoint !== connection.endpoint || each.isUsed) continue;
+      if (each.isDoubted || (replacesWithheld && each.isThroughNginx)) each.retire();
     }
   }
 

@@ -1,10 +1,12 @@
 import { EventEmitter } from "node:events";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { Metadata } from "@grpc/grpc-js";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { KeepAlives } from "../lease/keep-alives.js";
 import * as immediates from "../process/immediate.js";
 import { Connections } from "./connections.js";
+import { DialBudget } from "./dial-budget.js";
 import { Dialler } from "./dialler.js";
 import { traffic } from "./traffic.js";
 
@@ -139,4 +141,55 @@ it("repeats a slow request at a balancer only once that connection has confirmed
   const sent = search((earlier) => (earlier.length > 0 ? "quorum" : "none"), 1_500);
   await run(3_000);
   expect(sent).toHaveLength(1);
+});
+
+describe.each([
+  ["advertised", NODES],
+  ["not advertised", ["10.0.1.1:1", "10.0.1.2:1"]],
+])("behind nginx, whose ports are %s", (_, members) => {
+  async function failingClient(server = "nginx/1.22.1") {
+    const parts = client(NODES.slice(0, 3), members);
+    const kept = await parts.connect();
+    for (const each of kept) {
+      each.receivedHeaders(Metadata.fromHttp2Headers({ server }));
+      each.served(true);
+    }
+    parts.connections.disturbed();
+    return { ...parts, kept };
+  }
+
+  it("sends no hedge while nginx is too busy to accept a connection", async () => {
+    const { network, search, kept } = await failingClient();
+    network.dialMs = 10_000;
+    const sent = search("none", 200);
+    await run(5_000);
+    expect(sent.map((each) => kept.indexOf(each))).toEqual([0]);
+  });
+
+  it("hedges on new connections, which replace the kept ones", async () => {
+    const { search, kept } = await failingClient();
+    const sent = search("none", 200);
+    await run(450);
+    expect(sent.map((each) => kept.indexOf(each))).toEqual([0, -1, -1]);
+    expect(kept.map((each) => each.closed.aborted)).toEqual([false, true, true]);
+  });
+
+  it("hedges on a kept connection while the budget allows no dial", async () => {
+    const { connections, kept } = await failingClient();
+    vi.spyOn(DialBudget.prototype, "allows").mockReturnValueOnce(false);
+    expect(connections.get(NODES[0], traffic.hedgedRenewals) === kept[0]).toBe(true);
+  });
+
+  it("dials for a renewal only if it repeats a keepalive of the session's stream", async () => {
+    const { connections, kept } = await failingClient();
+    expect(connections.get(NODES[0], traffic.renewals) === kept[0]).toBe(true);
+    expect(connections.get(NODES[0], traffic.hedgedRenewals).isEstablished).toBe(false);
+  });
+
+  it("hedges on the kept connections of another proxy", async () => {
+    const { search, kept } = await failingClient("envoy");
+    const sent = search("none", 200);
+    await run(450);
+    expect(sent.map((each) => kept.indexOf(each))).toEqual([0, 1, 2]);
+  });
 });

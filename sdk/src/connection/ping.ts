@@ -1,4 +1,4 @@
-import { type Client, type ServiceError, status } from "@grpc/grpc-js";
+import { type Client, type Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { ClusterService, grpcServiceDefinition, type PingResponse } from "@quorate/proto";
 import { closedError } from "../endpoints/channel.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -16,6 +16,7 @@ interface Pinged {
   readonly channel: Client;
   readonly isReady: boolean;
   readonly closed: AbortSignal;
+  receivedHeaders(headers: Metadata): void;
   responded(): void;
   rejected(error: QuorateError): void;
   retire(): void;
@@ -54,7 +55,8 @@ export function ping(
       if (!isCancelled) done(isConfirmed ? Number(response?.clients ?? 0) : failureOfStatus(error, endpoint));
     },
   );
-  call.on("metadata", () => {
+  call.on("metadata", (headers: Metadata) => {
+    connection.receivedHeaders(headers);
     if (!isCancelled) onReceived?.();
   });
   const cancel = (): void => {

@@ -4,6 +4,8 @@ export type TrafficKind = "session" | "watches" | "calls" | "renewals" | "backgr
 /** What a user of a connection sends and receives. */
 export interface Traffic {
   readonly kind: TrafficKind;
+  /** Whether it repeats a request that is still pending on another stream. */
+  readonly isHedge?: boolean;
   /** Whether it and traffic of another kind could delay each other on the same connection. */
   delays(other: TrafficKind): boolean;
 }
@@ -14,12 +16,14 @@ export const FEW_REQUESTS = 8;
 export const BULK_BYTES = 64 * 1024;
 
 const light = (kind: TrafficKind): Traffic => ({ kind, delays: () => false });
+// The size of a response is unknown beforehand, and one large value can outlast a short TTL on a slow link.
+const renewals: Traffic = { kind: "renewals", delays: (other) => other === "calls" };
 
 /** The traffic that does not change while it uses a connection. */
 export const traffic = {
   hellos: light("session"),
-  // The size of a response is unknown beforehand, and one large value can outlast a short TTL on a slow link.
-  renewals: { kind: "renewals", delays: (other) => other === "calls" },
+  renewals,
+  hedgedRenewals: { ...renewals, isHedge: true },
   background: light("background"),
   smallCalls: light("calls"),
   bulkCalls: { kind: "calls", delays: () => true },

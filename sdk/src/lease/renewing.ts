@@ -100,16 +100,17 @@ export class Renewing {
   #callAfter(delayMs: number): void {
     const { ownNodeOnly, hedgeDelayMs } = this.#limits;
     this.#hedge = setTimeout(
-      () => (ownNodeOnly?.() ? this.#callAfter(hedgeDelayMs / 2) : this.#call()),
+      () => (ownNodeOnly?.() ? this.#callAfter(hedgeDelayMs / 2) : this.#call({ isHedge: true })),
       delayMs,
     );
   }
 
-  #call(): void {
+  #call({ isHedge = false } = {}): void {
     const { hedgeDelayMs, isLasting = false } = this.#limits;
     this.#cancelCall ??= this.#options.byCall({
       hedgeDelayMs,
       isLasting,
+      isHedge,
       onError: (error) => this.#failed(error),
       onResult: (result) =>
         this.settle(

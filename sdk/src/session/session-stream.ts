@@ -133,6 +133,7 @@ export class SessionStream {
       {},
     );
     connection.hold(this.#traffic);
+    this.#call.on("metadata", (headers: Metadata) => connection.receivedHeaders(headers));
     this.#call.on("data", (reply: SessionReply) => this.#receive(reply));
     this.#call.on("drain", () => {
       this.#writable = true;

@@ -41,8 +41,6 @@ interface CurrentStream {
   readonly openedAtMs: number;
   /** Whether the server has accepted a watch on this stream, which shows that the client is authenticated. */
   letIn: boolean;
-  /** When it began to fail; undefined while it works. */
-  failingSinceMs?: number | undefined;
   /** Why the stream must move: the session has left a failing node, or other traffic needs the connection. */
   moveReason?: "failover" | "sharing";
   /** Stops listening to the pool, and releases the connection. */
@@ -105,14 +103,9 @@ export class WatchStream {
   #hasLeftWorkingNode = false;
   /** Whether its connection has been congested since the client was last quiet. */
   #hasFlooded = false;
-  /**
-   * During a failover, even the application's watches share a connection with the session, which can leave it
-   * if they flood. A mutation without a session could not.
-   */
   readonly #traffic: Traffic = {
     kind: "watches",
-    delays: (other) =>
-      (other === "calls" || this.#connections.isQuiet || this.#hasFlooded) && this.#user.mayFlood,
+    delays: (other) => (other === "calls" || !this.#maySaveDial) && this.#user.mayFlood,
   };
   /** Where the session was connected when this stream last tried to move to the leader. */
   #followed: SessionPlace;
@@ -161,6 +154,15 @@ export class WatchStream {
 
   get isOpen(): boolean {
     return this.#current !== undefined;
+  }
+
+  /**
+   * During a failover, even the application's watches share a connection with the session, which can leave it
+   * if they flood. A mutation without a session could not. Behind nginx, moving apart afterwards would cost
+   * more handshakes than sharing saves.
+   */
+  get #maySaveDial(): boolean {
+    return !this.#connections.isQuiet && !this.#hasFlooded && !this.#connections.isBehindNginx;
   }
 
   /** The endpoint of the stream; "" while there is none. */
@@ -267,9 +269,9 @@ export class WatchStream {
    */
   #foreignNodeRejectedPing(): void {
     this.#hasLeftWorkingNode = false;
-    const { health, failingSinceMs } = this.#current ?? {};
-    if (health?.failure === undefined || failingSinceMs === undefined) return;
-    if (performance.now() - failingSinceMs >= bounds.failingWatchKeptMs) this.replace(health.failure);
+    const health = this.#current?.health;
+    if (health?.failure === undefined) return;
+    if (health.failingForMs >= bounds.failingWatchKeptMs) this.replace(health.failure);
   }
 
   async #tryNode(connection: Connection): Promise<void> {
@@ -295,7 +297,6 @@ export class WatchStream {
     const { endpoint } = connection;
     const health = new WatchHealth(connection, this.#connections, () => {
       if (health !== this.#current?.health) return;
-      current.failingSinceMs = health.isFailing ? performance.now() : undefined;
       if (health.failure === undefined) this.#user.recovered();
       else this.#user.unserved(health.failure);
       this.update(this.#holderDelayMs(current));
@@ -315,6 +316,7 @@ export class WatchStream {
     connection.hold(this.#traffic);
     const openedAtMs = performance.now();
     const current: CurrentStream = { endpoint, connection, call, health, openedAtMs, letIn: false, forget };
+    call.on("metadata", (headers: Metadata) => connection.receivedHeaders(headers));
     call.on("data", (reply: WatchReply) => this.#receive(current, reply));
     call.on("error", () => undefined);
     call.on("status", (status: StatusObject) => immediately(() => this.#broken(current, status)));

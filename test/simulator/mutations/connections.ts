@@ -162,6 +162,14 @@ export const connectionMutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "hedges-overload-nginx",
+    wrong: "a fleet responds to a slow nginx with more streams, and loses its locks",
+    violates: ["CLIENT"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/dialler.test.ts"],
+    edits: [{ file: connections, find: "choices.hasWithheld && this.#isQueued(endpoint)", replace: "false" }],
+  },
+  {
     name: "each-call-dials",
     wrong: "a busy client dials without a limit while its cluster has no quorum",
     violates: ["CLIENT"],

@@ -187,8 +187,8 @@ export const storageMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/storage/state/state-tables.ts",
-        find: "connect(file).exec(SETTINGS)",
-        replace: 'connect(file).exec(SETTINGS).exec("PRAGMA synchronous = OFF")',
+        find: "connect(file, { fileMustExist: true }).exec(SETTINGS)",
+        replace: 'connect(file, { fileMustExist: true }).exec(SETTINGS).exec("PRAGMA synchronous = OFF")',
       },
     ],
   },

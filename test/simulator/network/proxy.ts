@@ -73,7 +73,8 @@ export class ClientProxy {
     const isShared = SHARED_ADDRESSES.includes(address);
     const choose = (): string | undefined => (isShared ? this.#choose(client) : address);
     if (path === "proxyPorts" || (path === "proxy" && isShared)) {
-      answer("connected", () => done(this.#terminate(client, choose), ""));
+      const server = path === "proxyPorts" ? "nginx" : undefined;
+      answer("connected", () => done(this.#terminate(client, choose, server), ""));
       return;
     }
     if (path === "twoBalancers" && isShared) answer("connected", accepted);
@@ -113,7 +114,8 @@ export class ClientProxy {
     this.#network.world.after(CHECKS.intervalMs, undefined, "health checks", () => this.#check());
   }
 
-  #terminate(client: Process, choose: () => string | undefined): Connection {
+  /** `server`: the name that the proxy adds to the headers of each response. */
+  #terminate(client: Process, choose: () => string | undefined, server: string | undefined): Connection {
     const connection = new Connection(this.#network, client, this.#process, undefined, undefined);
     const streams = new Set<() => void>();
     connection.handle(this.#process, {
@@ -123,7 +125,7 @@ export class ClientProxy {
     });
     acceptCallsOn(connection, {
       accept: (_, method, metadata, _host, caller) =>
-        this.#relay(connection, choose(), { method, metadata, caller }, streams),
+        this.#relay(connection, choose(), { method, metadata, caller }, streams, server),
     });
     return connection;
   }
@@ -136,6 +138,7 @@ export class ClientProxy {
     address: string | undefined,
     { method, metadata, caller }: { method: string; metadata: Metadata; caller: RemoteClientCall },
     streams: Set<() => void>,
+    server: string | undefined,
   ): RemoteServerCall {
     const proxy = this.#process;
     let upstream: Connection | undefined;
@@ -155,7 +158,11 @@ export class ClientProxy {
     streams.add(end);
     const relayed: RemoteClientCall = {
       isSlow: false,
-      initial: (headers) => down(() => caller.initial(headers)),
+      initial: (received) => {
+        const headers = received.clone();
+        if (server !== undefined) headers.set("server", server);
+        down(() => caller.initial(headers));
+      },
       message: (message, taken) => {
         taken();
         down(() => caller.message(message, () => undefined));
