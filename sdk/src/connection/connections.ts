@@ -158,7 +158,7 @@ export class Connections {
   checkSuspects(traffic: Traffic): void {
     for (const each of this.#open) {
       const isCandidate = each.isEstablished && each.isUsable && !each.isDoubted && each.admits(traffic);
-      if (isCandidate && each.needsCheck && !each.isThroughNginx) void each.check();
+      if (isCandidate && each.needsCheck && !this.#isWithheldFromHedges(each)) void each.check();
     }
   }
 
@@ -222,7 +222,7 @@ export class Connections {
     }
 
     // 3. A new dial. The budget is stricter if the endpoint already has a connection for this traffic.
-    const isRepeat = choices.admitting.length > 0 && !choices.hasWithheld;
+    const isRepeat = (choices.hasWithheld ? choices.trusted : choices.admitting).length > 0;
     if (this.#needsDial(endpoint, choices, tried) && this.#budget.allows(endpoint, { isRepeat }))
       return this.#dial(endpoint, { replacesWithheld: choices.hasWithheld });
 
@@ -241,9 +241,14 @@ export class Connections {
     const admitting = usable.filter((each) => this.admits(each, traffic));
     const offered = admitting.filter((each) => each !== tried.leaving || this.pool.isOneNode(endpoint));
     const isWithheld = (each: Connection): boolean =>
-      each.isThroughNginx && !tried.attempts.has(each) && this.#isHedge(traffic, tried);
+      this.#isWithheldFromHedges(each) && !tried.attempts.has(each) && this.#isHedge(traffic, tried);
     const trusted = offered.filter((each) => !each.isDoubted && !isWithheld(each));
     return { usable, admitting, offered, trusted, hasWithheld: usable.some(isWithheld) };
+  }
+
+  /** In a long outage, hedges return to the kept connections, unless nginx is busy. */
+  #isWithheldFromHedges({ isThroughNginx, endpoint }: Connection): boolean {
+    return isThroughNginx && (this.#budget.hasSurplus || this.#isQueued(endpoint));
   }
 
   /** Whether the search's next attempt runs beside a stream or request that may still succeed. */

@@ -14,6 +14,8 @@ import type { Connection } from "./connection.js";
 export class DialBudget {
   readonly #pool: EndpointPool;
   #recent: Connection[] = [];
+  /** When the latest `dialBurst` dials started, whatever they achieved. */
+  #latestStartsMs: number[] = [];
   #jitter = 1;
 
   constructor(pool: EndpointPool) {
@@ -41,7 +43,14 @@ export class DialBudget {
     return elapsedMs(latest.dial.startedAtMs) >= this.#jitter * delayMs;
   }
 
+  /** Whether the client has dialled so little that it can afford a dial in place of a working connection. */
+  get hasSurplus(): boolean {
+    const oldestMs = this.#latestStartsMs.at(-bounds.dialBurst);
+    return oldestMs === undefined || elapsedMs(oldestMs) >= bounds.handshakeTimeoutMs;
+  }
+
   dialled(connection: Connection): void {
+    this.#latestStartsMs = [...this.#latestStartsMs, connection.dial.startedAtMs].slice(-bounds.dialBurst);
     // Only the latest refusal of an endpoint matters.
     const isSuperseded = (earlier: Connection): boolean =>
       earlier.endpoint === connection.endpoint && earlier.closed.aborted && !earlier.isFruitless;

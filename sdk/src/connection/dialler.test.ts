@@ -6,7 +6,6 @@ import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { KeepAlives } from "../lease/keep-alives.js";
 import * as immediates from "../process/immediate.js";
 import { Connections } from "./connections.js";
-import { DialBudget } from "./dial-budget.js";
 import { Dialler } from "./dialler.js";
 import { traffic } from "./traffic.js";
 
@@ -174,10 +173,15 @@ describe.each([
     expect(kept.map((each) => each.closed.aborted)).toEqual([false, true, true]);
   });
 
-  it("hedges on a kept connection while the budget allows no dial", async () => {
-    const { connections, kept } = await failingClient();
-    vi.spyOn(DialBudget.prototype, "allows").mockReturnValueOnce(false);
-    expect(connections.get(NODES[0], traffic.hedgedRenewals) === kept[0]).toBe(true);
+  it("returns to the kept connections after a burst of dials", async () => {
+    const { network, connections } = await failingClient();
+    for (let hedge = 0; hedge < 30; hedge++) {
+      const connection = connections.get(NODES[0], traffic.hedgedRenewals);
+      await run(500);
+      connection.receivedHeaders(Metadata.fromHttp2Headers({ server: "nginx" }));
+      connection.served(true);
+    }
+    expect(network.dials).toHaveLength(8);
   });
 
   it("dials for a renewal only if it repeats a keepalive of the session's stream", async () => {
