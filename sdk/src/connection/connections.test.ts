@@ -68,6 +68,20 @@ describe("dials", () => {
     expect(network.dials.length).toBeLessThanOrEqual(max);
   });
 
+  it("dials again for a renewal that a call has joined only if the connection is congested", async () => {
+    const { network, connections, get } = owner();
+    const connection = get(NODE, traffic.renewals);
+    await run(10);
+    connection.hold(traffic.renewals);
+    connection.hold(traffic.smallCalls);
+    const tried = { attempts: new Map([[connection, { sinceMs: performance.now() }]]) };
+    connections.get(NODE, traffic.renewals, tried);
+    expect(network.dials).toHaveLength(1);
+    connection.markCongested();
+    connections.get(NODE, traffic.renewals, tried);
+    expect(network.dials).toHaveLength(2);
+  });
+
   it("does not renew a lease behind a pending call, whose response may be large", async () => {
     const { get } = owner();
     const ofCall = get(NODE, traffic.smallCalls);

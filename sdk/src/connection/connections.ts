@@ -238,7 +238,9 @@ export class Connections {
 
   #choicesAt(endpoint: string, traffic: Traffic, tried: Tried): Choices {
     const usable = [...this.#open].filter((each) => each.endpoint === endpoint && each.isUsable);
-    const admitting = usable.filter((each) => this.admits(each, traffic));
+    // A call may have joined the search's attempt. It would follow to each new connection too.
+    const isOwn = (each: Connection): boolean => tried.attempts.has(each) && !each.isCongested;
+    const admitting = usable.filter((each) => isOwn(each) || this.admits(each, traffic));
     const offered = admitting.filter((each) => each !== tried.leaving || this.pool.isOneNode(endpoint));
     const isWithheld = (each: Connection): boolean =>
       this.#isWithheldFromHedges(each) && !tried.attempts.has(each) && this.#isHedge(traffic, tried);
