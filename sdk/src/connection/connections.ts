@@ -104,8 +104,10 @@ export class Connections {
     return this.#spare.isQuiet;
   }
 
-  get isBehindNginx(): boolean {
-    for (const each of this.#open) if (each.isThroughNginx) return true;
+  /** Whether the client has a connection through nginx, and can expect to get another. */
+  get isPacedByNginx(): boolean {
+    for (const each of this.#open)
+      if (each.isThroughNginx && !this.#hasDialFailed(each.endpoint)) return true;
     return false;
   }
 
@@ -162,9 +164,9 @@ export class Connections {
     }
   }
 
-  /** Whether nginx has had no time for the endpoint's latest dial. A ping would then only add to its work. */
+  /** Whether a client behind nginx waits for a dial of the endpoint, which suggests that nginx is busy. */
   isProxyBusy(endpoint: string): boolean {
-    return this.isBehindNginx && this.#isQueued(endpoint);
+    return this.isPacedByNginx && this.#isQueued(endpoint);
   }
 
   /** Called when a stream or a call has lost its node. The client stops being quiet. */
@@ -211,8 +213,10 @@ export class Connections {
     const ready = choices.trusted.filter((each) => each.isEstablished && isUntried(each));
     if (ready.length > 0) return ready.find((each) => !each.needsCheck) ?? ready[0];
 
-    // A withheld connection stands in for a dial that is over the budget, not for a slow one.
-    const mayFallBack = !(choices.hasWithheld && this.#isQueued(endpoint));
+    // While a dial is pending, a withheld connection is used only to keep a lease from expiring.
+    const waitsForNginx = choices.hasWithheld && this.#isQueued(endpoint);
+    const isOverdue = (each: Connection): boolean => hasWaited(each, tried, this.pool.pacing.redialMs);
+    const mayFallBack = !waitsForNginx || (traffic.kind === "renewals" && choices.trusted.some(isOverdue));
 
     // 2. For a renewal that cannot get its own connection, that of the calls. It may be slow, but it works.
     if (traffic.kind === "renewals" && mayFallBack && this.#areDialsFailing(endpoint, choices, tried)) {
@@ -248,9 +252,11 @@ export class Connections {
     return { usable, admitting, offered, trusted, hasWithheld: usable.some(isWithheld) };
   }
 
-  /** In a long outage, hedges return to the kept connections, unless nginx is busy. */
+  /** Hedges return to the kept connections in a long outage, or if dials fail. */
   #isWithheldFromHedges({ isThroughNginx, endpoint }: Connection): boolean {
-    return isThroughNginx && (this.#budget.hasSurplus || this.#isQueued(endpoint));
+    if (!isThroughNginx) return false;
+    const canDial = this.#budget.hasSurplus && !this.#hasDialFailed(endpoint);
+    return canDial || this.#isQueued(endpoint);
   }
 
   /** Whether the search's next attempt runs beside a stream or request that may still succeed. */
@@ -266,9 +272,13 @@ export class Connections {
     return newest !== undefined && !newest.isEstablished;
   }
 
+  #hasDialFailed(endpoint: string): boolean {
+    return this.#dialHistories.get(endpoint)?.error !== undefined;
+  }
+
   /** Whether the endpoint's latest dial has failed, or a pending one has had its head start. */
   #areDialsFailing(endpoint: string, { trusted }: Choices, tried: Tried): boolean {
-    if (this.#dialHistories.get(endpoint)?.error !== undefined) return true;
+    if (this.#hasDialFailed(endpoint)) return true;
     const headStartMs = this.pool.pacing.headStartMs();
     return trusted.some((each) => !each.isEstablished && hasWaited(each, tried, headStartMs));
   }

@@ -173,6 +173,26 @@ describe.each([
     expect(kept.map((each) => each.closed.aborted)).toEqual([false, true, true]);
   });
 
+  it("renews a lease on a kept connection if a dial stalls", async () => {
+    const { network, connections, kept } = await failingClient();
+    network.dialMs = 10_000;
+    const getsKept = () => connections.get(NODES[0], traffic.hedgedRenewals) === kept[0];
+    expect(getsKept()).toBe(false);
+    await run(500);
+    expect(getsKept()).toBe(false);
+    await run(1_000);
+    expect(getsKept()).toBe(true);
+  });
+
+  it("hedges on the kept connections if dials are refused", async () => {
+    const { network, search, kept } = await failingClient();
+    network.addressesOf = () => ["10.0.0.9:1"];
+    network.healthOf = (address) => (address === "10.0.0.9:1" ? "down" : "healthy");
+    const sent = search("none", 200);
+    await run(900);
+    expect(sent.map((each) => kept.indexOf(each))).toEqual([0, 1, 2]);
+  });
+
   it("returns to the kept connections after a burst of dials", async () => {
     const { network, connections } = await failingClient();
     for (let hedge = 0; hedge < 30; hedge++) {

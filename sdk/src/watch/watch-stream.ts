@@ -105,7 +105,7 @@ export class WatchStream {
   #hasFlooded = false;
   readonly #traffic: Traffic = {
     kind: "watches",
-    delays: (other) => (other === "calls" || !this.#maySaveDial) && this.#user.mayFlood,
+    delays: (other) => (other === "calls" || !this.#mayShareWithSession) && this.#user.mayFlood,
   };
   /** Where the session was connected when this stream last tried to move to the leader. */
   #followed: SessionPlace;
@@ -161,8 +161,8 @@ export class WatchStream {
    * if they flood. A mutation without a session could not. Behind nginx, moving apart afterwards would cost
    * more handshakes than sharing saves.
    */
-  get #maySaveDial(): boolean {
-    return !this.#connections.isQuiet && !this.#hasFlooded && !this.#connections.isBehindNginx;
+  get #mayShareWithSession(): boolean {
+    return !this.#connections.isQuiet && !this.#hasFlooded && !this.#connections.isPacedByNginx;
   }
 
   /** The endpoint of the stream; "" while there is none. */
