@@ -213,13 +213,12 @@ export class Connections {
     const ready = choices.trusted.filter((each) => each.isEstablished && isUntried(each));
     if (ready.length > 0) return ready.find((each) => !each.needsCheck) ?? ready[0];
 
-    // While a dial is pending, a withheld connection is used only to keep a lease from expiring.
+    // 2. For a lease or a session that cannot wait for its dial, any connection that works, if only slowly.
     const waitsForNginx = choices.hasWithheld && this.#isQueued(endpoint);
-    const isOverdue = (each: Connection): boolean => hasWaited(each, tried, this.pool.pacing.redialMs);
-    const mayFallBack = !waitsForNginx || (traffic.kind === "renewals" && choices.trusted.some(isOverdue));
-
-    // 2. For a renewal that cannot get its own connection, that of the calls. It may be slow, but it works.
-    if (traffic.kind === "renewals" && mayFallBack && this.#areDialsFailing(endpoint, choices, tried)) {
+    const cannotWait = waitsForNginx
+      ? this.#mustBypassQueue(traffic, choices, tried)
+      : traffic.kind === "renewals" && this.#areDialsFailing(endpoint, choices, tried);
+    if (cannotWait) {
       const works = (each: Connection): boolean => each.isEstablished && !each.isDoubted && !each.isCongested;
       const shared = choices.usable.find((each) => works(each) && isUntried(each));
       if (shared !== undefined) return shared;
@@ -236,7 +235,7 @@ export class Connections {
 
     // 5. A doubted or withheld connection. Only the newest shows where the address leads now.
     const newest = choices.offered.findLast((each) => each.isEstablished);
-    if (mayFallBack && newest !== undefined && isUntried(newest)) return newest;
+    if (!waitsForNginx && newest !== undefined && isUntried(newest)) return newest;
     return undefined;
   }
 
@@ -270,6 +269,12 @@ export class Connections {
   #isQueued(endpoint: string): boolean {
     const newest = [...this.#open].findLast((each) => each.endpoint === endpoint);
     return newest !== undefined && !newest.isEstablished;
+  }
+
+  /** Whether a renewal, or a session that has no stream, has waited too long in nginx's accept queue. */
+  #mustBypassQueue({ kind }: Traffic, { trusted }: Choices, tried: Tried): boolean {
+    const mayExpire = kind === "renewals" || (kind === "session" && tried.leaving === undefined);
+    return mayExpire && trusted.some((each) => hasWaited(each, tried, this.pool.pacing.redialMs));
   }
 
   #hasDialFailed(endpoint: string): boolean {

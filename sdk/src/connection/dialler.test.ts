@@ -5,6 +5,7 @@ import { ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { KeepAlives } from "../lease/keep-alives.js";
 import * as immediates from "../process/immediate.js";
+import { ConnectionHealth } from "./connection-health.js";
 import { Connections } from "./connections.js";
 import { Dialler } from "./dialler.js";
 import { traffic } from "./traffic.js";
@@ -182,6 +183,32 @@ describe.each([
     expect(getsKept()).toBe(false);
     await run(1_000);
     expect(getsKept()).toBe(true);
+  });
+
+  it.each([
+    ["a session without a stream bypasses", false],
+    ["a session that still has its stream waits for", true],
+  ])("%s a dial that stalls", async (_, hasStream) => {
+    const { network, connections, kept } = await failingClient();
+    network.dialMs = 10_000;
+    kept[0].hold({ kind: "watches", delays: () => true });
+    const attempts = new Map([[connections.get(NODES[0], traffic.hellos), { sinceMs: performance.now() }]]);
+    await run(1_500);
+    const tried = { attempts, leaving: hasStream ? kept[1] : undefined };
+    expect(connections.get(NODES[0], traffic.hellos, tried) === kept[0]).toBe(!hasStream);
+  });
+
+  it("surveys the nodes only 30 s after a failure", async () => {
+    const { pool, connections, kept } = await failingClient();
+    const health = new ConnectionHealth(kept[0], connections, { isWaiting: () => false });
+    const pings = dropPackets(kept[0]);
+    pool.failed(NODES[1], performance.now());
+    await run(29_000);
+    health.markServing();
+    expect(pings).not.toHaveBeenCalled();
+    await run(2_000);
+    health.markServing();
+    expect(pings).toHaveBeenCalled();
   });
 
   it("hedges on the kept connections if dials are refused", async () => {

@@ -19,8 +19,6 @@ const STEADY = { samples: 5, factor: 1.2 };
 export async function survey(connections: Connections, used: Connection, signal: AbortSignal): Promise<void> {
   const { pool } = connections;
   const { proximity } = pool;
-  // The pings would measure the proxy's queue, and lengthen it.
-  if (pool.endpoints.some((each) => connections.isProxyBusy(each))) return;
   const visit = async (endpoint: string): Promise<void> => {
     const connection = connections.get(endpoint, traffic.background);
     if (!(connection instanceof Connection)) return;
