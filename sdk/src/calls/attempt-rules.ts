@@ -12,7 +12,7 @@ interface CallKind {
 export interface AttemptRules {
   /** After how long another node gets the call too. If undefined, only a failure ends the wait for a node. */
   readonly hedgeDelayMs: number | undefined;
-  /** The limit of a dial's head start, and of the backoff between two rounds. */
+  /** The limit of a dial's head start, of the wait for a check, and of the backoff between two rounds. */
   readonly waitMaxMs: number;
   /** Whether an attempt gets only a share of the remaining timeout, to leave time for the other nodes. */
   readonly splitsTimeout: boolean;

@@ -141,6 +141,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#deadline = new Deadline(options.timeoutMs, () => this.#isWanted());
     this.#dialler = new Dialler(connections, {
       traffic: ownTraffic,
+      waitMaxMs: this.#rules.waitMaxMs,
       evidence: (connection) => this.#evidence(connection),
       isWanted: () => this.#isWanted(),
       targets: () => {

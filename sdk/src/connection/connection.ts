@@ -104,6 +104,11 @@ export class Connection {
     return this.#untilSilentMs <= 0;
   }
 
+  /** Like `isSilent`, for a user that cannot wait for the whole of `silenceTimeoutMs`. */
+  isSilentAfter(timeoutMs: number): boolean {
+    return this.#untilSilentMs <= bounds.silenceTimeoutMs - timeoutMs;
+  }
+
   /** For how long a check has had no response, in milliseconds. */
   get checkedForMs(): number {
     return this.#checkedSinceMs === undefined ? 0 : elapsedMs(this.#checkedSinceMs);
@@ -162,7 +167,7 @@ export class Connection {
   admits(wanted: Traffic): boolean {
     for (const [user, count] of this.#users) {
       const load = user.kind === "calls" && count > FEW_REQUESTS ? traffic.bulkCalls : user;
-      if (conflicts(load, wanted, this.isCongested)) return false;
+      if (conflicts(load, wanted, this)) return false;
     }
     return true;
   }

@@ -82,6 +82,15 @@ describe("dials", () => {
     expect(network.dials).toHaveLength(2);
   });
 
+  it("keeps a call off the dial of a renewal, since both would be sent together", async () => {
+    const { get } = owner();
+    const connection = get(NODE, traffic.renewals);
+    connection.hold(traffic.renewals);
+    expect(get(NODE) === connection).toBe(false);
+    await run(10);
+    expect(get(NODE) === connection).toBe(true);
+  });
+
   it("does not renew a lease behind a pending call, whose response may be large", async () => {
     const { get } = owner();
     const ofCall = get(NODE, traffic.smallCalls);

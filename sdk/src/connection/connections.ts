@@ -15,6 +15,8 @@ export interface Tried {
   readonly attempts: ReadonlyMap<Connection, { readonly sinceMs: number }>;
   /** The connection of the stream that it replaces. */
   readonly leaving?: Connection | undefined;
+  /** How long it can wait for a check, in milliseconds. A short lease cannot wait for the usual verdict. */
+  readonly waitMaxMs?: number | undefined;
 }
 
 /** What the dials of an endpoint have shown. */
@@ -32,7 +34,7 @@ interface Choices {
   readonly admitting: readonly Connection[];
   /** Without the one that the caller is leaving, unless every connection reaches the same node anyway. */
   readonly offered: readonly Connection[];
-  /** Those that are not doubted, nor withheld from a hedge. */
+  /** Those that are not doubted, too slow for the caller, or withheld from a hedge. */
   readonly trusted: readonly Connection[];
   /** Whether a connection through nginx was withheld from a hedge. */
   readonly hasWithheld: boolean;
@@ -247,7 +249,9 @@ export class Connections {
     const offered = admitting.filter((each) => each !== tried.leaving || this.pool.isOneNode(endpoint));
     const isWithheld = (each: Connection): boolean =>
       this.#isWithheldFromHedges(each) && !tried.attempts.has(each) && this.#isHedge(traffic, tried);
-    const trusted = offered.filter((each) => !each.isDoubted && !isWithheld(each));
+    const isTooSlow = (each: Connection): boolean =>
+      tried.waitMaxMs !== undefined && each.isSilentAfter(tried.waitMaxMs);
+    const trusted = offered.filter((each) => !each.isDoubted && !isTooSlow(each) && !isWithheld(each));
     return { usable, admitting, offered, trusted, hasWithheld: usable.some(isWithheld) };
   }
 

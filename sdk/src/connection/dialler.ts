@@ -19,6 +19,8 @@ export type Evidence = "unchecked" | "none" | "response" | "quorum";
 /** What a search for a node tries, and how long it waits. Durations are in milliseconds. */
 export interface DialPlan {
   readonly traffic: Traffic;
+  /** How long a check may take before its node is dialled again, if that is less than usual. */
+  readonly waitMaxMs?: number;
   /** Returns what a node must show before it gets the request. */
   evidence(connection: Connection): Evidence;
   /** Returns the connection of the stream that the search replaces, if that is still open. */
@@ -128,8 +130,8 @@ export class Dialler {
 
   #tryNext(): void {
     this.#targets ??= [...this.#plan.targets()];
-    const { traffic } = this.#plan;
-    const tried = { attempts: this.#attempts, leaving: this.#plan.leaving?.() };
+    const { traffic, waitMaxMs } = this.#plan;
+    const tried = { attempts: this.#attempts, leaving: this.#plan.leaving?.(), waitMaxMs };
     for (let endpoint = this.#targets.shift(); endpoint !== undefined; endpoint = this.#targets.shift()) {
       const found = this.#connections.get(endpoint, traffic, tried);
       if (found === undefined) continue;

@@ -29,15 +29,20 @@ export const traffic = {
   bulkCalls: { kind: "calls", delays: () => true },
 } as const satisfies Record<string, Traffic>;
 
-/**
- * Whether `wanted` needs another connection than that of `user`. `isCongested`: data has just delayed a
- * response there.
- */
-export function conflicts(user: Traffic, wanted: Traffic, isCongested: boolean): boolean {
+/** The state of a connection that two users would share. */
+interface SharedConnection {
+  readonly isEstablished: boolean;
+  /** Whether data has just delayed a response. */
+  readonly isCongested: boolean;
+}
+
+/** Whether `wanted` needs another connection than that of `user`. */
+export function conflicts(user: Traffic, wanted: Traffic, connection: SharedConnection): boolean {
   if (user.kind === wanted.kind || user.kind === "background" || wanted.kind === "background") return false;
-  if (isCongested || wanted.delays(user.kind)) return true;
-  // A pending renewal is ahead of any later call, and is too small to delay it.
-  return user.kind !== "renewals" && user.delays(wanted.kind);
+  if (connection.isCongested || wanted.delays(user.kind)) return true;
+  // A renewal that has been sent is ahead of any later call, and is too small to delay it.
+  const isAhead = user.kind === "renewals" && connection.isEstablished;
+  return !isAhead && user.delays(wanted.kind);
 }
 
 /** Whether the traffic includes the application's watches, which never share a connection with calls. */
