@@ -237,7 +237,8 @@ export class Connections {
 
     // 5. A doubted or withheld connection. Only the newest shows where the address leads now.
     const newest = choices.offered.findLast((each) => each.isEstablished);
-    if (!waitsForNginx && newest !== undefined && isUntried(newest)) return newest;
+    const mayFallBack = !waitsForNginx || (cannotWait && traffic.kind === "renewals");
+    if (mayFallBack && newest !== undefined && isUntried(newest)) return newest;
     return undefined;
   }
 

@@ -183,11 +183,13 @@ describe.each([
     expect(kept.map((each) => each.closed.aborted)).toEqual([false, true, true]);
   });
 
-  it("renews a lease on a kept connection if a dial stalls", async () => {
+  it.each(["working", "doubted"])("renews a lease on a %s connection if a dial stalls", async (state) => {
     const { network, connections, kept } = await failingClient();
+    if (state === "doubted") kept[0].markSilent();
     network.dialMs = 10_000;
-    const getsKept = () => connections.get(NODES[0], traffic.hedgedRenewals) === kept[0];
-    expect(getsKept()).toBe(false);
+    const dialled = connections.get(NODES[0], traffic.hedgedRenewals);
+    const attempts = new Map([[dialled, { sinceMs: performance.now() }]]);
+    const getsKept = () => connections.get(NODES[0], traffic.hedgedRenewals, { attempts }) === kept[0];
     await run(500);
     expect(getsKept()).toBe(false);
     await run(1_000);
