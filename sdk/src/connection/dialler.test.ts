@@ -189,11 +189,17 @@ describe.each([
     network.dialMs = 10_000;
     const dialled = connections.get(NODES[0], traffic.hedgedRenewals);
     const attempts = new Map([[dialled, { sinceMs: performance.now() }]]);
-    const getsKept = () => connections.get(NODES[0], traffic.hedgedRenewals, { attempts }) === kept[0];
-    await run(500);
-    expect(getsKept()).toBe(false);
-    await run(1_000);
-    expect(getsKept()).toBe(true);
+    const searchFor = async (ms) => {
+      for (let spentMs = 0; spentMs < ms; spentMs += 100) {
+        await run(100);
+        const found = connections.get(NODES[0], traffic.hedgedRenewals, { attempts });
+        if (found !== undefined) attempts.set(found, { sinceMs: performance.now() });
+      }
+    };
+    await searchFor(500);
+    expect(attempts.has(kept[0])).toBe(false);
+    await searchFor(1_000);
+    expect(attempts.has(kept[0])).toBe(true);
   });
 
   it.each([
