@@ -9,7 +9,6 @@ import { historyJson } from "../../output/json.js";
 import { outputFormats } from "../../output/output.js";
 import { bytesOfName } from "./foreign-names.js";
 import { hasKeysBelow } from "./listing.js";
-import { addEntry, listBelow } from "./ls.js";
 import { nothingBelow, patternHint } from "./not-found.js";
 
 /** `quorate get KEY`: prints the value's bytes and nothing else, or its metadata too. */
@@ -49,6 +48,7 @@ export const get = defineCommand({
       return;
     }
     if (argv.recursive) {
+      const { listBelow } = await import("./ls.js");
       const found = await listBelow(
         argv.key,
         readOf(argv),
@@ -82,6 +82,7 @@ async function printAll(
     }
     return found;
   });
+  const { addEntry } = await import("./ls.js");
   const nodes = context.output.list("nodes");
   for (const entry of entries)
     if (entry !== undefined) await addEntry(nodes, entry, { long: argv.long, values: true });
