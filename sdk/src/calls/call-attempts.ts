@@ -283,9 +283,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#isAwaitingAttempt = !isHedged;
     calls.set(bypass, this.#bytes.length);
     if (needsQuorum) quorumCalls.add(bypass);
-    // Behind nginx, the health check's ping would cost as much as the next hedge.
-    const skipsHealthCheck = this.#call.traffic?.isHedge && connections.isPacedByNginx;
-    if (!skipsHealthCheck) health.expectResponse();
+    if (!connections.nginx.skipsHealthCheckOf(this.#call.traffic)) health.expectResponse();
 
     const attempt = await sent;
     calls.delete(bypass);

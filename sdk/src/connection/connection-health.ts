@@ -165,11 +165,8 @@ export class ConnectionHealth {
   }
 
   #surveyIfDue(nowMs: number, isBackground: boolean): void {
-    const { hasAlternatives, proximity, pacing, failedAtMs } = this.#pool;
-    if (!hasAlternatives) return;
-    // Behind nginx, a survey takes more handshakes than a failover, and another node may be about to restart.
-    const hasRecentFailure = nowMs - failedAtMs < bounds.moveRetryMs + pacing.surveyMs;
-    if (hasRecentFailure && this.#connections.isPacedByNginx) return;
+    const { hasAlternatives, proximity, pacing } = this.#pool;
+    if (!hasAlternatives || this.#connections.nginx.postponesSurveys) return;
     const isDue = proximity.claimSurvey(this.#connection.endpoint, nowMs, pacing.surveyMs, isBackground);
     if (isDue) void survey(this.#connections, this.#connection, this.#stopped.signal);
   }

@@ -6,6 +6,7 @@ import { elapsedMs } from "../process/elapsed.js";
 import { AddressRanking } from "./address-ranking.js";
 import { Connection } from "./connection.js";
 import { DialBudget } from "./dial-budget.js";
+import { NginxPacing } from "./nginx-pacing.js";
 import { Spare } from "./spare.js";
 import { mayFlood, type Traffic } from "./traffic.js";
 
@@ -68,14 +69,12 @@ const endpointCosts = { established: -2, dialling: -1, unconnected: 0, occupied:
  * - A handshake continues when its users have gone, and its connection is kept.
  * - Every dial is within the budget. It is either for a user (`#needsDial`), or for a *spare*: an unused
  *   connection to a second node, which lets the client fail over without a dial.
- *
- * Behind nginx, a stream costs a handshake too. nginx starts that at once, whereas it accepts connections
- * only when it has time for them. A *hedge* is an attempt beside a stream or request that may still succeed.
- * A fleet's hedges on kept connections would overload nginx, so those connections are *withheld* from them.
  */
 export class Connections {
   /** The known endpoints, with their distances and recent failures. */
   readonly pool: EndpointPool;
+  /** Decides which streams a client behind nginx does without. */
+  readonly nginx: NginxPacing;
   /** Spaces the dials out while recent ones have achieved nothing. */
   readonly #budget: DialBudget;
   /** Decides when the client is quiet, whether it needs a spare, and which connections are surplus. */
@@ -92,6 +91,12 @@ export class Connections {
     this.pool = pool;
     this.#budget = new DialBudget(pool);
     this.#spare = new Spare(pool);
+    this.nginx = new NginxPacing({
+      pool,
+      budget: this.#budget,
+      open: this.#open,
+      hasDialFailed: (endpoint) => this.#hasDialFailed(endpoint),
+    });
   }
 
   get isClosed(): boolean {
@@ -104,13 +109,6 @@ export class Connections {
    */
   get isQuiet(): boolean {
     return this.#spare.isQuiet;
-  }
-
-  /** Whether the client has a connection through nginx, and can expect to get another. */
-  get isPacedByNginx(): boolean {
-    for (const each of this.#open)
-      if (each.isThroughNginx && !this.#hasDialFailed(each.endpoint)) return true;
-    return false;
   }
 
   /** Returns all endpoints in the order in which to try them: by health and distance, and then by cost. */
@@ -162,13 +160,8 @@ export class Connections {
   checkSuspects(traffic: Traffic): void {
     for (const each of this.#open) {
       const isCandidate = each.isEstablished && each.isUsable && !each.isDoubted && each.admits(traffic);
-      if (isCandidate && each.needsCheck && !this.#isWithheldFromHedges(each)) void each.check();
+      if (isCandidate && each.needsCheck && !this.nginx.withholds(each)) void each.check();
     }
-  }
-
-  /** Whether a client behind nginx waits for a dial of the endpoint, which suggests that nginx is busy. */
-  isProxyBusy(endpoint: string): boolean {
-    return this.isPacedByNginx && this.#isQueued(endpoint);
   }
 
   /** Called when a stream or a call has lost its node. The client stops being quiet. */
@@ -216,7 +209,7 @@ export class Connections {
     if (ready.length > 0) return ready.find((each) => !each.needsCheck) ?? ready[0];
 
     // 2. For a lease or a session that cannot wait for its dial, any connection that works, if only slowly.
-    const waitsForNginx = choices.hasWithheld && this.#isQueued(endpoint);
+    const waitsForNginx = choices.hasWithheld && this.nginx.isQueued(endpoint);
     const cannotWait = waitsForNginx
       ? this.#mustBypassQueue(traffic, choices, tried)
       : traffic.kind === "renewals" && this.#areDialsFailing(endpoint, choices, tried);
@@ -248,19 +241,13 @@ export class Connections {
     const isOwn = (each: Connection): boolean => tried.attempts.has(each) && !each.isCongested;
     const admitting = usable.filter((each) => isOwn(each) || this.admits(each, traffic));
     const offered = admitting.filter((each) => each !== tried.leaving || this.pool.isOneNode(endpoint));
-    const isWithheld = (each: Connection): boolean =>
-      this.#isWithheldFromHedges(each) && !tried.attempts.has(each) && this.#isHedge(traffic, tried);
+    const withheld = this.#isHedge(traffic, tried)
+      ? usable.filter((each) => !tried.attempts.has(each) && this.nginx.withholds(each))
+      : [];
     const isTooSlow = (each: Connection): boolean =>
       tried.waitMaxMs !== undefined && each.isSilentAfter(tried.waitMaxMs);
-    const trusted = offered.filter((each) => !each.isDoubted && !isTooSlow(each) && !isWithheld(each));
-    return { usable, admitting, offered, trusted, hasWithheld: usable.some(isWithheld) };
-  }
-
-  /** Hedges return to the kept connections in a long outage, or if dials fail. */
-  #isWithheldFromHedges({ isThroughNginx, endpoint }: Connection): boolean {
-    if (!isThroughNginx) return false;
-    const canDial = this.#budget.hasSurplus && !this.#hasDialFailed(endpoint);
-    return canDial || this.#isQueued(endpoint);
+    const trusted = offered.filter((each) => !each.isDoubted && !isTooSlow(each) && !withheld.includes(each));
+    return { usable, admitting, offered, trusted, hasWithheld: withheld.length > 0 };
   }
 
   /** Whether the search's next attempt runs beside a stream or request that may still succeed. */
@@ -268,12 +255,6 @@ export class Connections {
     if (traffic.isHedge) return true;
     // A quiet client's moves are already paced, and should use its spare.
     return !this.isQuiet && (leaving !== undefined || attempts.size > 0);
-  }
-
-  /** Whether the endpoint's newest connection is being dialled. A full accept queue delays even TCP. */
-  #isQueued(endpoint: string): boolean {
-    const newest = [...this.#open].findLast((each) => each.endpoint === endpoint);
-    return newest !== undefined && !newest.isEstablished;
   }
 
   /** Whether a renewal, or a session that has no stream, has waited too long in nginx's accept queue. */

@@ -168,7 +168,7 @@ export class Dialler {
   #checkSlow(attempt: Attempt): void {
     const { connection, step } = attempt;
     if (!connection.isEstablished || this.#connected.includes(attempt)) return;
-    if (this.#connections.isProxyBusy(connection.endpoint)) return;
+    if (this.#connections.nginx.skipsChecksAt(connection.endpoint)) return;
     if (step === "connection") {
       void connection.check();
       return;

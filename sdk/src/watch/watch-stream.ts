@@ -158,11 +158,10 @@ export class WatchStream {
 
   /**
    * During a failover, even the application's watches share a connection with the session, which can leave it
-   * if they flood. A mutation without a session could not. Behind nginx, moving apart afterwards would cost
-   * more handshakes than sharing saves.
+   * if they flood. A mutation without a session could not.
    */
   get #mayShareWithSession(): boolean {
-    return !this.#connections.isQuiet && !this.#hasFlooded && !this.#connections.isPacedByNginx;
+    return !this.#connections.isQuiet && !this.#hasFlooded && !this.#connections.nginx.keepsWatchesApart;
   }
 
   /** The endpoint of the stream; "" while there is none. */

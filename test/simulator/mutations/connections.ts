@@ -167,7 +167,9 @@ export const connectionMutations: readonly Mutation[] = [
     violates: ["CLIENT"],
     caughtBy: "unit tests",
     tests: ["sdk/src/connection/dialler.test.ts"],
-    edits: [{ file: connections, find: "choices.hasWithheld && this.#isQueued(endpoint)", replace: "false" }],
+    edits: [
+      { file: connections, find: "choices.hasWithheld && this.nginx.isQueued(endpoint)", replace: "false" },
+    ],
   },
   {
     name: "each-call-dials",
