@@ -1,5 +1,5 @@
 import type { Overrides } from "../run/options.js";
-import type { Edit, Mutation } from "./mutation.js";
+import { type Edit, type Mutation, unitTested } from "./mutation.js";
 
 const PIPELINE_TESTS = "sdk/src/session/write-pipeline.slow.test.ts";
 const AVAILABILITY_TESTS = "sdk/src/session/availability.slow.test.ts";
@@ -19,9 +19,7 @@ function late(name: string, wrong: string, edit: Edit, options: Overrides = { fl
   };
 }
 
-function tested(name: string, wrong: string, tests: string, edit: Edit): Mutation {
-  return { name, wrong, violates: ["PROGRESS"], caughtBy: "unit tests", tests: [tests], edits: [edit] };
-}
+const tested = unitTested("PROGRESS");
 
 /** Bugs that leave clients unserved although a majority works. */
 export const availabilityMutations: readonly Mutation[] = [

@@ -1,4 +1,4 @@
-import type { Edit, Mutation, Promised } from "./mutation.js";
+import { type Edit, type Mutation, type Promised, unitTested } from "./mutation.js";
 
 const QUEUE = "server/src/node/durability/log-queue.ts";
 const STALL = "server/src/node/durability/disk-stall.ts";
@@ -10,8 +10,7 @@ function simulated(name: string, wrong: string, violates: readonly Promised[], .
 
 /** Defines a mutation that is caught by the unit tests next to the edited file. */
 function tested(name: string, wrong: string, edit: Edit): Mutation {
-  const tests = [edit.file.replace(/\.ts$/, ".test.ts")];
-  return { name, wrong, violates: ["ASSERT"], caughtBy: "unit tests", tests, edits: [edit] };
+  return unitTested("ASSERT")(name, wrong, edit.file.replace(/\.ts$/, ".test.ts"), edit);
 }
 
 /** An edit that sends messages of one kind after the log write but before its sync. */

@@ -1,4 +1,4 @@
-import type { Edit, Mutation } from "./mutation.js";
+import { type Mutation, unitTested } from "./mutation.js";
 
 const APPLIER = "server/src/state-machine/applier.ts";
 const ORDER_TESTS = "server/src/state-machine/leases/write-order.test.ts";
@@ -6,9 +6,7 @@ const SCHEDULER = "server/src/operations/limits/request-scheduler.ts";
 const SCHEDULER_TESTS = "server/src/operations/limits/request-scheduler.test.ts";
 const FLEET_TESTS = "sdk/src/session/large-fleet.slow.test.ts";
 
-function tested(name: string, wrong: string, tests: string, edit: Edit): Mutation {
-  return { name, wrong, violates: ["LIVE"], caughtBy: "unit tests", tests: [tests], edits: [edit] };
-}
+const tested = unitTested("LIVE");
 
 /** Bugs that appear only with many clients or lock contenders. */
 export const loadMutations: readonly Mutation[] = [

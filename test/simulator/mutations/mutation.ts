@@ -45,5 +45,17 @@ export interface Mutation {
   readonly tests?: readonly string[];
 }
 
+/** Returns a function that defines one-edit mutations of a guarantee, each caught by one file of unit tests. */
+export function unitTested(violates: Promised) {
+  return (name: string, wrong: string, tests: string, edit: Edit): Mutation => ({
+    name,
+    wrong,
+    violates: [violates],
+    caughtBy: "unit tests",
+    tests: [tests],
+    edits: [edit],
+  });
+}
+
 /** The part of a mutation that a build needs. */
 export type Patch = Pick<Mutation, "name" | "edits">;
