@@ -104,9 +104,13 @@ export class Connection {
     return this.#untilSilentMs <= 0;
   }
 
-  /** Like `isSilent`, for a user that cannot wait for the whole of `silenceTimeoutMs`. */
+  /**
+   * Like `isSilent`, for a user that cannot wait for the whole of `silenceTimeoutMs`. The check's round trip
+   * is part of `timeoutMs` if it fits, because any longer wait would cost the search another round.
+   */
   isSilentAfter(timeoutMs: number): boolean {
-    return this.#untilSilentMs <= bounds.silenceTimeoutMs - timeoutMs;
+    const limitMs = Math.max(timeoutMs, 2 * this.roundTripMs) + this.#pool.pacing.reconnectWindowMs;
+    return this.checkedForMs >= limitMs;
   }
 
   /** For how long a check has had no response, in milliseconds. */

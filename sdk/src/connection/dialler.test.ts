@@ -135,14 +135,22 @@ it("gives each further node only a head start once a renewal has met a silent on
   expect(network.dials).toHaveLength(3);
 });
 
-it("dials in time for a lease of one second when a NAT has forgotten the only connection", async () => {
-  const { network, connections, connect } = client([NODES[0]], [NODES[0]]);
-  dropPackets((await connect())[0]);
-  const keepAlives = new KeepAlives(connections, { baseMs: 20, maxMs: 1_000 });
-  keepAlives.renew(7, { timeoutMs: 666, hedgeDelayMs: 166 }).catch(() => undefined);
-  await run(550);
-  expect(network.dials).toHaveLength(2);
-});
+it.each([0, 60])(
+  "dials in time for a lease of one second when a NAT has forgotten the only connection, at %i ms",
+  async (roundTripMs) => {
+    const { network, connections, connect } = client([NODES[0]], [NODES[0]]);
+    network.roundTripMs = roundTripMs;
+    const [kept] = await connect();
+    await run(2 * roundTripMs);
+    expect(kept.roundTripMs).toBe(roundTripMs);
+    dropPackets(kept);
+    const keepAlives = new KeepAlives(connections, { baseMs: 20, maxMs: 1_000 });
+    keepAlives.renew(7, { timeoutMs: 666, hedgeDelayMs: 166 }).catch(() => undefined);
+    // The dial and the renewal need three round trips of the time that the lease has left.
+    await run(Math.min(550, 666 - 3 * roundTripMs));
+    expect(network.dials).toHaveLength(2);
+  },
+);
 
 it("repeats a slow request at a balancer only once that connection has confirmed a quorum", async () => {
   const { network, search } = client(["10.0.0.9:1"]);

@@ -172,6 +172,20 @@ export const connectionMutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "short-lease-waits-for-check",
+    wrong: "a distant client loses a short lease while it checks a lost connection",
+    violates: ["PROGRESS"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/dialler.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/connection/connection.ts",
+        find: "Math.max(timeoutMs, 2 * this.roundTripMs)",
+        replace: "timeoutMs + 2 * this.roundTripMs",
+      },
+    ],
+  },
+  {
     name: "each-call-dials",
     wrong: "a busy client dials without a limit while its cluster has no quorum",
     violates: ["CLIENT"],
