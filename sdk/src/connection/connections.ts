@@ -158,10 +158,12 @@ export class Connections {
    * all, a search that pinged them in turn would dial too late. Behind nginx, its hedges dial anyway.
    */
   checkSuspects(traffic: Traffic): void {
-    for (const each of this.#open) {
-      const isCandidate = each.isEstablished && each.isUsable && !each.isDoubted && each.admits(traffic);
-      if (isCandidate && each.needsCheck && !this.nginx.withholds(each)) void each.check();
-    }
+    for (const each of this.#checkable) if (each.needsCheck && each.admits(traffic)) void each.check();
+  }
+
+  /** Like `checkSuspects`, for a user that cannot wait until a connection has failed. */
+  checkAll(): void {
+    for (const each of this.#checkable) void each.check();
   }
 
   /** Called when a stream or a call has lost its node. The client stops being quiet. */
@@ -192,6 +194,13 @@ export class Connections {
   close(): void {
     this.#isClosed = true;
     for (const connection of this.#open) connection.close();
+  }
+
+  /** The connections that a search would try without a dial. */
+  get #checkable(): Connection[] {
+    return [...this.#open].filter(
+      (each) => each.isEstablished && each.isUsable && !each.isDoubted && !this.nginx.withholds(each),
+    );
   }
 
   #costOf(connection: Connection, traffic: Traffic): number {

@@ -3,6 +3,7 @@ import { Metadata } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { KeepAliveCalls } from "../lease/keep-alive-calls.js";
 import { KeepAlives } from "../lease/keep-alives.js";
 import * as immediates from "../process/immediate.js";
 import { ConnectionHealth } from "./connection-health.js";
@@ -50,10 +51,10 @@ function client(given = NODES, members = NODES) {
   return { network, pool, connections, search, connect };
 }
 
+const unansweredCall = () => Object.assign(new EventEmitter(), { cancel: () => undefined });
+
 function dropPackets({ channel }) {
-  return vi
-    .spyOn(channel, "makeUnaryRequest")
-    .mockImplementation(() => Object.assign(new EventEmitter(), { cancel: () => undefined }));
+  return vi.spyOn(channel, "makeUnaryRequest").mockImplementation(unansweredCall);
 }
 
 it.each([
@@ -151,6 +152,43 @@ it.each([0, 60])(
     expect(network.dials).toHaveLength(2);
   },
 );
+
+describe.each([
+  ["a lease's renewal", false, 2 * 333],
+  ["the hedge of a session's keepalive", true, 333],
+])("%s that is overdue, with a TTL of two seconds", (_, isHedge, dialledByMs) => {
+  const three = NODES.slice(0, 3);
+  const renew = (connections) =>
+    new KeepAliveCalls(connections, { baseMs: 20, maxMs: 1_000 }, undefined).renew(7n, {
+      hedgeDelayMs: 333,
+      isLasting: true,
+      isHedge,
+      onError: () => undefined,
+      onResult: () => undefined,
+    });
+
+  it("dials in time when a NAT has forgotten the connections to all nodes", async () => {
+    const { network, connections, connect } = client(three, three);
+    for (const kept of await connect()) dropPackets(kept);
+    renew(connections);
+    // A third of the TTL precedes the renewal, and the last third is for a distant node's round trips.
+    await run(dialledByMs + 100);
+    expect(network.dials.length).toBeGreaterThan(3);
+  });
+
+  it("dials no node that responds to its check", async () => {
+    const { network, connections, connect } = client(three, three);
+    for (const { channel } of await connect()) {
+      const send = channel.makeUnaryRequest.bind(channel);
+      dropPackets({ channel }).mockImplementation((path, ...rest) =>
+        path.endsWith("/Ping") ? send(path, ...rest) : unansweredCall(),
+      );
+    }
+    renew(connections);
+    await run(900);
+    expect(network.dials).toHaveLength(3);
+  });
+});
 
 it("repeats a slow request at a balancer only once that connection has confirmed a quorum", async () => {
   const { network, search } = client(["10.0.0.9:1"]);

@@ -81,6 +81,7 @@ export class Dialler {
   /** When the current round started, or the next one starts. */
   #roundAtMs = 0;
   #timer: LongTimer | undefined;
+  #hasCheckedAll = false;
 
   constructor(connections: Connections, plan: DialPlan) {
     this.#connections = connections;
@@ -129,6 +130,7 @@ export class Dialler {
   }
 
   #tryNext(): void {
+    this.#checkAllIfOverdue();
     this.#targets ??= [...this.#plan.targets()];
     const { traffic, waitMaxMs } = this.#plan;
     const tried = { attempts: this.#attempts, leaving: this.#plan.leaving?.(), waitMaxMs };
@@ -140,6 +142,19 @@ export class Dialler {
       return;
     }
     this.#endRound();
+  }
+
+  /**
+   * A short lease's renewal is overdue before any health check has failed, so the client is still quiet. If a
+   * NAT has forgotten all connections, the lease would expire while the renewal tried them in turn.
+   */
+  #checkAllIfOverdue(): void {
+    const { kind, isHedge } = this.#plan.traffic;
+    if (kind !== "renewals" || this.#hasCheckedAll || !this.#connections.isQuiet) return;
+    const isOverdue = isHedge || [...this.#attempts.values()].some(({ step }) => step === "hedgedRequest");
+    if (!isOverdue) return;
+    this.#hasCheckedAll = true;
+    this.#connections.checkAll();
   }
 
   /** Checks and reports the attempts that are still pending, and schedules the next round. */

@@ -186,6 +186,14 @@ export const connectionMutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "renewal-tries-lost-connections-in-turn",
+    wrong: "a short lease or session expires after a NAT has forgotten the connections to all nodes",
+    violates: ["PROGRESS"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/dialler.test.ts"],
+    edits: [{ file: "sdk/src/connection/dialler.ts", find: "this.#connections.checkAll();", replace: "" }],
+  },
+  {
     name: "each-call-dials",
     wrong: "a busy client dials without a limit while its cluster has no quorum",
     violates: ["CLIENT"],
