@@ -161,9 +161,12 @@ export class Connections {
     for (const each of this.#checkable) if (each.needsCheck && each.admits(traffic)) void each.check();
   }
 
-  /** Like `checkSuspects`, for a user that cannot wait until a connection has failed. */
-  checkAll(): void {
-    for (const each of this.#checkable) void each.check();
+  /**
+   * Like `checkSuspects`, for a user that cannot wait until a connection has failed. It leaves out those whose
+   * round trip exceeds `waitMaxMs`: their responses are always late, and the user has no time for a check.
+   */
+  checkAll(waitMaxMs: number): void {
+    for (const each of this.#checkable) if (each.roundTripMs <= waitMaxMs) void each.check();
   }
 
   /** Called when a stream or a call has lost its node. The client stops being quiet. */

@@ -176,6 +176,17 @@ describe.each([
     expect(network.dials.length).toBeGreaterThan(3);
   });
 
+  it("does not wait for the check of a node that is too distant for it", async () => {
+    const { network, connections, connect } = client(three, three);
+    network.roundTripMs = 450;
+    const kept = await connect();
+    await run(1_000);
+    const [, second] = kept.map(dropPackets);
+    renew(connections);
+    await run(400);
+    expect(second.mock.calls.map(([path]) => path)).toEqual([expect.stringMatching(/KeepAlive$/)]);
+  });
+
   it("dials no node that responds to its check", async () => {
     const { network, connections, connect } = client(three, three);
     for (const { channel } of await connect()) {

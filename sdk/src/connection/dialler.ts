@@ -149,12 +149,13 @@ export class Dialler {
    * NAT has forgotten all connections, the lease would expire while the renewal tried them in turn.
    */
   #checkAllIfOverdue(): void {
-    const { kind, isHedge } = this.#plan.traffic;
+    const { traffic, waitMaxMs = Number.POSITIVE_INFINITY } = this.#plan;
+    const { kind, isHedge } = traffic;
     if (kind !== "renewals" || this.#hasCheckedAll || !this.#connections.isQuiet) return;
     const isOverdue = isHedge || [...this.#attempts.values()].some(({ step }) => step === "hedgedRequest");
     if (!isOverdue) return;
     this.#hasCheckedAll = true;
-    this.#connections.checkAll();
+    this.#connections.checkAll(waitMaxMs);
   }
 
   /** Checks and reports the attempts that are still pending, and schedules the next round. */

@@ -191,7 +191,9 @@ export const connectionMutations: readonly Mutation[] = [
     violates: ["PROGRESS"],
     caughtBy: "unit tests",
     tests: ["sdk/src/connection/dialler.test.ts"],
-    edits: [{ file: "sdk/src/connection/dialler.ts", find: "this.#connections.checkAll();", replace: "" }],
+    edits: [
+      { file: "sdk/src/connection/dialler.ts", find: "this.#connections.checkAll(waitMaxMs);", replace: "" },
+    ],
   },
   {
     name: "each-call-dials",
