@@ -30,14 +30,28 @@ export async function copyVolumes(
     },
   });
   to.kubectl("wait", "pod/copier", "--for", "condition=Ready", "--timeout", "5m");
-  for (const ordinal of ORDINALS) {
-    const archive = "cd /data && tar -cz identity.json peers.json state.db* log";
-    const download = `kubectl exec quorate-${ordinal} -- sh -c '${archive}' >volume.tgz`;
-    // tar fails if a file changes, as the log does when a stopped client's session expires.
-    await retry(() => from.shell(download, manual.directory));
-    to.shell(`kubectl exec --stdin copier -- tar -xzC /${claims[ordinal]} <volume.tgz`, manual.directory);
-  }
+  await retry(() => downloadVolumes(from, manual.directory));
+  for (const claim of claims)
+    to.shell(`kubectl exec --stdin copier -- tar -xzC /${claim} <${claim}.tgz`, manual.directory);
   to.kubectl("delete", "pod", "copier");
+}
+
+/**
+ * Writes an archive of each volume into `directory`. Throws if the cluster has changed meanwhile, as it does
+ * when a stopped client's session expires: a copy with later writes than the others could not join them.
+ */
+function downloadVolumes(installation: Installation, directory: string): void {
+  const appliedIndexes = (): number[] => {
+    const { nodes } = JSON.parse(installation.quorate("status", "--output", "json"));
+    return nodes.map(({ appliedIndex }: { appliedIndex: number }) => appliedIndex);
+  };
+  const before = appliedIndexes();
+  const archive = "cd /data && tar -cz identity.json peers.json state.db* log";
+  for (const ordinal of ORDINALS) {
+    const pod = `quorate-${ordinal}`;
+    installation.shell(`kubectl exec ${pod} -- sh -c '${archive}' >data-${pod}.tgz`, directory);
+  }
+  assert.equal(new Set([...before, ...appliedIndexes()]).size, 1, "the cluster changed during the copy");
 }
 
 /** Waits for the copy, and checks that it is a cluster of its own with the original's members. */
