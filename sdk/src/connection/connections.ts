@@ -162,8 +162,8 @@ export class Connections {
   }
 
   /**
-   * Like `checkSuspects`, for a user that cannot wait until a connection has failed. It leaves out those whose
-   * round trip exceeds `waitMaxMs`: their responses are always late, and the user has no time for a check.
+   * Like `checkSuspects`, for a user that cannot wait until a connection has failed. It leaves out those
+   * whose round trip exceeds `waitMaxMs`: their responses are always late, and a check would take too long.
    */
   checkAll(waitMaxMs: number): void {
     for (const each of this.#checkable) if (each.roundTripMs <= waitMaxMs) void each.check();

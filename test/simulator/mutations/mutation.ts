@@ -45,7 +45,7 @@ export interface Mutation {
   readonly tests?: readonly string[];
 }
 
-/** Returns a function that defines one-edit mutations of a guarantee, each caught by one file of unit tests. */
+/** Returns a function that defines a one-edit mutation, which one file of unit tests catches. */
 export function unitTested(violates: Promised) {
   return (name: string, wrong: string, tests: string, edit: Edit): Mutation => ({
     name,
