@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, sleep } from "../eventually.js";
+import { eventually, eventuallyPasses, sleep } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { SmallDisk } from "./small-disk.js";
 
@@ -59,14 +59,7 @@ it("the leader takes scheduled backups, which the command line can verify and re
   expect(backupsIn(own).length).toBeLessThanOrEqual(3);
 
   const next = (leader + 1) % 3;
-  await eventually(
-    () =>
-      client.transferLeadership(cluster.node(next).name).then(
-        () => true,
-        () => false,
-      ),
-    "another leader",
-  );
+  await eventuallyPasses(() => client.transferLeadership(cluster.node(next).name));
   const other = join(folder, cluster.node(next).name);
   await eventually(() => readdirSync(folder).length === 2 && backupsIn(other).length > 0, "its backup");
   await cluster.shutDown(next);

@@ -1,6 +1,6 @@
 import { SpaceExceeded } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Requires more free space than any disk has, so a node started with these flags reports low disk space. */
@@ -31,14 +31,7 @@ it("nodes low on disk space do not lead, and puts are rejected unless a majority
   // With one of three nodes low, the cluster keeps accepting writes.
   await restart(cluster, 0, LOW);
   expect(await isTaken()).toBe(true);
-  await eventually(
-    () =>
-      client.transferLeadership("n1").then(
-        () => true,
-        () => false,
-      ),
-    "the low node to lead",
-  );
+  await eventuallyPasses(() => client.transferLeadership("n1"));
   await cluster.waitForLeader(0);
 
   const lease = await client.lease(60_000);

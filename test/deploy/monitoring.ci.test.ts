@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
-import { MembershipRefused, SpaceExceeded } from "@quorate/sdk";
+import { SpaceExceeded } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, type TestContext } from "vitest";
 import { parse } from "yaml";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, sleep } from "../eventually.js";
+import { eventually, eventuallyPasses, sleep } from "../eventually.js";
 import { deployed, outputOf } from "./program.js";
 import { PrometheusProcess, type Series } from "./prometheus-process.js";
 
@@ -42,11 +42,8 @@ async function fires(alert: string, act = async () => {}): Promise<Readonly<Reco
   return firing?.metric ?? {};
 }
 
-/** Returns a handler that ignores errors of one class. */
-function only(kind: typeof MembershipRefused | typeof SpaceExceeded): (error: unknown) => void {
-  return (error) => {
-    if (!(error instanceof kind)) throw error;
-  };
+function ignoreFullStore(error: unknown): void {
+  if (!(error instanceof SpaceExceeded)) throw error;
 }
 
 it("each alert fires under its fault, and not otherwise", ({ skip }) => {
@@ -87,8 +84,8 @@ it("every dashboard panel has data for a healthy cluster", async ({ skip }) => {
 it("an alert fires when the leader changes repeatedly", async ({ skip }) => {
   needPrometheus(skip);
   await using quorate = await cluster.connect();
-  // A transfer is rejected while the followers lag.
-  const change = () => quorate.transferLeadership().then(() => {}, only(MembershipRefused));
+  // A transfer is rejected while the followers lag, and its outcome is unknown if the target is slow.
+  const change = () => eventuallyPasses(() => quorate.transferLeadership());
   expect(await fires("QuorateLeaderChanges", change)).toMatchObject({ job: "quorate" });
 });
 
@@ -99,7 +96,7 @@ it("an alert fires when the store is full", async ({ skip }) => {
   // Keep filling, because compaction frees some space once the store is full.
   const fill = async (): Promise<void> => {
     for (let i = 0; i < 20; i++) {
-      await quorate.put(`/full/${written++}`, "x".repeat(20_000)).then(() => {}, only(SpaceExceeded));
+      await quorate.put(`/full/${written++}`, "x".repeat(20_000)).catch(ignoreFullStore);
     }
   };
   await fires("QuorateSpace", fill);
@@ -112,7 +109,8 @@ it("an alert fires when backups fail", async ({ skip }) => {
   await cluster.shutDown(index);
   cluster.launch(index, ["--backup-dir", "/dev/null/backups", "--backup-every-ms", "1000"]);
   const { name } = cluster.node(index);
-  const lead = () => quorate.transferLeadership(name).then(() => {}, only(MembershipRefused));
+  // Until the node has restarted, a transfer to it is rejected or has an unknown outcome.
+  const lead = () => eventuallyPasses(() => quorate.transferLeadership(name));
   await fires("QuorateBackupFails", lead);
   await fires("QuorateBackupOld", lead);
 });

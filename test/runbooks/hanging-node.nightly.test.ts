@@ -1,19 +1,12 @@
 import { it } from "vitest";
-import { eventually } from "../eventually.js";
+import { eventuallyPasses } from "../eventually.js";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
 it("a hung leader: the node is killed, and restarts with all its data", async () => {
   await using machines = await Machines.start();
   await using client = await machines.connect();
-  await eventually(
-    () =>
-      client.transferLeadership("n3").then(
-        () => true,
-        () => false,
-      ),
-    "n3 to lead",
-  );
+  await eventuallyPasses(() => client.transferLeadership("n3"));
   const { pid } = machines.machine("n3");
   if (pid === undefined) throw new Error("n3 does not run");
   process.kill(pid, "SIGSTOP");
