@@ -1,6 +1,6 @@
 import type { Worker } from "node:worker_threads";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, eventuallyPasses, sleep } from "../eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const TTL_MS = 1_000;
@@ -99,7 +99,7 @@ describe("a process that blocks its event loop for longer than its session's TTL
         () => false,
       );
     await eventually(isPromoted, "the new member to get a vote");
-    await eventuallyPasses(() => client.transferLeadership(name));
+    await client.transferLeadership(name);
     await client.removeMember("n1");
     await moving.waitForEnd(0);
     await client.put("/busy/moved", "1", { timeoutMs: 20_000 });

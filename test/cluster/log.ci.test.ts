@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 let cluster: LocalCluster;
@@ -61,7 +61,7 @@ it("logs leader changes with their reasons, and expired leases", async () => {
   );
   cluster.launch(before);
   await cluster.waitForAgreement();
-  await eventuallyPasses(() => client.transferLeadership(cluster.node(before).name));
+  await client.transferLeadership(cluster.node(before).name);
   await eventually(
     () => lines("leadership changed").some(({ reason }) => reason === "leadership was handed over"),
     "the other change",

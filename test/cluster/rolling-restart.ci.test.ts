@@ -1,6 +1,6 @@
 import type { Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, eventuallyPasses, sleep } from "../eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { grow } from "./growth.js";
 import { LocalCluster } from "./local-cluster.js";
 import { waitForReadiness } from "./readiness.js";
@@ -115,7 +115,7 @@ it("transfers snapshots with large values to an upgraded node, and from that nod
   const written = new Map<string, string>();
   const catchUp = async (absent: number, program: string, leader: number): Promise<void> => {
     if ((await cluster.waitForLeader()) !== leader)
-      await eventuallyPasses(() => client.transferLeadership(cluster.node(leader).name));
+      await client.transferLeadership(cluster.node(leader).name);
     await cluster.kill(absent);
     const { appliedIndex } = await cluster.answer(leader);
     for (let i = 0; i < 300; i++) {

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
-import { SpaceExceeded } from "@quorate/sdk";
+import { MembershipRefused, OutcomeUnknown, SpaceExceeded } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, type TestContext } from "vitest";
 import { parse } from "yaml";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, eventuallyPasses, sleep } from "../eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { deployed, outputOf } from "./program.js";
 import { PrometheusProcess, type Series } from "./prometheus-process.js";
 
@@ -42,9 +42,15 @@ async function fires(alert: string, act = async () => {}): Promise<Readonly<Reco
   return firing?.metric ?? {};
 }
 
-function ignoreFullStore(error: unknown): void {
-  if (!(error instanceof SpaceExceeded)) throw error;
+/** Returns a handler that ignores errors of these classes. */
+function only(...kinds: (new (...args: never[]) => Error)[]): (error: unknown) => void {
+  return (error) => {
+    if (!kinds.some((kind) => error instanceof kind)) throw error;
+  };
 }
+
+/** A transfer is rejected while its target lags, and has an unknown outcome while the target restarts. */
+const ignoreUnfinishedTransfer = only(MembershipRefused, OutcomeUnknown);
 
 it("each alert fires under its fault, and not otherwise", ({ skip }) => {
   needPrometheus(skip);
@@ -84,8 +90,7 @@ it("every dashboard panel has data for a healthy cluster", async ({ skip }) => {
 it("an alert fires when the leader changes repeatedly", async ({ skip }) => {
   needPrometheus(skip);
   await using quorate = await cluster.connect();
-  // A transfer is rejected while the followers lag, and its outcome is unknown if the target is slow.
-  const change = () => eventuallyPasses(() => quorate.transferLeadership());
+  const change = () => quorate.transferLeadership().then(() => {}, ignoreUnfinishedTransfer);
   expect(await fires("QuorateLeaderChanges", change)).toMatchObject({ job: "quorate" });
 });
 
@@ -96,7 +101,7 @@ it("an alert fires when the store is full", async ({ skip }) => {
   // Keep filling, because compaction frees some space once the store is full.
   const fill = async (): Promise<void> => {
     for (let i = 0; i < 20; i++) {
-      await quorate.put(`/full/${written++}`, "x".repeat(20_000)).catch(ignoreFullStore);
+      await quorate.put(`/full/${written++}`, "x".repeat(20_000)).then(() => {}, only(SpaceExceeded));
     }
   };
   await fires("QuorateSpace", fill);
@@ -109,8 +114,7 @@ it("an alert fires when backups fail", async ({ skip }) => {
   await cluster.shutDown(index);
   cluster.launch(index, ["--backup-dir", "/dev/null/backups", "--backup-every-ms", "1000"]);
   const { name } = cluster.node(index);
-  // Until the node has restarted, a transfer to it is rejected or has an unknown outcome.
-  const lead = () => eventuallyPasses(() => quorate.transferLeadership(name));
+  const lead = () => quorate.transferLeadership(name).then(() => {}, ignoreUnfinishedTransfer);
   await fires("QuorateBackupFails", lead);
   await fires("QuorateBackupOld", lead);
 });
