@@ -39,17 +39,17 @@ const phases: readonly Phase[] = [
       await sleep(SETTLE_MS);
     },
   },
-  {
-    name: "faults",
-    hasFaults: true,
-    async run({ cluster }) {
-      for (const fault of ["leader frozen", "leader killed", "upgrade"] as const) {
-        await faults[fault](cluster, FAULT_MS);
-        await sleep(SETTLE_MS);
-      }
-    },
-  },
+  { name: "faults", hasFaults: true, run: injectFaults },
+  // The clients now have the connections and the dial budgets that the first faults have left.
+  { name: "faults, again", hasFaults: true, run: injectFaults },
 ];
+
+async function injectFaults({ cluster }: Deployment): Promise<void> {
+  for (const fault of ["leader frozen", "leader killed", "upgrade"] as const) {
+    await faults[fault](cluster, FAULT_MS);
+    await sleep(SETTLE_MS);
+  }
+}
 
 type Say = (line: string) => void;
 
