@@ -189,7 +189,7 @@ export class ConnectionHealth {
   /** `isServing` is false if the node is alive, but does not receive or accept the user's requests. */
   heartbeat({ nextMs, noQuorum }: StreamHeartbeat, isServing: boolean): void {
     this.#heartbeatAtMs = performance.now() + nextMs;
-    if (noQuorum) this.#fail(this.#noQuorumError);
+    if (noQuorum) this.#failForNoQuorum();
     else if (isServing) this.markServing({ nextMs, isBackground: true });
   }
 
@@ -197,11 +197,12 @@ export class ConnectionHealth {
   rejectedNoQuorum(sinceMs: number): void {
     if (performance.now() - sinceMs < this.#pool.pacing.responseMs + bounds.silenceTimeoutMs)
       this.responded();
-    else this.#fail(this.#noQuorumError);
+    else this.#failForNoQuorum();
   }
 
-  get #noQuorumError(): NoQuorum {
-    return new NoQuorum(`${this.#connection.endpoint}: the node has no quorum`);
+  /** An error's stack trace is too expensive for each heartbeat and rejection of a long election. */
+  #failForNoQuorum(): void {
+    if (!this.isFailing) this.#fail(new NoQuorum(`${this.#connection.endpoint}: the node has no quorum`));
   }
 
   #reset(): void {
