@@ -34,8 +34,13 @@ export class Connection {
   respondedAtMs: number | undefined;
   /** Whether a request has had a response. A proxy completes handshakes for a stopped node too. */
   hasResponded = false;
-  /** Whether a response has come through nginx, which makes a handshake with a node for each stream. */
+  /**
+   * Whether it leads to nginx, which makes a handshake with a node for each stream. Until `hasHeaders`, this
+   * is inherited from the endpoint's earlier connections.
+   */
   isThroughNginx = false;
+  /** Whether a stream has received headers, which may be those of a proxy's error. */
+  hasHeaders = false;
   /** When the last user left. */
   releasedAtMs = performance.now();
   readonly #pool: EndpointPool;
@@ -177,8 +182,8 @@ export class Connection {
   }
 
   receivedHeaders(headers: Metadata): void {
-    const [server] = headers.get("server");
-    if (server !== undefined) this.isThroughNginx = NGINX.test(String(server));
+    this.hasHeaders = true;
+    this.isThroughNginx = NGINX.test(String(headers.get("server")));
   }
 
   /** Records any response of a node. */

@@ -158,15 +158,17 @@ export class Connections {
    * all, a search that pinged them in turn would dial too late. Behind nginx, its hedges dial anyway.
    */
   checkSuspects(traffic: Traffic): void {
-    for (const each of this.#checkable) if (each.needsCheck && each.admits(traffic)) void each.check();
+    for (const each of this.#checkableBy(traffic)) {
+      if (each.needsCheck && each.admits(traffic) && !this.nginx.withholds(each)) void each.check();
+    }
   }
 
   /**
    * Like `checkSuspects`, for a user that cannot wait until a connection has failed. It leaves out those
    * whose round trip exceeds `waitMaxMs`: their responses are always late, and a check would take too long.
    */
-  checkAll(waitMaxMs: number): void {
-    for (const each of this.#checkable) if (each.roundTripMs <= waitMaxMs) void each.check();
+  checkAll(traffic: Traffic, waitMaxMs: number): void {
+    for (const each of this.#checkableBy(traffic)) if (each.roundTripMs <= waitMaxMs) void each.check();
   }
 
   /** Called when a stream or a call has lost its node. The client stops being quiet. */
@@ -199,11 +201,10 @@ export class Connections {
     for (const connection of this.#open) connection.close();
   }
 
-  /** The connections that a search would try without a dial. */
-  get #checkable(): Connection[] {
-    return [...this.#open].filter(
-      (each) => each.isEstablished && each.isUsable && !each.isDoubted && !this.nginx.withholds(each),
-    );
+  /** Returns the connections that seem to work, and that a search for `traffic` may ping. */
+  #checkableBy(traffic: Traffic): Connection[] {
+    const seemsToWork = (each: Connection): boolean => each.isEstablished && each.isUsable && !each.isDoubted;
+    return [...this.#open].filter((each) => seemsToWork(each) && !this.nginx.replacesChecksOf(each, traffic));
   }
 
   #costOf(connection: Connection, traffic: Traffic): number {
@@ -233,7 +234,7 @@ export class Connections {
 
     // 3. A new dial. The budget is stricter if the endpoint already has a connection for this traffic.
     const isRepeat = (choices.hasWithheld ? choices.trusted : choices.admitting).length > 0;
-    if (this.#needsDial(endpoint, choices, tried) && this.#budget.allows(endpoint, { isRepeat }))
+    if (this.#needsDial(endpoint, traffic, choices, tried) && this.#budget.allows(endpoint, { isRepeat }))
       return this.#dial(endpoint, { replacesWithheld: choices.hasWithheld });
 
     // 4. The latest dial that is already under way.
@@ -270,9 +271,9 @@ export class Connections {
   }
 
   /** Whether a renewal, or a session that has no stream, has waited too long in nginx's accept queue. */
-  #mustBypassQueue({ kind }: Traffic, { trusted }: Choices, tried: Tried): boolean {
-    const mayExpire = kind === "renewals" || (kind === "session" && tried.leaving === undefined);
-    return mayExpire && trusted.some((each) => hasWaited(each, tried, this.pool.pacing.redialMs));
+  #mustBypassQueue(traffic: Traffic, { trusted }: Choices, tried: Tried): boolean {
+    const waitMs = this.nginx.queueWaitMaxMs(traffic, tried);
+    return trusted.some((each) => hasWaited(each, tried, waitMs));
   }
 
   #hasDialFailed(endpoint: string): boolean {
@@ -290,7 +291,7 @@ export class Connections {
    * Whether a dial could achieve more than the trusted connections. Each of those, if there are any, is
    * either still being dialled or has not yet responded to this search.
    */
-  #needsDial(endpoint: string, { usable, trusted }: Choices, tried: Tried): boolean {
+  #needsDial(endpoint: string, traffic: Traffic, { usable, trusted }: Choices, tried: Tried): boolean {
     const pendingDials = usable.filter((each) => !each.isEstablished);
     // A second dial would only wait for DNS too.
     const isWaitingForDns = pendingDials.some(({ dial }) => dial.channel === undefined);
@@ -299,7 +300,10 @@ export class Connections {
 
     // Exactly one member advertises this endpoint, so a new connection would reach the same node.
     if (this.pool.isOneNode(endpoint)) {
-      const isOnlySlow = trusted.some((each) => each.isEstablished);
+      // Behind nginx, no check shows whether a slow connection is lost.
+      const mayBeLost = (each: Connection): boolean =>
+        this.nginx.replacesChecksOf(each, traffic) && hasWaited(each, tried, this.pool.pacing.redialMs);
+      const isOnlySlow = trusted.some((each) => each.isEstablished && !mayBeLost(each));
       if (isOnlySlow) return false;
       if (pendingDials.length === 0) return true;
       // One of the node's addresses may be unreachable while another works.
@@ -333,6 +337,7 @@ export class Connections {
     const history = this.#dialHistoryOf(endpoint);
     const onLastUserLeft = (): void => this.#limitChecksIfIdle();
     const connection = new Connection(this.pool, endpoint, history.ranking, onLastUserLeft);
+    connection.isThroughNginx = this.nginx.isAt(endpoint);
     this.#open.add(connection);
     this.#budget.dialled(connection);
     connection.closed.addEventListener("abort", () => this.#open.delete(connection));
@@ -350,7 +355,8 @@ export class Connections {
     this.pool.connected(connection);
     for (const each of this.#open) {
       if (each.endpoint !== connection.endpoint || each.isUsed) continue;
-      if (each.isDoubted || (replacesWithheld && each.isThroughNginx)) each.retire();
+      const isReplaced = replacesWithheld && each !== connection && each.isEstablished && each.isThroughNginx;
+      if (each.isDoubted || isReplaced) each.retire();
     }
   }
 

@@ -6,6 +6,7 @@ import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { KeepAliveCalls } from "../lease/keep-alive-calls.js";
 import { KeepAlives } from "../lease/keep-alives.js";
 import * as immediates from "../process/immediate.js";
+import { Connection } from "./connection.js";
 import { ConnectionHealth } from "./connection-health.js";
 import { Connections } from "./connections.js";
 import { Dialler } from "./dialler.js";
@@ -28,10 +29,10 @@ function client(given = NODES, members = NODES) {
   pool.learnMembers(members);
   const connections = new Connections(pool);
   /** Returns the connections that get the request, which has no response. */
-  const search = (evidence, hedgeDelayMs) => {
+  const search = (evidence, hedgeDelayMs, ownTraffic = traffic.smallCalls) => {
     const sent = [];
     new Dialler(connections, {
-      traffic: traffic.smallCalls,
+      traffic: ownTraffic,
       evidence: () => (typeof evidence === "function" ? evidence(sent) : evidence),
       targets: () => given,
       headStartMs: () => 200,
@@ -270,6 +271,72 @@ describe.each([
     await run(1_500);
     const tried = { attempts, leaving: hasStream ? kept[1] : undefined };
     expect(connections.get(NODES[0], traffic.hellos, tried) === kept[0]).toBe(!hasStream);
+  });
+
+  it.each([
+    ["a hello", traffic.hellos, undefined, 10_000, 2_500],
+    ["a hello", traffic.hellos, undefined, 60_000, 3_000],
+    ["a hello", traffic.hellos, undefined, 2_000, 1_000],
+    ["the renewal of a 6 s lease", traffic.hedgedRenewals, 1_000, 10_000, 1_500],
+  ])("keeps %s in the accept queue while its TTL allows (%#)", async (_, kind, waitMaxMs, ttlMs, waitMs) => {
+    const { network, pool, connections, kept } = await failingClient();
+    pool.pacing.joined({ nodeSessions: 1, clusterSessions: 1 }, ttlMs, 0);
+    network.dialMs = 10_000;
+    const dialled = connections.get(NODES[0], traffic.hedgedRenewals);
+    const tried = { attempts: new Map([[dialled, { sinceMs: performance.now() }]]), waitMaxMs };
+    await run(waitMs - 100);
+    expect(connections.get(NODES[0], kind, tried) === kept[0]).toBe(false);
+    await run(200);
+    expect(connections.get(NODES[0], kind, tried) === kept[0]).toBe(true);
+  });
+
+  it("does not hedge on a connection that an earlier failover has left unused", async () => {
+    const { connections } = await failingClient();
+    const leftOver = connections.get(NODES[0], traffic.hedgedRenewals);
+    await run(500);
+    expect(connections.get(NODES[0], traffic.hedgedRenewals) === leftOver).toBe(true);
+    await run(5_000);
+    expect(connections.get(NODES[0], traffic.hedgedRenewals).isEstablished).toBe(false);
+    await run(10);
+    expect(leftOver.closed.aborted).toBe(true);
+  });
+
+  it("stops assuming nginx when a response comes without its header", async () => {
+    const { connections } = await failingClient();
+    const direct = connections.get(NODES[0], traffic.hedgedRenewals);
+    await run(5_000);
+    direct.receivedHeaders(new Metadata());
+    expect(connections.get(NODES[0], traffic.hedgedRenewals) === direct).toBe(true);
+  });
+
+  it("sends hellos without pings in a long outage, and dials again if they are slow", async () => {
+    const { network, pool, connections, search } = await failingClient();
+    // These dials use up the client's surplus.
+    for (let hedge = 0; hedge < 5; hedge++) {
+      const connection = connections.get(NODES[0], traffic.hedgedRenewals);
+      await run(10);
+      connection.receivedHeaders(Metadata.fromHttp2Headers({ server: "nginx" }));
+      connection.served(true);
+    }
+    await run(100);
+    pool.failed(NODES[2], performance.now());
+    const checks = vi.spyOn(Connection.prototype, "check");
+    const sent = search("none", 200, traffic.hellos);
+    await run(450);
+    expect([sent.length, network.dials.length]).toEqual([3, 8]);
+    await run(3_000);
+    expect(network.dials.length).toBeGreaterThan(8);
+    expect(checks).not.toHaveBeenCalled();
+  });
+
+  it("checks the connections for a lease that only calls renew", async () => {
+    const { network, connections, kept } = await failingClient();
+    const pings = dropPackets(kept[1]);
+    connections.checkAll(traffic.hedgedRenewals, 200);
+    expect(pings).not.toHaveBeenCalled();
+    connections.checkAll(traffic.renewals, 200);
+    expect(pings).toHaveBeenCalledOnce();
+    expect(network.dials).toHaveLength(3);
   });
 
   it("surveys the nodes only 30 s after a failure", async () => {

@@ -155,7 +155,7 @@ export class Dialler {
     const isOverdue = isHedge || [...this.#attempts.values()].some(({ step }) => step === "hedgedRequest");
     if (!isOverdue) return;
     this.#hasCheckedAll = true;
-    this.#connections.checkAll(waitMaxMs);
+    this.#connections.checkAll(traffic, waitMaxMs);
   }
 
   /** Checks and reports the attempts that are still pending, and schedules the next round. */
@@ -184,7 +184,7 @@ export class Dialler {
   #checkSlow(attempt: Attempt): void {
     const { connection, step } = attempt;
     if (!connection.isEstablished || this.#connected.includes(attempt)) return;
-    if (this.#connections.nginx.skipsChecksAt(connection.endpoint)) return;
+    if (this.#connections.nginx.skipsChecksOf(connection, this.#plan.traffic)) return;
     if (step === "connection") {
       void connection.check();
       return;
@@ -236,6 +236,10 @@ export class Dialler {
   #needsCheck(connection: Connection): boolean {
     const evidence = this.#plan.evidence(connection);
     if (evidence === "unchecked") return false;
+    // A confirmation, a hello and a hedge each have a short turn, so a lost connection delays them little.
+    const { traffic } = this.#plan;
+    const hasShortTurn = evidence === "quorum" || traffic.kind === "session" || traffic.isHedge;
+    if (hasShortTurn && this.#connections.nginx.replacesChecksOf(connection, traffic)) return false;
     const { hasResponded, respondedAtMs = 0 } = connection;
     // Without the margin, a check would use up a short timeout, and that failure would cause the next check.
     const isProven = hasResponded && respondedAtMs >= this.#connections.pool.failedAtMs - bounds.redialMs;

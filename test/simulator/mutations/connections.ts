@@ -172,6 +172,30 @@ export const connectionMutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "left-over-connections-overload-nginx",
+    wrong: "the unused connections of one failover let the hedges of the next bypass nginx's accept queue",
+    violates: ["CLIENT"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/dialler.test.ts"],
+    edits: [
+      { file: connections, find: "connection.isThroughNginx = this.nginx.isAt(endpoint);", replace: "" },
+    ],
+  },
+  {
+    name: "checks-overload-nginx",
+    wrong: "a fleet responds to a slow nginx with pings",
+    violates: ["CLIENT"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/dialler.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/connection/nginx-pacing.ts",
+        find: "return isThroughNginx && !isOnlyRenewal &&",
+        replace: "return isThroughNginx && isOnlyRenewal &&",
+      },
+    ],
+  },
+  {
     name: "short-lease-waits-for-check",
     wrong: "a distant client loses a short lease while it checks a lost connection",
     violates: ["PROGRESS"],
@@ -192,7 +216,11 @@ export const connectionMutations: readonly Mutation[] = [
     caughtBy: "unit tests",
     tests: ["sdk/src/connection/dialler.test.ts"],
     edits: [
-      { file: "sdk/src/connection/dialler.ts", find: "this.#connections.checkAll(waitMaxMs);", replace: "" },
+      {
+        file: "sdk/src/connection/dialler.ts",
+        find: "this.#connections.checkAll(traffic, waitMaxMs);",
+        replace: "",
+      },
     ],
   },
   {
