@@ -202,6 +202,28 @@ describe.each([
   });
 });
 
+it.each([
+  ["an unknown address", [], false, 3],
+  ["an unknown address, beside a session's stream", [], true, 1],
+  ["one node", [NODES[0]], false, 1],
+])(
+  "repeats an overdue renewal only if that may reach another node: %s",
+  async (_, members, isHedge, count) => {
+    const { connections, connect } = client([NODES[0]], members);
+    const [{ channel }] = await connect();
+    const requests = vi.spyOn(channel, "makeUnaryRequest");
+    new KeepAliveCalls(connections, { baseMs: 20, maxMs: 1_000 }, undefined).renew(7n, {
+      hedgeDelayMs: 333,
+      isLasting: true,
+      isHedge,
+      onError: () => undefined,
+      onResult: () => undefined,
+    });
+    await run(700);
+    expect(requests.mock.calls.filter(([path]) => path.endsWith("/KeepAlive"))).toHaveLength(count);
+  },
+);
+
 it("repeats a slow request at a balancer only once that connection has confirmed a quorum", async () => {
   const { network, search } = client(["10.0.0.9:1"]);
   network.healthOf = () => "partitioned";

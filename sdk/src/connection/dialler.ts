@@ -5,7 +5,7 @@ import { Deadline } from "../process/deadline.js";
 import { after, type LongTimer } from "../process/long-timer.js";
 import { Connection } from "./connection.js";
 import type { Connections } from "./connections.js";
-import type { Traffic } from "./traffic.js";
+import { isOnlyRenewal, type Traffic } from "./traffic.js";
 
 /**
  * A node shows a `response` or a `quorum` by a ping. Pings race, so a search skips each further failed node
@@ -53,6 +53,8 @@ interface Attempt {
   step: "connection" | "confirmation" | "hedgedRequest" | "request";
   sinceMs: number;
   checkedAtMs: number;
+  /** When its renewal was last sent again. */
+  resentAtMs?: number;
 }
 
 /** What the search waits for. A connection that becomes ready ends the turn of a dial, not of a request. */
@@ -190,6 +192,7 @@ export class Dialler {
       return;
     }
     if (step === "confirmation") void connection.confirmQuorum();
+    if (step === "hedgedRequest") this.#resendRenewal(attempt);
     if (performance.now() - attempt.checkedAtMs < this.#connections.pool.pacing.redialMs) return;
     attempt.checkedAtMs = performance.now();
     const hasProgressed = downloadProgress(connection.channel);
@@ -198,6 +201,22 @@ export class Dialler {
       const isDownloading = step === "request" && hasProgressed();
       if (error === undefined && step !== "confirmation" && !isDownloading) this.#repeatIfLost(attempt);
     });
+  }
+
+  /**
+   * Behind a proxy that chooses a node for each stream, a check succeeds while the renewal waits at a hung
+   * node. A lease that only calls renew cannot wait for `#repeatIfLost`. The copy takes no turn, so it does
+   * not delay the dial that a lost connection needs.
+   */
+  #resendRenewal(attempt: Attempt): void {
+    const { connection, sinceMs, resentAtMs = sinceMs } = attempt;
+    const { traffic, waitMaxMs = Number.POSITIVE_INFINITY } = this.#plan;
+    if (!isOnlyRenewal(traffic) || this.#connections.pool.isOneNode(connection.endpoint)) return;
+    // Rounds end at uneven intervals, so a longer wait would often skip a hedge delay.
+    const isDue = performance.now() - resentAtMs >= waitMaxMs / 2 + 2 * connection.roundTripMs;
+    if (!isDue || connection.isDoubted || !connection.isReady) return;
+    attempt.resentAtMs = performance.now();
+    void this.#plan.send(connection, () => undefined);
   }
 
   /** A proxy may hold a request at a hung node while the connection works. Another stream needs no dial. */

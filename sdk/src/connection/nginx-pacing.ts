@@ -3,7 +3,7 @@ import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { elapsedMs } from "../process/elapsed.js";
 import type { Connection } from "./connection.js";
 import type { DialBudget } from "./dial-budget.js";
-import type { Traffic } from "./traffic.js";
+import { isOnlyRenewal, type Traffic } from "./traffic.js";
 
 /** What the pacing reads of a client's connections. */
 interface NginxPacingOptions {
@@ -76,8 +76,7 @@ export class NginxPacing {
    */
   replacesChecksOf({ isThroughNginx, endpoint }: Connection, traffic: Traffic): boolean {
     // A lease that only calls renew may expire before the next dial is due.
-    const isOnlyRenewal = traffic.kind === "renewals" && !traffic.isHedge;
-    return isThroughNginx && !isOnlyRenewal && !this.#options.hasDialFailed(endpoint);
+    return isThroughNginx && !isOnlyRenewal(traffic) && !this.#options.hasDialFailed(endpoint);
   }
 
   /** A pending dial suggests that nginx is busy, so the endpoint's slow attempts get no pings meanwhile. */

@@ -49,3 +49,8 @@ export function conflicts(user: Traffic, wanted: Traffic, connection: SharedConn
 export function mayFlood(user: Traffic): boolean {
   return user.kind === "watches" && user.delays("calls");
 }
+
+/** Whether the traffic renews a lease for which no keepalive is pending on a session's stream. */
+export function isOnlyRenewal({ kind, isHedge }: Traffic): boolean {
+  return kind === "renewals" && !isHedge;
+}

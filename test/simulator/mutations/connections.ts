@@ -190,8 +190,23 @@ export const connectionMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/connection/nginx-pacing.ts",
-        find: "return isThroughNginx && !isOnlyRenewal &&",
-        replace: "return isThroughNginx && isOnlyRenewal &&",
+        find: "return isThroughNginx && !isOnlyRenewal(traffic) &&",
+        replace: "return isThroughNginx && isOnlyRenewal(traffic) &&",
+      },
+    ],
+  },
+  {
+    name: "renewal-waits-at-hung-upstream",
+    wrong:
+      "a lease expires behind a proxy that has sent its renewal to a hung node, and its checks elsewhere",
+    violates: ["PROGRESS"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/dialler.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/connection/dialler.ts",
+        find: 'if (step === "hedgedRequest") this.#resendRenewal(attempt);',
+        replace: "",
       },
     ],
   },
