@@ -46,7 +46,8 @@ export class Dial implements Handshake {
       });
       onAbort(closed, () => {
         cancel();
-        resolve(closedError(endpoint));
+        // Once there is a channel, `#connect` supplies the result. An error's stack trace is expensive.
+        if (this.channel === undefined) resolve(closedError(endpoint));
       });
     });
   }
