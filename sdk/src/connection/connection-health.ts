@@ -89,6 +89,8 @@ export class ConnectionHealth {
   #state: State = { name: "idle" };
   /** The time for which the node has announced its next heartbeat. */
   #heartbeatAtMs = 0;
+  /** When a node with nothing else to do would send its next message. Valid unless the state is `idle`. */
+  #expectedAtMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
   #cancelPing: (() => void) | undefined;
@@ -126,7 +128,9 @@ export class ConnectionHealth {
   /** Called when the user has sent a request, whose response or heartbeat is due within `withinMs`. */
   expectResponse(withinMs = this.#pool.pacing.responseMs): void {
     const state = this.#state;
-    const dueAtMs = Math.max(performance.now() + withinMs, this.#heartbeatAtMs);
+    const nowMs = performance.now();
+    const dueAtMs = Math.max(nowMs + withinMs, this.#heartbeatAtMs);
+    if (state.name === "idle") this.#expectedAtMs = nowMs;
     if (state.name === "idle" || (state.name === "waiting" && dueAtMs < state.dueAtMs))
       this.#waitUntil(dueAtMs);
   }
@@ -154,6 +158,8 @@ export class ConnectionHealth {
     const isBackground = info.isBackground ?? false;
     const before = this.#state;
     const nowMs = performance.now();
+    const delayMs = before.name === "idle" ? 0 : nowMs - this.#expectedAtMs;
+    this.#expectedAtMs = Math.max(nowMs + nextMs, this.#heartbeatAtMs);
     this.#reset();
     const earliestDueMs = Math.max(this.#heartbeatAtMs, before.name === "waiting" ? before.dueAtMs : 0);
     // Setting a timer costs less than its wake-up, but too much for each response of a busy client.
@@ -161,7 +167,7 @@ export class ConnectionHealth {
     if (this.#user.isWaiting()) this.#waitUntil(Math.max(nowMs + nextMs, earliestDueMs));
     this.#surveyIfDue(nowMs, isBackground);
     if (before.name === "failing") this.#user.onChange();
-    this.#connections.served(this.#connection, nowMs);
+    this.#connections.served(this.#connection, nowMs, delayMs);
   }
 
   #surveyIfDue(nowMs: number, isBackground: boolean): void {

@@ -3,6 +3,7 @@ import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js
 import * as channels from "../endpoints/channel.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { NoQuorum, Unavailable } from "../errors/quorate-error.js";
+import { ConnectionHealth } from "./connection-health.js";
 import { Connections } from "./connections.js";
 import { traffic } from "./traffic.js";
 
@@ -217,8 +218,64 @@ describe("the spare", () => {
     used.hold(traffic.smallCalls);
     await run(5);
     const serve = (ms) => repeat(ms, 500, () => parts.connections.served(used, performance.now()));
-    return { ...parts, serve };
+    return { ...parts, used, serve };
   }
+
+  /** A client that renews its session every 3.3 s, or that only waits for the node's messages. */
+  async function judged(isStandingBy = false) {
+    const { network, connections, used } = await served();
+    // A distant client would also dial to measure the other nodes.
+    vi.spyOn(connections.pool.proximity, "claimSurvey").mockReturnValue(false);
+    let isPending = false;
+    const health = new ConnectionHealth(used, connections, {
+      isWaiting: () => isPending || isStandingBy,
+      needsQuorum: () => false,
+      bytesBeforePing: () => undefined,
+      onChange: () => undefined,
+    });
+    async function renew(latencyMs) {
+      await run(3_300 - latencyMs);
+      isPending = true;
+      health.expectResponse();
+      await run(latencyMs);
+      isPending = false;
+      health.markServing();
+    }
+    health.markServing();
+    return { network, used, health, renew };
+  }
+
+  it.each([
+    ["prompt responses", [5, 5], 0, [2, 2]],
+    ["a distant node's responses", [400, 400], 300, [2, 2]],
+    ["one slow response", [400, 5], 0, [1, 2]],
+    ["slow responses only", [400, 400], 0, [1, 2]],
+  ])("waits one more period at most, with %s", async (_, latenciesMs, roundTripMs, expected) => {
+    const { network, used, renew } = await judged();
+    vi.spyOn(used, "roundTripMs", "get").mockReturnValue(roundTripMs);
+    const dials = [];
+    for (const latencyMs of latenciesMs) {
+      await renew(latencyMs);
+      await run(10);
+      dials.push(network.dials.length);
+    }
+    expect(dials).toEqual(expected);
+  });
+
+  it.each([
+    [0, 2],
+    [400, 1],
+  ])("after a heartbeat that is %i ms late, the client has %i connections", async (lateMs, count) => {
+    const { network, health } = await judged(true);
+    health.heartbeat({ nextMs: 3_000 }, true);
+    await run(1_000);
+    // An event does not make the heartbeat due any sooner.
+    health.markServing({ nextMs: 0 });
+    await run(2_000 + lateMs);
+    health.heartbeat({ nextMs: 3_000 }, true);
+    await run(10);
+    expect(network.dials).toHaveLength(count);
+  });
 
   it("is opened to another node after two quiet seconds, kept, and replaced when it is lost", async () => {
     const { network, serve } = await served();

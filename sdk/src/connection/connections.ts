@@ -179,11 +179,12 @@ export class Connections {
   /**
    * Called for each response that shows that `connection` serves. Most responses only count towards a quiet
    * period, a few seconds without `disturbed`. The one that completes a period does the maintenance and
-   * starts the next period, so maintenance needs no timer.
+   * starts the next period, so maintenance needs no timer. `delayMs` is how much later than expected the
+   * response has come, including the round trip.
    */
-  served(connection: Connection, nowMs: number): void {
+  served(connection: Connection, nowMs: number, delayMs = 0): void {
     const endsQuietPeriod = this.#spare.endsQuietPeriod(nowMs);
-    if (endsQuietPeriod && !this.#isClosed) this.#maintain(connection);
+    if (endsQuietPeriod && !this.#isClosed) this.#maintain(connection, delayMs);
   }
 
   /**
@@ -367,13 +368,14 @@ export class Connections {
   }
 
   /** Closes unneeded connections, and dials a spare if one is needed. `serving` has just had a response. */
-  #maintain(serving: Connection): void {
+  #maintain(serving: Connection, delayMs: number): void {
     this.#retireBroken();
     // The response needed a quorum, unlike a serializable read. So the cluster works, and the handshakes of
     // the last failure must not delay the dials of the next.
     if (serving.showsQuorum) this.#budget.endIncident();
     this.#spare.closeSurplus(this.#open);
-    const spareEndpoint = this.#spare.claimDial([...this.#open]);
+    const isSlow = delayMs > promptMs(serving);
+    const spareEndpoint = this.#spare.claimDial([...this.#open], isSlow);
     if (spareEndpoint !== undefined && this.#budget.allows(spareEndpoint, { isRepeat: false }))
       this.#dialSpare(spareEndpoint, serving);
     // Users that have shared a connection since a failure now check whether they should move apart.
@@ -383,7 +385,7 @@ export class Connections {
   /** A spare that no node accepts promptly is given up if nothing else would keep the process alive. */
   #dialSpare(endpoint: string, serving: Connection): void {
     const spare = this.#dial(endpoint);
-    const deadline = new Deadline(bounds.dialHeadStartMs + 2 * serving.roundTripMs, () => {
+    const deadline = new Deadline(promptMs(serving), () => {
       if (isUnaccepted(spare) && this.#isIdle) this.#dialFailed(spare);
     }).unref();
     void spare.dialled.then((error) => {
@@ -446,4 +448,9 @@ function countSlowEndpoints(endpoint: string, { attempts }: Tried): number {
 
 function isUnaccepted({ isEstablished, dial }: Connection): boolean {
   return !isEstablished && !dial.isAccepted;
+}
+
+/** Returns the time within which a node at the connection's distance responds, unless it is overloaded. */
+function promptMs({ roundTripMs }: Connection): number {
+  return bounds.dialHeadStartMs + 2 * roundTripMs;
 }

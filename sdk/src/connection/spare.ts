@@ -17,6 +17,8 @@ export class Spare {
   #dialledAtMs = Number.NEGATIVE_INFINITY;
   /** Doubles with each dial, because the other nodes may be unreachable, or a proxy may close idle spares. */
   #pauseMs = 0;
+  /** Whether the next dial has already been postponed because of a slow response. */
+  #hasPostponed = false;
 
   constructor(pool: EndpointPool) {
     this.#pool = pool;
@@ -50,8 +52,14 @@ export class Spare {
     }
   }
 
-  /** Returns the endpoint to dial, if the client needs a spare now. */
-  claimDial(open: readonly Connection[]): string | undefined {
+  /**
+   * Returns the endpoint to dial, if the client needs a spare now.
+   *
+   * If the response that ends the period `isSlow`, the sessions of a failed node may be reconnecting, and the
+   * handshake would delay theirs. The dial then waits for the next period, but only once: a client with a
+   * distant leader or a slow link has no other responses.
+   */
+  claimDial(open: readonly Connection[], isSlow: boolean): string | undefined {
     const pool = this.#pool;
     const sinceDialMs = elapsedMs(this.#dialledAtMs);
     const hasNoOtherNode = pool.members.length === 1;
@@ -59,6 +67,8 @@ export class Spare {
     if (hasNoOtherNode || hasSpare || sinceDialMs < this.#pauseMs) return undefined;
     const chosen = this.#endpointOfSpare(open);
     if (chosen === undefined) return undefined;
+    this.#hasPostponed = isSlow && !this.#hasPostponed;
+    if (this.#hasPostponed) return undefined;
     const hasLasted = sinceDialMs > 2 * bounds.sparePauseMaxMs;
     const doubledMs = hasLasted ? 0 : Math.min(2 * this.#pauseMs, bounds.sparePauseMaxMs);
     this.#pauseMs = Math.max(bounds.quietMs, doubledMs);

@@ -239,6 +239,20 @@ export const connectionMutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "spare-ignores-slowness",
+    wrong: "the handshakes of spares delay the sessions that are leaving a failed node",
+    violates: ["CLIENT"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/connections.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/connection/spare.ts",
+        find: "if (this.#hasPostponed) return undefined;",
+        replace: "",
+      },
+    ],
+  },
+  {
     name: "each-call-dials",
     wrong: "a busy client dials without a limit while its cluster has no quorum",
     violates: ["CLIENT"],
