@@ -89,7 +89,10 @@ export class ConnectionHealth {
   #state: State = { name: "idle" };
   /** The time for which the node has announced its next heartbeat. */
   #heartbeatAtMs = 0;
-  /** When a node with nothing else to do would send its next message. Valid unless the state is `idle`. */
+  /**
+   * When the next message is expected: at once after the request that began the wait, and then by its
+   * deadline. This is rough, so only the timing of the spare depends on it. Valid unless the state is `idle`.
+   */
   #expectedAtMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;

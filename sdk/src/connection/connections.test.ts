@@ -242,7 +242,7 @@ describe("the spare", () => {
       health.markServing();
     }
     health.markServing();
-    return { network, used, health, renew };
+    return { network, connections, used, health, renew };
   }
 
   it.each([
@@ -260,6 +260,17 @@ describe("the spare", () => {
       dials.push(network.dials.length);
     }
     expect(dials).toEqual(expected);
+  });
+
+  it("is postponed again if another user's connection has served as the spare meanwhile", async () => {
+    const { network, connections, renew } = await judged();
+    await renew(400);
+    const other = connections.get(MEMBERS[1], traffic.smallCalls);
+    await renew(5);
+    other.close();
+    await renew(400);
+    await run(10);
+    expect(network.dials).toEqual([NODE, MEMBERS[1]]);
   });
 
   it.each([

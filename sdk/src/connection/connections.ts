@@ -374,7 +374,7 @@ export class Connections {
     // the last failure must not delay the dials of the next.
     if (serving.showsQuorum) this.#budget.endIncident();
     this.#spare.closeSurplus(this.#open);
-    const isSlow = delayMs > promptMs(serving);
+    const isSlow = delayMs > promptResponseMs(serving);
     const spareEndpoint = this.#spare.claimDial([...this.#open], isSlow);
     if (spareEndpoint !== undefined && this.#budget.allows(spareEndpoint, { isRepeat: false }))
       this.#dialSpare(spareEndpoint, serving);
@@ -385,7 +385,7 @@ export class Connections {
   /** A spare that no node accepts promptly is given up if nothing else would keep the process alive. */
   #dialSpare(endpoint: string, serving: Connection): void {
     const spare = this.#dial(endpoint);
-    const deadline = new Deadline(promptMs(serving), () => {
+    const deadline = new Deadline(promptResponseMs(serving), () => {
       if (isUnaccepted(spare) && this.#isIdle) this.#dialFailed(spare);
     }).unref();
     void spare.dialled.then((error) => {
@@ -451,6 +451,6 @@ function isUnaccepted({ isEstablished, dial }: Connection): boolean {
 }
 
 /** Returns the time within which a node at the connection's distance responds, unless it is overloaded. */
-function promptMs({ roundTripMs }: Connection): number {
+function promptResponseMs({ roundTripMs }: Connection): number {
   return bounds.dialHeadStartMs + 2 * roundTripMs;
 }

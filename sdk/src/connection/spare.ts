@@ -64,6 +64,7 @@ export class Spare {
     const sinceDialMs = elapsedMs(this.#dialledAtMs);
     const hasNoOtherNode = pool.members.length === 1;
     const hasSpare = this.#nodesReached(open) === 2;
+    if (hasSpare) this.#hasPostponed = false;
     if (hasNoOtherNode || hasSpare || sinceDialMs < this.#pauseMs) return undefined;
     const chosen = this.#endpointOfSpare(open);
     if (chosen === undefined) return undefined;
