@@ -5,7 +5,7 @@ import { judgeEach, judgeSeeds, simulated } from "./run/judged-seeds.js";
 const FIRST = 5;
 const SEEDS = 36;
 /** Two of these seeds have a large fleet, and one has slow handshakes. */
-const OUTAGE_SEEDS = [19, 22, 25, 28, 29, 34, 36, 43, 95_619_170];
+const OUTAGE_SEEDS = [11, 19, 22, 25, 28, 29, 34, 36, 43, 95_619_170];
 const TIMEOUT_MS = 900_000;
 
 it(`${SEEDS} more seeds violate no invariant`, { timeout: TIMEOUT_MS }, async () => {
