@@ -57,26 +57,34 @@ it("with many sessions, a keepalive is retried on the same node during an electi
   expect(new Set(renewedAt).size).toBe(1);
 });
 
-it("with many sessions, a client waits for a slow session handshake without repeating it", async () => {
-  const [node] = await largeFleetNodes();
-  node.sessions = 500n;
-  const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
-  await using _watch = client.watch("/a");
-  await eventually(() => node.watches.creates.length === 1);
-  let welcome = (): void => undefined;
-  node.welcomeAfter = new Promise((resolve) => {
-    welcome = resolve;
-  });
-  const hellos = (): number => node.requests.filter(({ hello }) => hello !== undefined).length;
-  await node.stop();
-  await eventually(() => client.state === "suspended");
-  await node.start();
-  await eventually(() => hellos() === 2);
-  await pause(2_500);
-  expect(hellos()).toBe(2);
-  welcome();
-  await eventually(() => node.watches.creates.length === 2);
-});
+// The first client of a fleet is quiet during the handshake, and moves its watch to another connection.
+it.each([0, 0.5, 0.99])(
+  "with many sessions, a client of rank %f waits for a slow session handshake without repeating it",
+  async (rank) => {
+    vi.spyOn(Math, "random").mockReturnValue(rank);
+    const [node] = await largeFleetNodes();
+    node.sessions = 500n;
+    const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
+    await using watch = client.watch("/a");
+    await eventually(() => node.watches.creates.length === 1);
+    let welcome = (): void => undefined;
+    node.welcomeAfter = new Promise((resolve) => {
+      welcome = resolve;
+    });
+    const hellos = (): number => node.requests.filter(({ hello }) => hello !== undefined).length;
+    await node.stop();
+    await eventually(() => client.state === "suspended");
+    await node.start();
+    await eventually(() => hellos() === 2);
+    await pause(2_500);
+    expect(hellos()).toBe(2);
+    welcome();
+    await eventually(() => client.state === "connected");
+    await client.put("/a", "1");
+    expect((await watch.next()).value).toMatchObject({ path: "/a" });
+    expect(hellos()).toBe(2);
+  },
+);
 
 it("with many sessions, a session migrates and stays valid when its node ignores keepalives", async () => {
   const nodes = await largeFleetNodes();
