@@ -58,9 +58,13 @@ it("with many sessions, a keepalive is retried on the same node during an electi
 });
 
 // The first client of a fleet is quiet during the handshake, and moves its watch to another connection.
-it.each([0, 0.5, 0.99])(
+it.each([
+  [0, 3],
+  [0.5, 2],
+  [0.99, 2],
+])(
   "with many sessions, a client of rank %f waits for a slow session handshake without repeating it",
-  async (rank) => {
+  async (rank, watchCreates) => {
     vi.spyOn(Math, "random").mockReturnValue(rank);
     const [node] = await largeFleetNodes();
     node.sessions = 500n;
@@ -83,6 +87,7 @@ it.each([0, 0.5, 0.99])(
     await client.put("/a", "1");
     expect((await watch.next()).value).toMatchObject({ path: "/a" });
     expect(hellos()).toBe(2);
+    expect(node.watches.creates).toHaveLength(watchCreates);
   },
 );
 
