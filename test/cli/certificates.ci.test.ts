@@ -24,7 +24,9 @@ it("creates a node's certificate folder without the CA keys, and renews existing
   const machine = join(dir, "machines", "n2");
   const made = await cert("node", "n2", "--machine", machine);
   expect(made).toMatchObject({ code: 0, stderr: "" });
-  const names = readdirSync(machine).sort();
+  const names = readdirSync(machine)
+    .filter((name) => name !== ".gitignore")
+    .sort();
   const kinds = ["ca", "cert", "crl", "key"];
   expect(names).toEqual(["client", "peer"].flatMap((port) => kinds.map((kind) => `${port}-${kind}.pem`)));
   for (const name of names) {

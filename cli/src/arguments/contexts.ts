@@ -5,6 +5,7 @@ import { CONFIG_DIR, expandPlaceholder } from "@quorate/common/path-placeholders
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { writeAtomic } from "../files/atomic-write.js";
+import { ignoreSecret } from "../files/git-ignore.js";
 import { textIn } from "../files/text.js";
 import type { Terminal } from "../terminal.js";
 
@@ -79,6 +80,12 @@ export async function writeContexts(env: Terminal["env"], contexts: Contexts): P
   await writeAtomic(path, (draft) =>
     writeFileSync(draft, `${JSON.stringify(contexts, undefined, 2)}\n`, { mode: 0o600 }),
   );
+  if (hasToken(contexts)) ignoreSecret(path);
+}
+
+/** Whether the file of these contexts is a secret. */
+export function hasToken({ contexts }: Contexts): boolean {
+  return Object.values(contexts).some(({ token }) => token !== undefined);
 }
 
 function settingsOf(settings: unknown): Settings {

@@ -7,6 +7,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { ignoreSecret } from "../../files/git-ignore.js";
 import { fillNewFolders, writePrivateFile } from "../../files/new-folders.js";
 import { ensureAccount } from "./application-account.js";
 import { type ApplicationTls, connectCall } from "./connect-call.js";
@@ -55,6 +56,7 @@ export const credentials = defineCommand({
         await ensureAccount(client, name, rules);
         const token = await client.auth.createToken(name, { ttlMs, note });
         writePrivateFile(tokenFile, `${token.secret}\n`);
+        ignoreSecret(tokenFile);
         return { tls, tokenId: token.id, enabled };
       }),
     );
@@ -100,6 +102,8 @@ function prepareTls({ ca, cert, serverName }: TlsOptions, dir: string, name: str
   if (cert !== undefined) {
     files.cert = join(dir, `client-${name}.crt`);
     files.key = join(dir, `client-${name}.key`);
+    // The administrator is told to copy it there.
+    ignoreSecret(files.key);
   }
   return { files, serverName };
 }

@@ -11,6 +11,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { writeAtomic } from "../../files/atomic-write.js";
+import { ignoreBackup } from "../../files/git-ignore.js";
 import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
@@ -115,7 +116,10 @@ async function saveAll(
   const lines = Readable.from(backupLines(head, auth, entries, onKey));
   const gzip = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PIECE_LENGTH });
   if (file === "-") await pipeline(lines, gzip, printed(terminal));
-  else await writeAtomic(file, (draft) => pipeline(lines, gzip, createWriteStream(draft, { mode: 0o600 })));
+  else {
+    await writeAtomic(file, (draft) => pipeline(lines, gzip, createWriteStream(draft, { mode: 0o600 })));
+    ignoreBackup(file);
+  }
   return { revision, keys, users: auth.records === undefined ? null : usersIn(auth.records) };
 }
 

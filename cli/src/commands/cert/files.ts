@@ -7,6 +7,7 @@ import type { Options } from "../../arguments/option.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { ignoreSecret } from "../../files/git-ignore.js";
 import { readPem } from "../../files/pem.js";
 import type { Terminal } from "../../terminal.js";
 import { DAY_MS, type Issued } from "./authority.js";
@@ -65,6 +66,7 @@ export function writeIssued(
   try {
     makeDirectory(dir);
     writeFileSync(paths.key, key, { mode: 0o600 });
+    ignoreSecret(paths.key);
     writeFileSync(paths.cert, cert);
     for (const path of [paths.key, paths.cert, dir]) syncPath(path);
   } catch (cause) {

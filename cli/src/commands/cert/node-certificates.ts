@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { ignoreSecret } from "../../files/git-ignore.js";
 import type { Terminal } from "../../terminal.js";
 import { issue } from "./authority.js";
 import { copyTo } from "./copying.js";
@@ -57,6 +58,9 @@ export async function issueForNode(request: NodeRequest, terminal: Terminal): Pr
       files.set(`${port}-tls-${kind}`, machine === undefined ? file : join(machine, copy));
     }
   }
-  if (machine !== undefined) copyTo(machine, copies);
+  if (machine !== undefined) {
+    copyTo(machine, copies);
+    for (const port of ["client", "peer"]) ignoreSecret(join(machine, `${port}-key.pem`));
+  }
   return { hosts, files };
 }

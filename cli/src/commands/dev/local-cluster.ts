@@ -1,9 +1,11 @@
+import { existsSync } from "node:fs";
 import { makeDirectory } from "@quorate/common/make-directory";
 import { shellWord } from "@quorate/common/shell-word";
 import { fetchStatuses } from "../../cluster/cluster-status.js";
 import { type NodeLine, unreachableLine, viewOf } from "../../cluster/cluster-view.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { ignoreNewFolder } from "../../files/git-ignore.js";
 import { serverMainPath } from "../../server-main.js";
 import type { Display } from "./display.js";
 import type { ClusterPlan, NodePlan } from "./node-plan.js";
@@ -38,7 +40,9 @@ export class LocalCluster {
   start(): void {
     const { dataDir } = this.#plan;
     try {
+      const isNew = !existsSync(dataDir);
       makeDirectory(dataDir);
+      if (isNew) ignoreNewFolder(dataDir);
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause);
       throw new CommandFailure(exitCode.usage, `cannot create the data directory ${dataDir}: ${reason}`, {

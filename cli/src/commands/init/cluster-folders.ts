@@ -4,6 +4,7 @@ import { CONFIG_DIR, DATA_DIR } from "@quorate/common/path-placeholders";
 import { tokenInFile } from "@quorate/common/variables";
 import { readContexts, writeContexts } from "../../arguments/contexts.js";
 import { adjacentAddresses } from "../../cluster/node-addresses.js";
+import { ignoreNewFolder } from "../../files/git-ignore.js";
 import { fillNewFolders, writePrivateFile } from "../../files/new-folders.js";
 import type { Terminal } from "../../terminal.js";
 import { randomToken } from "../auth/random-token.js";
@@ -44,6 +45,7 @@ export async function writeNewCluster(request: FoldersRequest): Promise<void> {
   const plan = { clusterToken: randomUUID(), founders: nodes, added: [], backupDir };
   const advice = "use --add to add a node to that cluster, or another --dir for a new cluster";
   await fillNewFolders([admin, ...nodeFolders(request)], advice, async () => {
+    ignoreNewFolder(admin);
     const token = randomToken();
     await createAuthorities(admin, AUTHORITY_DAYS, false);
     writePrivateFile(join(admin, ROOT_TOKEN_FILE), `${token}\n`);
@@ -87,6 +89,7 @@ async function fillNodeFolders(request: FoldersRequest, plan: ClusterPlan, token
   const admin = join(request.dir, ADMIN_FOLDER);
   for (const node of request.nodes) {
     const folder = join(request.dir, node.name);
+    ignoreNewFolder(folder);
     const { hosts } = readHosts([node.peerAddress]);
     await issueForNode(
       { name: node.name, hosts, days: NODE_DAYS, dir: admin, machine: folder, force: false },

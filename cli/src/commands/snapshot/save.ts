@@ -4,6 +4,7 @@ import { type SnapshotHeader, SnapshotReader, snapshotBytes } from "@quorate/com
 import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
 import { writeAtomic } from "../../files/atomic-write.js";
+import { ignoreBackup } from "../../files/git-ignore.js";
 import { byteProgress } from "../../output/progress.js";
 import { bytes } from "../../output/quantity.js";
 import { checking } from "./snapshot-input.js";
@@ -34,6 +35,7 @@ export const snapshotSave = defineCommand({
       await using opened = await open(draft, "w", 0o600);
       return await download(context, (piece) => writeFileSync(opened.fd, piece));
     });
+    ignoreBackup(file);
     output.document(
       { file, ...header },
       () =>
