@@ -60,6 +60,8 @@ function asRoot(args: readonly string[], { endpoints }: LocalCluster, token = ro
   return cli(args, { endpoints, env: { QUORATE_TOKEN: token } });
 }
 
+const howToRegain = expect.stringMatching(/^note: .*quorate runbook lost-administrator`\n$/);
+
 /** Decompresses a backup and returns its lines. */
 const linesOf = (path: string): string[] => gunzipSync(readFileSync(path)).toString().split("\n");
 
@@ -74,7 +76,7 @@ it("restores users, roles, passwords and tokens with the keys, and requires auth
   };
   const watched = expect(watch()).rejects.toThrow(Unauthenticated);
   const restored = await cli(["backup", "restore", file], fresh);
-  expect(restored).toMatchObject({ code: 0, stderr: "" });
+  expect(restored).toMatchObject({ code: 0, stderr: howToRegain });
   expect(restored.stdout).toMatch(/^restored 2 keys and 3 users .*\nauthentication is on, as in the backup/);
 
   await expect(fresh.connect()).rejects.toThrow(Unauthenticated);
@@ -122,7 +124,7 @@ it("a backup taken by the servers includes users too", async () => {
   const made = newest();
   expect(statSync(made).mode & 0o777).toBe(0o600);
   await using fresh = await LocalCluster.start();
-  expect(await cli(["backup", "restore", made], fresh)).toMatchObject({ code: 0, stderr: "" });
+  expect(await cli(["backup", "restore", made], fresh)).toMatchObject({ code: 0, stderr: howToRegain });
   await using shop = await fresh.connect({ token: shopToken });
   expect((await shop.get("/orders/1"))?.text()).toBe("a");
   await expect(shop.get("/orders/secret")).rejects.toThrow(PermissionDenied);
@@ -157,7 +159,8 @@ it("a non-administrator's backup omits users, and restoring without users requir
   expect((await other.get("/orders/1"))?.text()).toBe("a");
   expect((await other.auth.listUsers()).map(({ name }) => name)).toEqual(["other"]);
   // With --force, the backup's users replace the existing ones, including the caller.
-  expect((await asRoot(["backup", "restore", file, "--force"], open, token)).code).toBe(0);
+  const forced = await asRoot(["backup", "restore", file, "--force"], open, token);
+  expect(forced).toMatchObject({ code: 0, stderr: howToRegain });
   await expect(open.connect({ token })).rejects.toThrow(Unauthenticated);
   expect((await asRoot(["auth", "whoami"], open)).stdout).toContain("everything");
 });

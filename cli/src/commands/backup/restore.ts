@@ -19,19 +19,21 @@ import { type OpenBackup, openBackup } from "./archive.js";
 import { checkBackup } from "./checks.js";
 import { type LeasedKey, restoreLeases } from "./leases.js";
 import { supportedRecords } from "./older-cluster.js";
-import { beginUsers, restoresUsers, usersIn, withUsers } from "./users.js";
+import { keepOwnToken } from "./own-token.js";
+import { beginUsers, checkNoUsers, restoresUsers, usersIn, withUsers } from "./users.js";
 
 /** `quorate backup restore FILE`: writes a backup into a new cluster. */
 export const backupRestore = defineCommand({
   name: "backup restore",
   summary: "Restore a backup into a new cluster",
   details:
-    "The cluster must have no locks, and no keys except those of sessions, unless you pass --force. Clients that write or lock must stay disconnected until the restore has finished. The backup's users and tokens replace the cluster's, so credentials that were revoked after the backup become valid again. If the restore fails partway, run it again with --force; docs/backup.md has the runbook.",
+    "The cluster must have no locks, and no keys except those of sessions, unless you pass --force. Clients that write or lock must stay disconnected until the restore has finished. The backup's users and tokens replace the cluster's, so credentials that were revoked after the backup become valid again. The token that you use stays valid if the backup has an administrator with your name. If the restore fails partway, run it again with --force; docs/backup.md has the runbook.",
   positionals: { file: { describe: "The backup", required: true, completes: "file" } },
   options: {
     force: {
       type: "boolean",
-      describe: "Restore even if the cluster has keys or other users; keys that the backup lacks are kept",
+      describe:
+        "Restore even if the cluster has keys, or credentials besides your token; keys that the backup lacks are kept",
     },
     withoutUsers: {
       type: "boolean",
@@ -75,9 +77,9 @@ export const backupRestore = defineCommand({
           "the cluster already has keys; use --force to overwrite them with those of the backup",
         );
       }
-      const hasUsers = await restoresUsers(client, backup, { withoutUsers, force });
+      const hasUsers = await restoresUsers(client, backup, withoutUsers);
       const authRecords = hasUsers
-        ? await supportedRecords(client, backup.authRecords ?? [], widenPrefixes)
+        ? await recordsToRestore(client, backup, { force, widenPrefixes }, context)
         : [];
       // Raise the revision first, so that clients never see a revision of the old cluster with different
       // contents.
@@ -97,15 +99,33 @@ export const backupRestore = defineCommand({
         leftOut === 0
           ? ""
           : `, without ${count(leftOut, "key")} attached to a lease that is not restored, such as a session`;
-      const on =
-        users?.token === undefined
-          ? ""
-          : "authentication is on, as in the backup: use the credentials of one of its users\n";
+      const on = users?.token === undefined ? "" : "authentication is on, as in the backup\n";
       const who = restoredUsers === null ? "" : withUsers(restoredUsers);
       return `restored ${count(keys, "key")}${who} as of revision ${revision}${others}\n${on}`;
     });
   },
 });
+
+/**
+ * Returns the backup's users with the caller's token, or else warns that the caller's credentials will end.
+ */
+async function recordsToRestore(
+  client: Quorate,
+  backup: OpenBackup,
+  { force, widenPrefixes }: { readonly force: boolean; readonly widenPrefixes: boolean },
+  { options, terminal }: CommandContext,
+): Promise<readonly string[]> {
+  const { head, authRecords = [] } = backup;
+  const kept = await keepOwnToken(client, options, authRecords);
+  if (!force) await checkNoUsers(client, backup, kept);
+  const supported = await supportedRecords(client, authRecords, widenPrefixes);
+  if (head.auth?.enabled === true && kept === undefined) {
+    terminal.error(
+      "note: after this restore, only the credentials of the backup's users work. If you have none, see `quorate runbook lost-administrator`",
+    );
+  }
+  return [...(kept?.records ?? []), ...supported];
+}
 
 /**
  * Keys of sessions do not count, because running applications register in a new cluster by themselves. Their

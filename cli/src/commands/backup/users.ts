@@ -4,6 +4,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
 import { hasFeature } from "../cluster/feature-level.js";
 import type { OpenBackup } from "./archive.js";
+import type { KeptToken } from "./own-token.js";
 
 /** The maximum number of records and characters per request, to stay within the request size limit. */
 const RECORDS_MAX = 256;
@@ -30,7 +31,7 @@ export function withUsers(users: number | null): string {
 export async function restoresUsers(
   client: Quorate,
   { head, authRecords = [] }: OpenBackup,
-  { withoutUsers, force }: { readonly withoutUsers: boolean; readonly force: boolean },
+  withoutUsers: boolean,
 ): Promise<boolean> {
   if (head.auth?.enabled !== true && authRecords.length === 0) return false;
   if (!(await hasFeature(client, "users"))) {
@@ -47,10 +48,23 @@ export async function restoresUsers(
       "this backup is from a cluster with authentication, and without its users anyone could read the data here: run `quorate auth enable` first",
     );
   }
-  if (force || (await client.auth.listUsers()).length === 0) return true;
+  return true;
+}
+
+/** @throws CommandFailure if the cluster has credentials that the backup's users would replace. */
+export async function checkNoUsers(
+  client: Quorate,
+  { head }: OpenBackup,
+  kept: KeptToken | undefined,
+): Promise<void> {
+  if ((await client.auth.listUsers()).length === 0) return;
+  // The cluster never lets a restore turn authentication off.
+  const isReplaceable = head.auth?.enabled === true || !(await client.auth.whoAmI()).enabled;
+  if (isReplaceable && kept?.isOnlyCredential) return;
+  const alternative = isReplaceable ? ", and --force replaces them with those of the backup" : "";
   throw new CommandFailure(
     exitCode.failed,
-    "the cluster already has users; --without-users keeps them, and --force replaces them with those of the backup",
+    `the cluster already has users; --without-users keeps them${alternative}`,
   );
 }
 

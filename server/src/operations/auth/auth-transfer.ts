@@ -121,7 +121,7 @@ export class AuthTransfer {
       if (await this.#store.write(caller, [turnedOn.compare], replacing(puts))) return {};
       throw new RequestError(
         "INVALID_ARGUMENT",
-        "authentication is enabled here, but was disabled in the cluster that was backed up: restore without users, or disable authentication first",
+        "authentication is enabled here, but was disabled in the cluster that was backed up: restore without users (--without-users)",
       );
     }
     const { user, id } = administratorFor([certified, caller.user], saved);
