@@ -26,7 +26,7 @@ import { bounds } from "./bounds.js";
 import type { Node } from "./node/node.js";
 import type { Tracer } from "./node/traces/tracer.js";
 import { Accounts } from "./operations/auth/accounts.js";
-import { Callers, type Issuer } from "./operations/auth/callers.js";
+import { Callers, type Issuer, type RootToken } from "./operations/auth/callers.js";
 import { Guard } from "./operations/auth/guard.js";
 import { Audit, type AuditSink } from "./operations/observers/audit.js";
 import { RequestLog } from "./operations/observers/request-log.js";
@@ -47,6 +47,7 @@ export interface ClientServicesParts {
   readonly identity: ClusterIdentity;
   readonly auditSink: AuditSink | undefined;
   readonly issuer: Issuer | undefined;
+  readonly rootToken: RootToken | undefined;
   readonly tracer: Tracer | undefined;
 }
 
@@ -79,7 +80,7 @@ export class ClientServices {
     const thresholdMs = options.slowRequestMs || Number.POSITIVE_INFINITY;
     const requestLog = new RequestLog({ thresholdMs, logger, settling: () => node.settling });
     const operations = new Operations(node, bounds.minRevisionWaitMs, { audit, tracer, requestLog });
-    const callers = new Callers(node, options, issuer);
+    const callers = new Callers(node, options, issuer, parts.rootToken);
     callers.limiters.unread.observeSlowClients(areSlowClientsReading);
     node.onStateChange = () => callers.stateChanged();
     const guard = new Guard(callers, node, audit);
@@ -116,7 +117,7 @@ export class ClientServices {
     addReflectionService(this.#grpc, [...services, Health]);
     this.endHealth = addHealthService(this.#grpc, {
       services: services.map(({ typeName }) => typeName),
-      isReady: () => node.readiness.ready,
+      isReady: () => node.readiness.ready && !callers.awaitsAdministrator,
     });
     // Record no timestamps while the node is starting or lagging, since the entries that it applies were
     // written earlier.

@@ -23,7 +23,7 @@ import type { MemberNames } from "./observability/member-names.js";
 import type { Measured } from "./observability/metrics.js";
 import { applyClaim } from "./operations/auth/administrator-claim.js";
 import type { Issuer } from "./operations/auth/callers.js";
-import { createFirstAdministrator, readRootToken } from "./operations/auth/first-administrator.js";
+import { FirstAdministrator, ROOT } from "./operations/auth/first-administrator.js";
 import type { Audit, AuditSink } from "./operations/observers/audit.js";
 import type { ServerOptions } from "./options/server-options.js";
 import { addPeerServices } from "./peer-services.js";
@@ -119,6 +119,7 @@ class Server implements RunningServer {
   /** The identity that this start created in an empty directory, once the node has opened it. */
   #created: Identity | undefined;
   #frames: FramedService | undefined;
+  #firstAdministrator: FirstAdministrator | undefined;
   #clients: ClientServices | undefined;
   #backups: Backups | undefined;
   #checklist: Checklist | undefined;
@@ -151,7 +152,6 @@ class Server implements RunningServer {
     const { options, logger, ports } = this.#parts;
     const directory = this.#directory;
     try {
-      const rootToken = options.rootTokenFile === "" ? undefined : readRootToken(options.rootTokenFile);
       await listenHttp(this.#http, options.httpListen);
       const stored =
         (await this.#enroll()) ??
@@ -160,15 +160,23 @@ class Server implements RunningServer {
       const node = this.#openNode(identity);
       recordStart(directory, stored, identity);
       if (this.#known === undefined) this.#created = identity;
+      if (options.rootTokenFile !== "") {
+        const isFounder = this.#known === undefined && identity.founders.length > 0;
+        this.#firstAdministrator = new FirstAdministrator({
+          node,
+          file: options.rootTokenFile,
+          isFounder,
+          logger,
+        });
+      }
       const clients = this.#buildServices(node, identity);
-      clients.guard.callers.pendingRootToken = rootToken;
       addInspectionService(this.#peerServer, node.peerCalls.admission, clients.inspect);
       await node.openFiles();
       await this.#listenForPeers(node, identity);
       await clients.listen();
       this.#checklist?.start();
       this.#joinCluster(node, identity);
-      if (rootToken !== undefined) void this.#enableAuth(node, clients, rootToken);
+      void this.#firstAdministrator?.establish().then(() => this.#checklist?.logNewWarnings());
       regainAdministration(node, options.dataDir, clients.guard.audit, logger);
       const { clientListen: client, peerListen: peer } = options;
       logger.info({ version: VERSION, client, peer, clusterId: identity.clusterId }, "serving");
@@ -199,17 +207,13 @@ class Server implements RunningServer {
     if (this.#node === undefined) return { ready: false, reason: this.#waiting };
     const { readiness } = this.#node;
     if (!readiness.ready) return readiness;
-    if (this.#clients?.guard.callers.awaitsAdministrator)
-      return { ready: false, reason: "turning authentication on" };
+    if (this.#firstAdministrator?.isPending) {
+      return { ready: false, reason: this.#firstAdministrator.obstacle ?? "turning authentication on" };
+    }
     // A learner awaiting promotion is not ready, or an orchestrator might stop another node while the cluster
     // is a voter short.
     const awaitsVote = this.#parts.options.autoReplace === "on" && this.#node.isLearner;
     return awaitsVote ? { ready: false, reason: "waiting to be promoted to a voter" } : readiness;
-  }
-
-  async #enableAuth(node: Node, { guard }: ClientServices, tokenHash: string): Promise<void> {
-    await createFirstAdministrator(node, tokenHash, this.#parts.logger);
-    guard.callers.pendingRootToken = undefined;
   }
 
   /** With --auto-replace, obtains an empty node's identity from the existing cluster, if any. */
@@ -253,6 +257,7 @@ class Server implements RunningServer {
       version: VERSION,
       clientEndpoint: options.clientAdvertise,
       reported: () => this.#measured,
+      authObstacle: () => this.#firstAdministrator?.obstacle,
       logLevels,
     };
     const clients = new ClientServices({
@@ -263,6 +268,7 @@ class Server implements RunningServer {
       identity,
       auditSink,
       issuer,
+      rootToken: this.#firstAdministrator,
       tracer,
     });
     const { operations, guard, sessions, streamWatches } = clients;
@@ -275,6 +281,7 @@ class Server implements RunningServer {
       options,
       logger,
       isAuthOn,
+      hasRoot: () => operations.state.auth.person(ROOT)?.isAdministrator === true,
       directoryProblem: this.#parts.directoryProblem,
     });
     this.#measured = {
@@ -291,7 +298,7 @@ class Server implements RunningServer {
       certificateExpiries: () => ports.expiries(),
       auditSink,
       logOutput: this.#parts.logOutput,
-      isConsoleExposed: () => exposesKeys(options, operations.state.auth.isOn),
+      isConsoleExposed: () => exposesKeys(options, isAuthOn()),
       checklist: this.#checklist,
       filesOf: (port: string) => ports.filesOf(port),
       streamWatches,

@@ -98,7 +98,7 @@ it("creates the first administrator from a file, once", async () => {
   expect((await run(cluster, "auth", "disable", "--token", token)).code).toBe(0);
   await cluster.shutDown(0);
   cluster.launch(0, flags);
-  await logs(cluster, 0, "--root-token-file is ignored");
+  await logs(cluster, 0, "an administrator has turned it off");
 });
 
 it("nobody else can become the first administrator while a cluster with a root token forms", async () => {

@@ -9,7 +9,8 @@ const CHECKED_ELSEWHERE = ["advertised endpoint", "console", "backups"];
 
 /**
  * Reports the nodes' warnings about their own configuration. They are notes, which do not affect the exit
- * code: a node cannot see the firewall or service mesh that may protect it.
+ * code: a node cannot see the firewall or service mesh that may protect it. The exception is a cluster that
+ * was meant to have authentication, and never got it.
  */
 export function configurationFindings(nodes: readonly NodeSurvey[]): Finding[] {
   return [...nodes.flatMap(warningsOf), ...uncheckedNodes(nodes)];
@@ -19,7 +20,7 @@ function warningsOf(node: NodeSurvey): Finding[] {
   return (node.report?.configurationWarnings ?? [])
     .filter(({ check }) => !CHECKED_ELSEWHERE.includes(check))
     .map(({ check, problem, advice }) => ({
-      severity: "note",
+      severity: check === "authentication" ? "risky" : "note",
       check,
       node: nameOf(node),
       problem,

@@ -48,8 +48,8 @@ export class AuthClient implements Auth {
       traffic: traffic.background,
     };
     const response = await this.#unary.call(call, options);
-    const { enabled, user, roles, administrator } = response;
-    return { enabled, user, roles, administrator };
+    const { enabled, user, roles, administrator, tokenId } = response;
+    return { enabled, user, roles, administrator, ...(tokenId === "" ? {} : { tokenId }) };
   }
 
   async enable(...args: Parameters<Auth["enable"]>): ReturnType<Auth["enable"]> {

@@ -66,6 +66,10 @@ export interface Identity {
   readonly user: string;
   readonly roles: readonly string[];
   readonly administrator: boolean;
+  /**
+   * The {@link Token.id} of this client's token. Absent for other credentials, and on servers up to 0.6.0.
+   */
+  readonly tokenId?: string;
 }
 
 /** A token, without its secret. */

@@ -42,25 +42,27 @@ export function Tokens() {
       </p>
       {tokens.length === 0 && <p class="nothing">There are no tokens.</p>}
       <ul class="lines">
-        {tokens.map((token) => {
-          const expiresMs = numberOf(token.expiresMs);
-          return (
-            <li key={token.id}>
-              <span class="who">
-                <span class="name">{token.user}</span> {token.note}{" "}
-                <span class="hint">
-                  {token.id}, created {moment(numberOf(token.createdMs))},{" "}
-                  {expiresMs === 0
-                    ? "never expires"
-                    : `${expiresMs < Date.now() ? "expired" : "expires"} ${moment(expiresMs)}`}
+        {tokens
+          .toSorted((a, b) => numberOf(a.createdMs) - numberOf(b.createdMs))
+          .map((token) => {
+            const expiresMs = numberOf(token.expiresMs);
+            return (
+              <li key={token.id}>
+                <span class="who">
+                  <span class="name">{token.user}</span> {token.note}{" "}
+                  <span class="hint">
+                    {token.id}, created {moment(numberOf(token.createdMs))},{" "}
+                    {expiresMs === 0
+                      ? "never expires"
+                      : `${expiresMs < Date.now() ? "expired" : "expires"} ${moment(expiresMs)}`}
+                  </span>
                 </span>
-              </span>
-              <span class="actions">
-                <ChangeButton onClick={() => setDeleted(token)}>Revoke…</ChangeButton>
-              </span>
-            </li>
-          );
-        })}
+                <span class="actions">
+                  <ChangeButton onClick={() => setDeleted(token)}>Revoke…</ChangeButton>
+                </span>
+              </li>
+            );
+          })}
       </ul>
       {isMaking && <NewToken made={made} close={() => setMaking(false)} />}
       {secret !== undefined && <Secret secret={secret} close={() => setSecret(undefined)} />}

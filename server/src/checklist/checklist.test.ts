@@ -16,6 +16,7 @@ function checklistOf(options, isAuthOn = false, warn = vi.fn()) {
     options: { ...defaults, ...options },
     logger: { warn },
     isAuthOn: () => isAuthOn,
+    hasRoot: () => isAuthOn,
     directoryProblem,
   });
 }

@@ -10,6 +10,7 @@ export interface ChecklistParts {
   readonly options: ServerOptions;
   readonly logger: Logger;
   readonly isAuthOn: () => boolean;
+  readonly hasRoot: () => boolean;
   /** Returns why a directory cannot be written. Undefined for a node without a real file system. */
   readonly directoryProblem: ((directory: string) => Promise<string | undefined>) | undefined;
 }
@@ -27,13 +28,17 @@ export class Checklist {
   }
 
   get warnings(): ConfigurationWarning[] {
-    const { options, isAuthOn } = this.#parts;
-    return configurationWarnings(options, { isAuthOn: isAuthOn(), backupDirProblem: this.#backupDirProblem });
+    const { options, isAuthOn, hasRoot } = this.#parts;
+    return configurationWarnings(options, {
+      isAuthOn: isAuthOn(),
+      hasRoot: hasRoot(),
+      backupDirProblem: this.#backupDirProblem,
+    });
   }
 
   /** Logs the warnings, and starts to check the backup directory, which a follower would never touch. */
   start(): void {
-    this.#logNewWarnings();
+    this.logNewWarnings();
     if (this.#parts.options.backupDir !== "") void this.#checkBackupDir();
   }
 
@@ -45,14 +50,15 @@ export class Checklist {
   async #checkBackupDir(): Promise<void> {
     this.#backupDirProblem = await this.#parts.directoryProblem?.(this.#parts.options.backupDir);
     if (this.#isStopped) return;
-    this.#logNewWarnings();
+    this.logNewWarnings();
     // A call to a remote disk that hangs keeps the process from exiting, so a working one is left alone.
     if (this.#backupDirProblem === undefined) return;
     // Scheduled only now, so that a hung disk blocks just one thread of the pool that also syncs the log.
     this.#timer = setTimeout(() => void this.#checkBackupDir(), BACKUP_DIR_CHECK_MS);
   }
 
-  #logNewWarnings(): void {
+  /** Logs the warnings that were not there at the last call. */
+  logNewWarnings(): void {
     const lines = this.warnings.map(({ problem, advice }) => `${problem}: ${advice}`);
     for (const line of lines) {
       if (!this.#logged.includes(line)) this.#parts.logger.warn(line);

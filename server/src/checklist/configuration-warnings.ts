@@ -16,6 +16,8 @@ export interface ConfigurationWarning {
 /** What the warnings depend on besides the options. It can change while the node runs. */
 export interface Circumstances {
   readonly isAuthOn: boolean;
+  /** Whether the administrator root exists, whom `--root-token-file` creates. */
+  readonly hasRoot: boolean;
   /** Why the backup directory cannot be written; undefined if no reason is known. */
   readonly backupDirProblem: string | undefined;
 }
@@ -23,9 +25,10 @@ export interface Circumstances {
 /** Lists what a node lacks for production. Its log, `quorate doctor` and the console all show this list. */
 export function configurationWarnings(
   options: ServerOptions,
-  { isAuthOn, backupDirProblem }: Circumstances,
+  { isAuthOn, hasRoot, backupDirProblem }: Circumstances,
 ): ConfigurationWarning[] {
   return [
+    ...(isAuthOn ? [] : unusedRootToken(options, hasRoot)),
     ...advertisedEndpoint(options),
     ...clientPort("client port", options.clientListen, options, isAuthOn),
     ...clientPort("etcd port", options.etcdListen, options, isAuthOn),
@@ -36,6 +39,16 @@ export function configurationWarnings(
     ...backupLocation(options),
     ...backupDirectory(options, backupDirProblem),
   ];
+}
+
+/** Applies to any address, because the option shows that the operator expects authentication. */
+function unusedRootToken({ rootTokenFile }: ServerOptions, hasRoot: boolean): ConfigurationWarning[] {
+  if (rootTokenFile === "") return [];
+  const [check, cause] = hasRoot
+    ? ["authentication disabled", "an administrator has turned it off"]
+    : ["authentication", "the cluster had users before that option took effect"];
+  const problem = `authentication is off despite --root-token-file, so every client has full access: ${cause}`;
+  return [{ check, problem, advice: "run `quorate auth enable` once your applications have credentials" }];
 }
 
 function advertisedEndpoint({ clientAdvertise }: ServerOptions): ConfigurationWarning[] {

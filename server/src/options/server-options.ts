@@ -221,7 +221,7 @@ export const optionDefinitions = {
     default: "",
   }),
   rootTokenFile: path({
-    help: "File with a token for the first administrator, root; turns authentication on in a cluster without users",
+    help: "File with a token for the first administrator, root; turns authentication on, and is needed only until then",
     advice: "See [Security](security.md#the-first-administrator-from-a-file)",
     default: "",
   }),

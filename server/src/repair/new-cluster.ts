@@ -8,7 +8,7 @@ import { sessionless } from "../node/requests/proposals.js";
 import { isDeltaFull } from "../node/state/state-flusher.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { encodeConfiguration, idText, type LogPosition } from "../raft/index.js";
-import { StateMachine } from "../state-machine/index.js";
+import { type CommandBody, inheritedUsersKey, StateMachine } from "../state-machine/index.js";
 import type { DataDirectory } from "../storage/data-directory.js";
 import { syncDirectory, writeDurably } from "../storage/durable-file.js";
 import { LogStore } from "../storage/log/log-store.js";
@@ -35,7 +35,7 @@ type Renew = (
 ) => LogPosition;
 
 /** The durable state of a new cluster, and its origin. */
-interface FirstState extends Pick<Recovered, "revision" | "keys" | "leases"> {
+interface FirstState extends Pick<Recovered, "revision" | "keys" | "leases" | "authentication"> {
   readonly begin: LogPosition;
   readonly record: RecoveryRecord;
 }
@@ -51,7 +51,7 @@ export function makeDirectory(
     // Read the state back as the node will, so that any error surfaces now rather than at startup.
     const state = readState(directory.stateFile);
     if (state === undefined) throw new Error(`${directory.stateFile} holds no state`);
-    return { ...state.report, begin, record: recordOf(survivor) };
+    return { ...state.report, authentication: state.machine.auth.isOn, begin, record: recordOf(survivor) };
   });
 }
 
@@ -74,7 +74,8 @@ export async function foundCluster(
     members: [{ id: memberId, name, address: peerAddress, role: "voter" }],
   });
   const history = newHistoryId();
-  const { begin, record, revision, keys, leases } = await makeState(renewal(encoded, history));
+  const made = await makeState(renewal(encoded, history));
+  const { begin, record, revision, keys, leases, authentication } = made;
   await beginLog(directory.logFolder, incarnation, begin);
   writeDurably(join(directory.path, RECOVERY_FILE), `${JSON.stringify(record, undefined, 2)}\n`);
   const identity = { clusterId, memberId, name, incarnation, standing: "formed", founders: [] } as const;
@@ -89,6 +90,7 @@ export async function foundCluster(
     revision,
     keys,
     leases,
+    authentication,
     from: record,
   };
 }
@@ -128,14 +130,30 @@ function applyAll(
 function renewal(configuration: Uint8Array, history: string): Renew {
   return (machine, { lastTerm, revision }) => {
     const begin = { index: machine.appliedIndex + 1, term: Math.max(machine.appliedTerm, lastTerm) + 1 };
-    const raise = { ...sessionless({ kind: "raise", revision }, undefined, ""), byOperator: true } as const;
-    machine.apply(begin.index, begin.term, [raise], configuration);
+    const bodies = [...markingInheritedUsers(machine), { kind: "raise", revision } as const];
+    const commands = bodies.map(
+      (body) => ({ ...sessionless(body, undefined, ""), byOperator: true }) as const,
+    );
+    machine.apply(begin.index, begin.term, commands, configuration);
     if (machine.revision < revision) {
       throw new ConfigurationError(`cannot raise the revision to ${revision}: the limit is 2^52`);
     }
     machine.renewHistory(history, newFirstLeaseId());
     return begin;
   };
+}
+
+/**
+ * Returns the commands that write {@link inheritedUsersKey} if it is needed, also in a store that is full.
+ */
+function markingInheritedUsers({ auth, limits }: StateMachine): CommandBody[] {
+  if (auth.isOn || !auth.hasUsers) return [];
+  const put = { kind: "put", key: inheritedUsersKey, value: "1", lease: 0 } as const;
+  return [
+    { kind: "limits", ...limits, spaceBytesMax: 0 },
+    { ...put, sequential: false, returnPrevious: false, ignoreValue: false, ignoreLease: false },
+    { kind: "limits", ...limits },
+  ];
 }
 
 /** Creates an empty log that starts after the state's last applied entry. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import { sessionless } from "../node/requests/proposals.js";
-import { authKey, authOnKey, FIRST_LEASE_ID_MIN } from "../state-machine/index.js";
+import { authKey, authOnKey, FIRST_LEASE_ID_MIN, inheritedUsersKey } from "../state-machine/index.js";
 import { lockDirectory } from "../storage/directory-lock.js";
 import { LogStore } from "../storage/log/log-store.js";
 import { StateFile } from "../storage/state/state-file.js";
@@ -207,4 +207,18 @@ it.each(["write", "sync"] as const)("fails and leaves nothing if a %s of the sta
   });
   await expect(recovered(survivor)).rejects.toThrow("disk is full");
   expect(readdirSync(join(survivor.folder, "new"))).toEqual([]);
+});
+
+it.each([
+  ["has room", 1_000_000],
+  ["is full", 1],
+])("marks the users of an open cluster as inherited if the store %s", async (_, spaceBytesMax) => {
+  const limits = { spaceBytesMax, sessionResultBytesMax: 1_000 };
+  using survivor = await Survivor.make([put(authKey("user", "ann"), "{}"), { kind: "limits", ...limits }]);
+  const made = await recovered(survivor);
+  expect(made.authentication).toBe(false);
+  const { machine } = readState(join(made.directory, "state.db"));
+  expect(machine.read({ kind: "range", key: inheritedUsersKey, limit: 0, revision: 0 }).count).toBe(1);
+  expect(machine.limits).toEqual(limits);
+  expect(machine.revision).toBe(made.revision);
 });

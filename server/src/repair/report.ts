@@ -150,6 +150,8 @@ export interface Recovered {
   readonly revision: number;
   readonly keys: number;
   readonly leases: number;
+  /** Whether authentication is on in the data. */
+  readonly authentication: boolean;
   readonly from: RecoveryRecord;
   /** The subdirectory that holds the directory's earlier data, if it had any. */
   readonly retired?: string | undefined;

@@ -55,6 +55,7 @@ export async function restoreSnapshot(
           revision,
           keys: machine.keyCount,
           leases: machine.leaseCount,
+          authentication: machine.auth.isOn,
         };
       } finally {
         store.close();

@@ -14,7 +14,7 @@ const enable = defineCommand({
   name: "auth enable",
   summary: "Turn authentication on, and print the token of the first administrator",
   details:
-    "Save the token, because it is printed only once. With authentication on, the cluster rejects all unauthenticated clients, including those already connected. Use TLS as well, or tokens can be read from the network traffic.",
+    "Save the token, because it is printed only once. With authentication on, the cluster rejects all unauthenticated clients, including those already connected. Use TLS as well, or tokens can be read from the network traffic. If you run the command with the token of the nodes' --root-token-file, that token works too.",
   positionals: { user: { describe: "Name of the first administrator", default: "root" } },
   examples: [["quorate auth enable", "Turn authentication on, then run the `export` command that it prints"]],
   async run(argv, context) {
@@ -58,16 +58,17 @@ const disable = defineCommand({
 const whoAmI = defineCommand({
   name: "auth whoami",
   summary: "Show the user that you are authenticated as",
-  examples: [["quorate auth whoami", "Show your user name and roles"]],
+  examples: [["quorate auth whoami", "Show your user name, your roles and the ID of your token"]],
   async run(_, context) {
     const identity = await withClient(context, single, (client) => client.auth.whoAmI());
-    const { enabled, user, roles, administrator } = identity;
+    const { enabled, user, roles, administrator, tokenId } = identity;
     context.output.document(identity, () =>
       enabled
         ? fieldLines([
             ["user", user],
             ["roles", roles.join(", ") || "-"],
             ["may do", administrator ? "everything" : "what its roles allow"],
+            ...(tokenId === undefined ? [] : [["token ID", tokenId] as const]),
           ])
         : "authentication is off: every client has full access\n",
     );

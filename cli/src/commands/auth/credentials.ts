@@ -71,7 +71,7 @@ export const credentials = defineCommand({
       );
     }
     terminal.error(
-      `wrote ${dir}: copy it to the application's working directory. To revoke the access: quorate user rm ${shellWord(name)}`,
+      `wrote ${dir}, with the token ${tokenId}: copy it to the application's working directory. To revoke the access: quorate user rm ${shellWord(name)}`,
     );
     const connect = connectCall({ endpoints: options.endpoints, tokenFile, tls });
     output.document({ name, rules, tokenId, folder: dir, connect }, () => connect);

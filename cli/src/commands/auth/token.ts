@@ -37,6 +37,7 @@ const create = defineCommand({
       client.auth.createToken(argv.user, { ttlMs, note: argv.note }),
     );
     context.output.document(token, () => `${token.secret}\n`);
+    if (!context.output.structured) context.terminal.error(`to revoke it: quorate token rm ${token.id}`);
   },
 });
 
@@ -65,15 +66,20 @@ const remove = defineCommand({
 
 const list = defineCommand({
   name: "token ls",
-  summary: "List tokens with their ID, user, note and expiry; secrets are never shown",
-  examples: [["quorate token ls", "Show each token's user, note and expiry"]],
+  summary: "List tokens, oldest first; secrets are never shown",
+  details: "`quorate auth whoami` shows the ID of the token that it is given.",
+  examples: [["quorate token ls", "Show each token's ID, user, expiry, time of creation and note"]],
   async run(_, context) {
-    const tokens = await withClient(context, single, (client) => client.auth.listTokens());
-    const columns = ["ID", "USER", "EXPIRES", "NOTE"].map((heading) => ({ heading, align: "left" }) as const);
-    const rows = tokens.map(({ id, user, expiresAt, note }) => [
+    const listed = await withClient(context, single, (client) => client.auth.listTokens());
+    const tokens = listed.toSorted((a, b) => a.createdAt.getTime() - b.createdAt.getTime());
+    const columns = ["ID", "USER", "EXPIRES", "CREATED", "NOTE"].map(
+      (heading) => ({ heading, align: "left" }) as const,
+    );
+    const rows = tokens.map(({ id, user, expiresAt, createdAt, note }) => [
       id,
       user,
       expiresAt?.toISOString() ?? "never",
+      createdAt.toISOString(),
       note,
     ]);
     context.output.document({ tokens }, () => `${tableLines(columns, rows).join("\n")}\n`, tokens);

@@ -36,12 +36,17 @@ export function missingFlags(
 
 /** Formats a summary of the new cluster and the next steps. */
 export function newClusterText(
-  { directory: to, name, keys, leases, revision, history, retired }: Recovered,
+  { directory: to, name, keys, leases, revision, history, retired, authentication }: Recovered,
   peerAddress: string,
 ): string {
   const kept = retired === undefined ? "" : `Its earlier data is in ${retired}.\n`;
+  const access = authentication
+    ? `Authentication is on, with the users and tokens of this data; a --root-token-file adds none. If you have no token of its administrators, run this before you start the node:
+quorate auth regain --data-dir ${shellWord(to)}`
+    : "Authentication is off in this data. A node with --root-token-file turns it on.";
   return `created ${to}: a new cluster of ${name}, with ${count(keys, "key")} and ${count(leases, "lease")} at revision ${revision}, in history ${history}
-${kept}Start its node with your usual options, but without --join, and without --initial-cluster unless you use --auto-replace:
+${kept}${access}
+Start its node with your usual options, but without --join, and without --initial-cluster unless you use --auto-replace:
 quorate server --name ${name} --data-dir ${shellWord(to)} --peer-listen ${peerAddress} …
 Add the other members one at a time, each with an empty --data-dir:
 quorate member add NAME HOST:PORT

@@ -4,6 +4,7 @@ import {
   authKey,
   authOnKey,
   authValue,
+  inheritedUsersKey,
   type RoleRecord,
   type TokenRecord,
 } from "../../state-machine/index.js";
@@ -16,9 +17,8 @@ import {
   type Named,
   putOf,
   randomName,
-  turnedOn,
 } from "./auth-store.js";
-import { type Caller, nobody } from "./callers.js";
+import type { Caller } from "./callers.js";
 import { checkAdministratorIsLeft } from "./last-administrator.js";
 import { checkedName } from "./names.js";
 
@@ -34,6 +34,14 @@ const TOKENS_WITH_USER_MAX = 100;
 /** Maximum number of users from which a deleted role is removed per transaction. */
 const USERS_AT_A_TIME = 100;
 
+/** The options of {@link AuthAdministration.enable}. */
+export interface EnableOptions {
+  /** The name of the administrator role, by default `administrator`. */
+  readonly role?: string;
+  /** The hash of the token in `--root-token-file`, if the administrator is to get that token too. */
+  readonly rootToken?: string | undefined;
+}
+
 /**
  * Changes users, roles and tokens. The state machine rejects a change unless its caller is an administrator
  * when it is applied.
@@ -48,40 +56,33 @@ export class AuthAdministration {
   /**
    * Enables authentication and creates the first administrator. `tokenHash` is the SHA-256 of a token that
    * the caller generated. If it is "", a token is generated and returned. If it is undefined, the
-   * administrator gets no token and logs in by other means. `role` names the administrator role, by default
-   * `administrator`.
+   * administrator gets no token and logs in by other means.
    */
   async enable(
     user: string,
     tokenHash: string | undefined,
-    role?: string,
+    { role, rootToken }: EnableOptions = {},
   ): Promise<{ readonly user: string; readonly token: string }> {
     const name = checkedName(user, "a user");
     if (tokenHash && !/^[0-9a-f]{64}$/.test(tokenHash)) {
       throw new RequestError("INVALID_ARGUMENT", "a token's hash must be 64 hexadecimal digits");
     }
-    let token = "";
+    const generated = tokenHash === "" ? newToken(name, "", "", 0) : undefined;
+    const hashes = tokenHash === undefined ? [] : [generated?.hash ?? tokenHash];
     await this.#changing(async () => {
       if (this.#store.isOn) {
         // The same call may come again when its first response was lost.
         if (tokenHash && this.#store.find("token", tokenHash)?.record.user === name) return true;
         throw alreadyOn;
       }
-      if (this.#store.find("user", name) === undefined) await this.#store.endLeasesOfDeleted(name, nobody);
-      const { id, compares, writes } = this.#store.administratorNamed(name, role);
-      const puts = [turnedOn.put, ...writes];
-      if (tokenHash !== undefined) {
-        const { secret, hash, record } = newToken(name, id, "created when authentication was enabled", 0);
-        if (tokenHash === "") token = secret;
-        puts.push(putOf(authKey("token", tokenHash || hash), authValue<"token">(record)));
-      }
-      return this.#store.write(nobody, [turnedOn.compare, ...compares], puts);
+      const isMissing = rootToken !== undefined && this.#store.find("token", rootToken) === undefined;
+      return this.#store.turnOn(name, [...new Set(isMissing ? [...hashes, rootToken] : hashes)], role);
     });
-    return { user: name, token };
+    return { user: name, token: generated?.secret ?? "" };
   }
 
   async disable(caller: Caller): Promise<void> {
-    await this.#store.write(caller, [], [deleteOf(authOnKey)]);
+    await this.#store.write(caller, [], [deleteOf(authOnKey), deleteOf(inheritedUsersKey)]);
   }
 
   /**

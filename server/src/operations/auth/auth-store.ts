@@ -6,6 +6,7 @@ import type { Failure } from "../../node/failure.js";
 import { nextTurn } from "../../node/next-turn.js";
 import type { Node } from "../../node/node.js";
 import { sessionless } from "../../node/requests/proposals.js";
+import { newToken } from "../../node/tokens/new-token.js";
 import {
   type AuthKind,
   authKey,
@@ -16,6 +17,7 @@ import {
   type Compare,
   type DeleteRange,
   type Entry,
+  inheritedUsersKey,
   type Key,
   type LeaseId,
   type LeaseInfo,
@@ -29,7 +31,7 @@ import {
 import { requireClusterVersion } from "../cluster-version.js";
 import { RequestError } from "../errors.js";
 import { StateReader } from "../state-reader.js";
-import type { Caller } from "./callers.js";
+import { type Caller, nobody } from "./callers.js";
 
 /** The role of the first administrator. */
 const ADMINISTRATOR_ROLE = "administrator";
@@ -79,6 +81,11 @@ export class AuthStore {
     return this.#node.machine.auth.isOn;
   }
 
+  /** Whether the users come from a recovery or a restore: see {@link inheritedUsersKey}. */
+  get hasInheritedUsers(): boolean {
+    return this.#entryAt(inheritedUsersKey) !== undefined;
+  }
+
   /** Whether every member supports range rules and the rest of the feature `etcdAuth`. */
   get hasEtcdAuthFormat(): boolean {
     return this.#node.memberList.understands(levelOf("etcdAuth"));
@@ -115,8 +122,12 @@ export class AuthStore {
   find<Kind extends AuthKind>(kind: Kind, name: string): Named<Kind> | undefined {
     // Lookups do not validate names, and escaping a name of many megabytes would block the event loop.
     if (name.length > NAME_BYTES_MAX) return undefined;
-    const [found] = this.#read({ key: authKey(kind, name), end: undefined, limit: 0 }).entries;
-    return found?.entry === undefined ? undefined : named(kind, found.entry);
+    const entry = this.#entryAt(authKey(kind, name));
+    return entry === undefined ? undefined : named(kind, entry);
+  }
+
+  #entryAt(key: Key): Entry | undefined {
+    return this.#read({ key, end: undefined, limit: 0 }).entries[0]?.entry;
   }
 
   #read(range: Pick<Range, "key" | "end" | "limit"> & Partial<Range>): RangeResult {
@@ -130,6 +141,22 @@ export class AuthStore {
     const result = this.#node.machine.read({ ...plain, ...range });
     if (result.kind === "error") throw new RequestError(result.code, result.message);
     return result;
+  }
+
+  /**
+   * Turns authentication on, and makes a user an administrator with the tokens that have these hashes.
+   * Resolves to false if it is on, or if that user or role has changed since this call read them.
+   */
+  async turnOn(name: string, tokenHashes: readonly string[], role?: string): Promise<boolean> {
+    const isNew = this.find("user", name) === undefined;
+    const { id, compares, writes } = this.administratorNamed(name, role);
+    const tokens = tokenHashes.map((hash) => {
+      const { record } = newToken(name, id, "created when authentication was enabled", 0);
+      return putOf(authKey("token", hash), authValue<"token">(record));
+    });
+    if (isNew) await this.endLeasesOfDeleted(name, nobody);
+    const all = [turnedOn.put, deleteOf(inheritedUsersKey), ...writes, ...tokens];
+    return await this.write(nobody, [turnedOn.compare, ...compares], all);
   }
 
   /**

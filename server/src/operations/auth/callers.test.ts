@@ -71,14 +71,19 @@ function identified(authorization?: string, commonName?: string): string {
 }
 
 describe("a call", () => {
-  it("only the root token is admitted until the first administrator exists", () => {
-    callers.pendingRootToken = hashOf(secret);
-    // The root token has no effect on a cluster that has users.
-    expect(identified()).toBe("");
-    for (const user of ["root", "anna", "bert"]) change(del(authKey("user", user)));
-    expect(identified()).toMatch(/^UNAVAILABLE/);
-    expect(identified(`Bearer ${secret}0`)).toMatch(/^UNAVAILABLE/);
-    expect(identified(`Bearer ${secret}`)).toBe("");
+  it("until the first administrator exists, only the root token is admitted, and only to read", () => {
+    const node = { machine: state.machine, read: (fresh: ReadCallback) => fresh() };
+    const rootToken = { isPending: true, matches: (token) => token === "root's" };
+    const pending = new Callers(node, undefined, undefined, rootToken);
+    const admitted = [];
+    for (const token of [undefined, "root's", secret]) {
+      for (const purpose of ["read", "change", "stream"] as const) {
+        const done = (caller) =>
+          caller.code === "UNAVAILABLE" ? undefined : admitted.push([token, purpose]);
+        pending.identify(showing(token), done, purpose);
+      }
+    }
+    expect(admitted).toEqual([["root's", "read"]]);
   });
 
   it("with authentication off, any call is accepted and known users are still identified", () => {
@@ -175,7 +180,7 @@ describe("credentials that a lagging node does not know yet", () => {
 
   function lasting(shown: Credentials): (Caller | { code: string })[] {
     const found: (Caller | { code: string })[] = [];
-    callers.identify(shown, (caller) => found.push(caller), true);
+    callers.identify(shown, (caller) => found.push(caller), "stream");
     return found;
   }
 

@@ -91,6 +91,17 @@ export interface Issuer {
   following(token: string, issued: IssuedToken): () => boolean;
 }
 
+/** The state of `--root-token-file`. */
+export interface RootToken {
+  /** Whether authentication is off, and may have to be turned on before the node serves anyone. */
+  readonly isPending: boolean;
+  /** Whether a token is the one in the file. */
+  matches(token: string | undefined): boolean;
+}
+
+/** What a caller is identified for: a single call that changes nothing, a change, or a stream. */
+export type Purpose = "read" | "change" | "stream";
+
 /** Matches a JWT (three base64url parts). The cluster's own tokens never match. */
 const issuedForm = /^[\w-]+\.[\w-]+\.[\w-]*$/;
 
@@ -100,8 +111,8 @@ const unlimited: LimiterBounds = { userRequestsPerSecondMax: 0, userRequestsInFl
 export class Callers {
   /** The limits of each caller. */
   readonly limiters: Limiters;
-  /** The hash of the token in `--root-token-file`, until that option has been applied or found needless. */
-  pendingRootToken: string | undefined;
+  /** Undefined without `--root-token-file`. */
+  readonly rootToken: RootToken | undefined;
   readonly #node: IdentifyingNode;
   readonly #issuer: Issuer | undefined;
   readonly #renewals = new TokenRenewals();
@@ -112,25 +123,43 @@ export class Callers {
   #seenStamp: symbol | undefined;
   #isRechecking = false;
 
-  constructor(node: IdentifyingNode, limits: LimiterBounds = unlimited, issuer?: Issuer) {
+  constructor(
+    node: IdentifyingNode,
+    limits: LimiterBounds = unlimited,
+    issuer?: Issuer,
+    rootToken?: RootToken,
+  ) {
+    this.rootToken = rootToken;
     this.#node = node;
     this.#issuer = issuer;
     this.limiters = new Limiters(limits, node);
   }
 
-  /** Whether authentication is about to be turned on. Only the root token is admitted until then. */
+  /**
+   * Whether authentication is about to be turned on. Until then, the root token may read, and that is all.
+   */
   get awaitsAdministrator(): boolean {
-    const { auth } = this.#node.machine;
-    return this.pendingRootToken !== undefined && !auth.isOn && !auth.hasUsers;
+    return this.rootToken?.isPending === true;
   }
 
   /**
    * Calls `done` once, with the caller or the reason for rejecting the call. The certificate is read
-   * synchronously. `lasts` is set for streams: a stream with unknown credentials is treated as anonymous only
+   * synchronously. A stream with unknown credentials is treated as anonymous only
    * after this node has confirmed that its state is current.
    */
-  identify(credentials: Credentials, done: (caller: Caller | Problem) => void, lasts = false): void {
+  identify(
+    credentials: Credentials,
+    done: (caller: Caller | Problem) => void,
+    purpose: Purpose = "change",
+  ): void {
     const shown = remembered(credentials);
+    // The administrator must be able to diagnose a cluster that does not form. A change could add a user, and
+    // a stream could carry changes.
+    if (purpose === "read" && this.awaitsAdministrator && this.rootToken?.matches(shown.token)) {
+      done(nobody);
+      return;
+    }
+    const lasts = purpose === "stream";
     const token = this.#issuer === undefined ? undefined : shown.token;
     if (token === undefined || !issuedForm.test(token) || !this.#node.machine.auth.isOn) {
       this.#identify(shown, done, lasts);
@@ -185,10 +214,7 @@ export class Callers {
 
   #find({ token, certificateName }: Credentials): Caller | RequestError {
     const { auth } = this.#node.machine;
-    if (this.awaitsAdministrator) {
-      // The administrator must be able to diagnose a cluster that does not form.
-      return token !== undefined && hashOf(token) === this.pendingRootToken ? nobody : notSecuredYet;
-    }
+    if (this.awaitsAdministrator) return notSecuredYet;
     if (!auth.isOn && !auth.hasUsers) return nobody;
     const named = certificateName();
     const certified = named !== undefined && auth.person(named) !== undefined ? named : undefined;

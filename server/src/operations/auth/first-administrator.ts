@@ -1,67 +1,124 @@
-import { readFileSync } from "node:fs";
-import { decodeTextFile } from "@quorate/common/text-encoding";
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import { hashOf } from "../../node/tokens/new-token.js";
 import { ConfigurationError, NotThereYet } from "../../options/configuration-error.js";
-import { AuthAdministration } from "./auth-administration.js";
+import { RequestError } from "../errors.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
+import type { RootToken } from "./callers.js";
+import { readRootToken } from "./root-token.js";
 
-/**
- * Tokens are stored with a fast hash, so they must be too long to guess. A dot would make one look like a
- * JWT.
- */
-const tokenForm = /^[\w+/=-]{32,256}$/;
+/** The user that gets the token of `--root-token-file`. */
+export const ROOT = "root";
 
-/** Reads the token in `--root-token-file` and returns its hash. @throws ConfigurationError */
-export function readRootToken(file: string): string {
-  let token: string;
-  try {
-    token = decodeTextFile(readFileSync(file)).trim();
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new NotThereYet(`--root-token-file ${file} cannot be read: ${reason}`, { cause });
-  }
-  if (tokenForm.test(token)) return hashOf(token);
-  throw new ConfigurationError(
-    `--root-token-file ${file} must contain one token of 32 to 256 hexadecimal or base64 characters: create it with \`openssl rand -hex 32\``,
-  );
-}
+/** Milliseconds between attempts to turn authentication on. Callers are rejected meanwhile. */
+const RETRY_INTERVAL_MS = 200;
 
-/** Whether the cluster has no users, as far as this node knows. */
-function lacksUsers({ machine: { auth } }: Pick<Node, "machine">): boolean {
-  return !auth.isOn && !auth.hasUsers;
+/** The dependencies of {@link FirstAdministrator}. */
+export interface FirstAdministratorParts {
+  readonly node: AuthNode & Pick<Node, "onStop">;
+  /** The path in `--root-token-file`. */
+  readonly file: string;
+  /** Whether this start of the node founds the cluster. */
+  readonly isFounder: boolean;
+  readonly logger: Logger;
 }
 
 /**
- * Turns authentication on with the administrator root, as soon as the cluster serves requests. A cluster that
- * has users is never changed, so a restart neither revives a revoked token nor undoes `auth disable`.
+ * Turns authentication on for a node with `--root-token-file`, with the administrator root.
+ *
+ * Invariant: the node serves nobody without credentials, unless its cluster has users and authentication off
+ * by its own history. That is the result of `auth disable`, or of an earlier version or configuration. Such a
+ * cluster is never changed, so a restart neither revives a revoked token nor locks out its clients.
  */
-export async function createFirstAdministrator(
-  node: AuthNode & Pick<Node, "onStop">,
-  tokenHash: string,
-  logger: Logger,
-): Promise<void> {
-  const store = new AuthStore(node);
-  let isStopped = false;
-  const unsubscribe = node.onStop(() => {
-    isStopped = true;
-  });
-  while (!isStopped) {
+export class FirstAdministrator implements RootToken {
+  readonly #parts: FirstAdministratorParts;
+  readonly #store: AuthStore;
+  #hash: string | undefined;
+  /**
+   * Whether authentication that is off was meant to be. A node that replays the log may pass through such a
+   * state, so only its stored state and a current one count.
+   */
+  #isSettled: boolean;
+  #obstacle: string | undefined;
+
+  /** @throws ConfigurationError if the file is unusable, and waiting would not help. */
+  constructor(parts: FirstAdministratorParts) {
+    this.#parts = parts;
+    this.#store = new AuthStore(parts.node);
+    this.#isSettled = !this.#store.isOn && !this.#isNeeded;
     try {
-      await store.catchUp();
-      if (lacksUsers(node)) {
-        await new AuthAdministration(store).enable("root", tokenHash);
-        logger.info("authentication is on, with the token of --root-token-file for root");
-      } else if (!store.isOn) {
-        logger.warn("authentication is off: --root-token-file is ignored because the cluster has users");
-      }
-      break;
-    } catch (err) {
-      logger.debug({ err }, "cannot turn authentication on yet");
-      await new Promise((resolve) => setTimeout(resolve, bounds.claimRetryMs).unref());
+      this.#hash = readRootToken(parts.file);
+    } catch (error) {
+      // A node that joins or lags learns only from its cluster that authentication is on.
+      const canWait = error instanceof NotThereYet && !parts.isFounder;
+      if (this.isPending && !canWait) throw error;
     }
   }
-  unsubscribe();
+
+  get isPending(): boolean {
+    return !this.#isSettled && !this.#store.isOn;
+  }
+
+  /** What an operator must put right before authentication can be turned on, if anything. */
+  get obstacle(): string | undefined {
+    return this.isPending ? this.#obstacle : undefined;
+  }
+
+  matches(token: string | undefined): boolean {
+    return token !== undefined && hashOf(token) === this.#hash;
+  }
+
+  /** Resolves when authentication is on, when the cluster is known to stay open, or when the node stops. */
+  async establish(): Promise<void> {
+    let isStopped = false;
+    const unsubscribe = this.#parts.node.onStop(() => {
+      isStopped = true;
+    });
+    while (!isStopped && !(await this.#attempt())) {
+      await new Promise((resolve) => setTimeout(resolve, RETRY_INTERVAL_MS).unref());
+    }
+    unsubscribe();
+  }
+
+  /** Whether the local state is one in which this node must turn authentication on. */
+  get #isNeeded(): boolean {
+    const { auth } = this.#parts.node.machine;
+    if (auth.isOn) return false;
+    // A founder without the file may have let a client add a user first.
+    const lacksRoot = this.#parts.isFounder && auth.person(ROOT)?.isAdministrator !== true;
+    return !auth.hasUsers || this.#store.hasInheritedUsers || lacksRoot;
+  }
+
+  async #attempt(): Promise<boolean> {
+    try {
+      await this.#store.catchUp();
+      if (this.#isNeeded && !(await this.#turnOn())) return false;
+      // From now on, only an administrator can turn authentication off.
+      this.#isSettled = true;
+      return true;
+    } catch (error) {
+      this.#report(error);
+      return false;
+    }
+  }
+
+  /** Resolves to false if the records have changed meanwhile, as when another node was faster. */
+  async #turnOn(): Promise<boolean> {
+    this.#hash ??= readRootToken(this.#parts.file);
+    if (!(await this.#store.turnOn(ROOT, [this.#hash]))) return false;
+    this.#parts.logger.info("authentication is on, with the token of --root-token-file for root");
+    return true;
+  }
+
+  #report(err: unknown): void {
+    const { logger } = this.#parts;
+    const isFull = err instanceof RequestError && err.code === "SPACE_EXCEEDED";
+    if (!(isFull || err instanceof ConfigurationError)) {
+      logger.debug({ err }, "cannot turn authentication on yet");
+      return;
+    }
+    const obstacle = `cannot turn authentication on: ${err.message}`;
+    if (obstacle !== this.#obstacle) logger.error(obstacle);
+    this.#obstacle = obstacle;
+  }
 }

@@ -115,7 +115,8 @@ export class Guard {
         this.#node.read(() => done(caller));
       else done(caller);
     };
-    this.callers.identify(credentials, identified, lasts);
+    const single = call.changes ? "change" : "read";
+    this.callers.identify(credentials, identified, lasts ? "stream" : single);
   }
 
   #checkPolicy({ policy }: Call, { user }: Caller): Problem | undefined {

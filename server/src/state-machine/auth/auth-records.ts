@@ -21,6 +21,12 @@ export function keyOfCluster(name: string): Key {
   return `${noPath}${name}`;
 }
 
+/**
+ * Written by a recovery or a restore whose data has users, but authentication off, and deleted when
+ * authentication is turned on or off. While it exists, nobody has chosen to leave this cluster open.
+ */
+export const inheritedUsersKey: Key = keyOfCluster("inherited-users");
+
 /** Whether a key is internal: an auth record, or any other key that starts with `noPath`. */
 export function isAuthKey(key: Key): boolean {
   return key.charCodeAt(0) === 0;

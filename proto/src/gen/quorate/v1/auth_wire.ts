@@ -220,6 +220,9 @@ export function readWhoAmIRequest(r: WireReader, end: number): WhoAmIRequest {
 
 export function writeWhoAmIResponse(w: WireWriter, m: Written<WhoAmIResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.tokenId !== "") {
+    w.string(m.tokenId, 42);
+  }
   if (m.administrator !== false) {
     w.bool(m.administrator, 32);
   }
@@ -241,6 +244,7 @@ export function readWhoAmIResponse(r: WireReader, end: number): WhoAmIResponse {
     user: "",
     roles: [],
     administrator: false,
+    tokenId: "",
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -255,6 +259,9 @@ export function readWhoAmIResponse(r: WireReader, end: number): WhoAmIResponse {
         break;
       case 32:
         m.administrator = r.bool();
+        break;
+      case 42:
+        m.tokenId = r.string(end);
         break;
       default:
         r.leave();

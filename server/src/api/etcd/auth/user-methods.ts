@@ -55,7 +55,7 @@ export function userMethods(
         if (!root.record.roles.includes(ROOT)) throw etcdError("rootRoleMissing");
         const canLogIn = hasCertificates || state.auth.password(ROOT) !== undefined;
         if (!canLogIn) throw etcdError("rootPasswordMissing");
-        await administration.enable(ROOT, undefined, ROOT);
+        await administration.enable(ROOT, undefined, { role: ROOT });
       }
       return { $typeName: "etcdserverpb.AuthEnableResponse", header: headers.now() };
     }),

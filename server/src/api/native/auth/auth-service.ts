@@ -1,7 +1,9 @@
 import { create, type DescMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { AuthService, grpcServiceDefinition } from "@quorate/proto";
+import { hashOf } from "../../../node/tokens/new-token.js";
 import type { Accounts } from "../../../operations/auth/accounts.js";
 import { type Caller, type Callers, nobody, notSecuredYet } from "../../../operations/auth/callers.js";
+import { ROOT } from "../../../operations/auth/first-administrator.js";
 import { checkedName } from "../../../operations/auth/names.js";
 import { placeOfPath } from "../../../operations/auth/rule-paths.js";
 import { outcomeOf, RequestError } from "../../../operations/errors.js";
@@ -24,13 +26,14 @@ export function addAuthService(
 ): MethodList {
   const whoAmI = handler(calls.whoAmI, async (_request, call) => {
     await store.catchUp();
-    const { user } = await identified(callers, call);
+    const { user, tokenHash } = await identified(callers, call);
     const person = state.auth.person(user);
     return {
       enabled: store.isOn,
       user,
       roles: [...(store.find("user", user)?.record.roles ?? [])],
       administrator: person?.isAdministrator ?? !store.isOn,
+      tokenId: tokenHash === undefined ? "" : (state.auth.token(tokenHash)?.id ?? ""),
     };
   });
 
@@ -55,10 +58,12 @@ export function addAuthService(
   const methods = {
     whoAmI,
     check,
-    enable: handler(calls.enable, async ({ user, tokenHash }) => {
+    enable: handler(calls.enable, async ({ user, tokenHash }, { credentials: { token } }) => {
       // This call needs no credentials, so anyone could otherwise become the first administrator.
       if (callers.awaitsAdministrator) throw notSecuredYet;
-      return await auth.enable(user || "root", tokenHash);
+      // Whoever closes an open cluster with the token of the node's file can go on using that token.
+      const rootToken = token !== undefined && callers.rootToken?.matches(token) ? hashOf(token) : undefined;
+      return await auth.enable(user || ROOT, tokenHash, { rootToken });
     }),
     disable: handler(calls.disable, (_, call) => done(auth.disable(call.caller))),
     setUser: handler(calls.setUser, ({ user, ifModRevision }, call) => {
@@ -90,6 +95,8 @@ export function addAuthService(
       return { tokens: (await store.all("token")).map(({ record }) => toToken(record)) };
     }),
     login: handler(calls.login, async (request, call) => {
+      // The response would say that no token is needed.
+      if (callers.awaitsAdministrator) throw notSecuredYet;
       const isSomebody = call.credentials.token !== undefined;
       const { user } = isSomebody ? await identified(callers, call).catch(() => nobody) : nobody;
       const login = { ...request, ttlMs: safeInteger(request.ttlMs, "a TTL") };

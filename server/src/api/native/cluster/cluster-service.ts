@@ -45,6 +45,8 @@ export interface ClusterIdentity {
   readonly clientEndpoint: string;
   /** Undefined while the node starts. */
   readonly reported: () => Reported | undefined;
+  /** What keeps the node from turning authentication on, and so from serving, until an operator acts. */
+  readonly authObstacle: () => string | undefined;
   /** Undefined if the node has no log of its own. */
   readonly logLevels: LogLevelSetting | undefined;
 }
@@ -67,7 +69,7 @@ export function addClusterService(
    * could use it to brute-force a secret value.
    */
   const mayHaveHash = async (call: UnaryCall<unknown>): Promise<boolean> => {
-    if (!state.auth.isOn) return true;
+    if (!state.auth.isOn) return !callers.awaitsAdministrator;
     const { user } = await callers.recognize(call.credentials);
     return state.auth.checkAdministrator(user) === undefined;
   };
@@ -168,7 +170,7 @@ export function statusOf(
     leaderId: BigInt(raft.leader),
     unheard: raft.unheard,
     stalled: raft.stalled,
-    unreadyReason: readiness.ready ? "" : readiness.reason,
+    unreadyReason: readiness.ready ? (identity.authObstacle() ?? "") : readiness.reason,
     conflicting: node.hasConflict,
     ...(node.hasLostFiles ? { filesLost: true } : {}),
     revision: BigInt(view.revision),
