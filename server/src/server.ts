@@ -73,6 +73,7 @@ export interface ServerExtras {
   /** Starts the scheduled backups of a node. */
   readonly backUp?: ((node: Node) => Backups) | undefined;
   readonly directoryProblem?: ChecklistParts["directoryProblem"];
+  readonly readableSecrets?: ChecklistParts["readableSecrets"];
 }
 
 /** The scheduled backups of a node. */
@@ -283,6 +284,7 @@ class Server implements RunningServer {
       isAuthOn,
       hasRoot: () => operations.state.auth.person(ROOT)?.isAdministrator === true,
       directoryProblem: this.#parts.directoryProblem,
+      readableSecrets: this.#parts.readableSecrets,
     });
     this.#measured = {
       version: VERSION,

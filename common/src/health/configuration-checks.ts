@@ -1,4 +1,4 @@
-import type { Finding } from "./finding.js";
+import { type Finding, sentence } from "./finding.js";
 import { type NodeSurvey, nameOf } from "./survey.js";
 
 /**
@@ -24,7 +24,7 @@ function warningsOf(node: NodeSurvey): Finding[] {
       check,
       node: nameOf(node),
       problem,
-      advice: `${advice.charAt(0).toUpperCase()}${advice.slice(1)}.`,
+      advice: sentence(advice),
     }));
 }
 

@@ -29,3 +29,8 @@ const order: readonly Severity[] = ["wrong", "risky", "note"];
 export function worstFirst(findings: readonly Finding[]): Finding[] {
   return [...findings].sort((a, b) => order.indexOf(a.severity) - order.indexOf(b.severity));
 }
+
+/** Turns a clause, as in a line of the log, into the advice of a finding. */
+export function sentence(clause: string): string {
+  return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
+}

@@ -1,6 +1,7 @@
 import type { Logger } from "pino";
 import type { ServerOptions } from "../options/server-options.js";
 import { type ConfigurationWarning, configurationWarnings } from "./configuration-warnings.js";
+import { type FindReadable, SecretFiles } from "./secret-files.js";
 
 /** Milliseconds between checks of a backup directory that cannot be written. */
 const BACKUP_DIR_CHECK_MS = 60_000;
@@ -13,11 +14,14 @@ export interface ChecklistParts {
   readonly hasRoot: () => boolean;
   /** Returns why a directory cannot be written. Undefined for a node without a real file system. */
   readonly directoryProblem: ((directory: string) => Promise<string | undefined>) | undefined;
+  /** Undefined for a node without a real file system. */
+  readonly readableSecrets: FindReadable | undefined;
 }
 
 /** Keeps a node's configuration warnings up to date for its report, and logs them. */
 export class Checklist {
   readonly #parts: ChecklistParts;
+  readonly #secrets = new SecretFiles();
   #backupDirProblem: string | undefined;
   #logged: readonly string[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -29,21 +33,28 @@ export class Checklist {
 
   get warnings(): ConfigurationWarning[] {
     const { options, isAuthOn, hasRoot } = this.#parts;
-    return configurationWarnings(options, {
-      isAuthOn: isAuthOn(),
-      hasRoot: hasRoot(),
-      backupDirProblem: this.#backupDirProblem,
-    });
+    return [
+      ...configurationWarnings(options, {
+        isAuthOn: isAuthOn(),
+        hasRoot: hasRoot(),
+        backupDirProblem: this.#backupDirProblem,
+      }),
+      ...this.#secrets.warnings,
+    ];
   }
 
   /** Logs the warnings, and starts to check the backup directory, which a follower would never touch. */
   start(): void {
+    const { options, readableSecrets } = this.#parts;
     this.logNewWarnings();
-    if (this.#parts.options.backupDir !== "") void this.#checkBackupDir();
+    if (options.backupDir !== "") void this.#checkBackupDir();
+    if (readableSecrets !== undefined)
+      this.#secrets.start(options, readableSecrets, () => this.logNewWarnings());
   }
 
   stop(): void {
     this.#isStopped = true;
+    this.#secrets.stop();
     clearTimeout(this.#timer);
   }
 

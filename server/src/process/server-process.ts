@@ -2,6 +2,7 @@ import { closeSync, openSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isatty } from "node:tty";
 import { makePrivateDirectory } from "@quorate/common/make-directory";
+import { readableSecrets } from "@quorate/common/readable-secrets";
 import type { Logger } from "pino";
 import { directoryProblem } from "../checklist/directory-problem.js";
 import { MemberRemoved } from "../node/members/member-removed.js";
@@ -129,6 +130,7 @@ async function serve(
     tracer,
     backUp,
     directoryProblem,
+    readableSecrets,
     logLevels,
     logOutput,
     turns,

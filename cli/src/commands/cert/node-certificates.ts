@@ -5,6 +5,7 @@ import type { Terminal } from "../../terminal.js";
 import { issue } from "./authority.js";
 import { copyTo } from "./copying.js";
 import { authorities, readAuthority, warnIfOutlived, writeIssued } from "./files.js";
+import { warnIfReadable } from "./kept-modes.js";
 import { revocationListPath } from "./revocation-list.js";
 
 /** The default validity of a node's certificates, in days. */
@@ -62,5 +63,9 @@ export async function issueForNode(request: NodeRequest, terminal: Terminal): Pr
     copyTo(machine, copies);
     for (const port of ["client", "peer"]) ignoreSecret(join(machine, `${port}-key.pem`));
   }
+  warnIfReadable(
+    [...files].flatMap(([option, file]) => (option.endsWith("-key") ? file : [])),
+    terminal,
+  );
   return { hosts, files };
 }
