@@ -28,6 +28,8 @@ describe.runIf(program !== undefined)("the console with authentication", () => {
 
   it("a subtree's owner signs in by password, and can access only that subtree", async () => {
     const page = await browser.open(address());
+    await page.getByRole("textbox", { name: "Token" }).waitFor();
+    await page.getByRole("button", { name: "Password" }).click();
     await page.getByLabel("User").fill("owner");
     await page.getByRole("textbox", { name: "Password" }).fill("wrong enough");
     await page.getByRole("button", { name: "Sign in" }).click();
@@ -47,7 +49,7 @@ describe.runIf(program !== undefined)("the console with authentication", () => {
     await page.getByRole("button", { name: "Sign out" }).click();
     await page.getByRole("heading", { name: "Sign in to Quorate" }).waitFor();
     await page.reload();
-    await page.getByRole("heading", { name: "Sign in to Quorate" }).waitFor();
+    await page.getByRole("textbox", { name: "Password" }).waitFor();
   });
 
   it("the console loads and saves changes for a user limited to one request per second", async () => {

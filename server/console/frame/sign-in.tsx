@@ -4,11 +4,17 @@ import { call, messageOf } from "../api/request.js";
 import { Alert } from "../parts/alert.js";
 import { Choice } from "../parts/choice.js";
 
-const ways = { password: "Password", token: "Token" } as const;
+const ways = { token: "Token", password: "Password" } as const;
+const stored = "quorate-sign-in";
+
+/** The way that last worked in this browser. Every cluster has tokens, but a new one has no passwords. */
+function usualWay(): keyof typeof ways {
+  return localStorage.getItem(stored) === "password" ? "password" : "token";
+}
 
 /** Asks for a name and password, or for a token. */
 export function SignIn({ done }: { readonly done: (me: Me) => void }) {
-  const [way, setWay] = useState<keyof typeof ways>("password");
+  const [way, setWay] = useState(usualWay);
   const [problem, setProblem] = useState<string | undefined>();
   const [isBusy, setBusy] = useState(false);
   const send = async (event: SubmitEvent): Promise<void> => {
@@ -17,7 +23,9 @@ export function SignIn({ done }: { readonly done: (me: Me) => void }) {
     setProblem(undefined);
     try {
       const fields = new FormData(event.target as HTMLFormElement);
-      done(await call<Me>("sign-in", Object.fromEntries(fields)));
+      const me = await call<Me>("sign-in", Object.fromEntries(fields));
+      localStorage.setItem(stored, way);
+      done(me);
     } catch (thrown) {
       setProblem(messageOf(thrown));
       setBusy(false);
@@ -52,8 +60,8 @@ export function SignIn({ done }: { readonly done: (me: Me) => void }) {
         </button>
       </form>
       <p class="hint">
-        Create a token with <code>quorate token create USER</code>, or set a password with{" "}
-        <code>quorate user passwd USER</code>.
+        An administrator creates a token with <code>quorate token create USER --ttl 12h</code>, or sets a
+        password with <code>quorate user passwd USER</code>. The first user is <code>root</code>.
       </p>
     </main>
   );
