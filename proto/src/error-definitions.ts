@@ -166,7 +166,7 @@ export const errorDefinitions = {
     exitCode: 3,
     meaning: "no endpoint can be reached, or the node is starting or stopping",
     remedy:
-      "check --endpoints and that the nodes are running (`quorate dev` starts a local cluster), or raise --timeout",
+      "check --endpoints and that the nodes are running (`quorate dev` starts a local cluster), or raise --timeout. `quorate doctor` checks each node",
   },
   DEADLINE_EXCEEDED: {
     mutation: "refused",
@@ -175,7 +175,7 @@ export const errorDefinitions = {
     exitCode: 3,
     meaning: "a lock stayed busy, another wait timed out, or no response arrived in time",
     remedy:
-      "if no node responded, check --endpoints and that the nodes are running (`quorate dev` starts a local cluster), or raise --timeout",
+      "if no node responded, check --endpoints and that the nodes are running (`quorate dev` starts a local cluster), or raise --timeout. `quorate doctor` checks each node",
   },
   CANCELLED: {
     mutation: "refused",

@@ -70,6 +70,7 @@ describe("global options", () => {
     const env = { QUORATE_ENDPOINTS: "env:1", QUORATE_TIMEOUT: "2s", QUORATE_OUTPUT: "json" };
     expect(readGlobalOptions({ endpoints: "option:1", history: "h" }, env)).toEqual({
       endpoints: ["option:1"],
+      secretFiles: [],
       timeoutMs: 2_000,
       isTimeoutDefault: false,
       output: "json",

@@ -119,6 +119,8 @@ export interface GlobalOptions {
   readonly tls: (() => TlsOptions) | undefined;
   /** The token to authenticate with, or a function that reads the current one; undefined for none. */
   readonly token: string | (() => string) | undefined;
+  /** The files from which the private key and the token are read. */
+  readonly secretFiles: readonly string[];
   /** The context in use. */
   readonly context: string | undefined;
   /**
@@ -254,6 +256,10 @@ export function readGlobalOptions(
     token: who.token,
     // Use the system's trusted CAs unless others are configured.
     tls: who.tls ?? (read("endpoints", requiresTls) === true ? () => ({}) : undefined),
+    secretFiles: [
+      read("tlsKey", (path) => path),
+      read("token", (text, isPath) => (isPath ? text : undefined)),
+    ].filter((path) => path !== undefined),
     context: context?.name,
     reserved,
   };

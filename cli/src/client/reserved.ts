@@ -41,9 +41,22 @@ async function areMembers(endpoints: readonly string[], reserved: Reserved): Pro
 const suspicious: ReadonlySet<unknown> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED", "UNAVAILABLE"]);
 
 /** Adds a note about withheld credentials to an error that their absence may have caused. */
-export function explain(error: unknown, { endpoints, reserved }: GlobalOptions): void {
-  if (reserved === undefined || !(error instanceof Error && "code" in error && suspicious.has(error.code)))
+export function explain(error: unknown, options: GlobalOptions): void {
+  const withheld = withheldSettings(options);
+  if (withheld === undefined || !(error instanceof Error && "code" in error && suspicious.has(error.code)))
     return;
+  error.message += `; ${withheld.problem}: ${withheld.advice}`;
+}
+
+/** Says which settings of the context are not in the resolved options; undefined if all are. */
+export function withheldSettings({
+  endpoints,
+  reserved,
+}: GlobalOptions): { readonly problem: string; readonly advice: string } | undefined {
+  if (reserved === undefined) return undefined;
   const { context, flags } = reserved;
-  error.message += `; ${flags.join(", ")} of the context ${context} ${flags.length === 1 ? "was" : "were"} not used, because ${endpoints.join(", ")} is not a known endpoint of its cluster: pass --context ${context} to use the context anyway`;
+  return {
+    problem: `${flags.join(", ")} of the context ${context} ${flags.length === 1 ? "was" : "were"} not used, because ${endpoints.join(", ")} is not a known endpoint of its cluster`,
+    advice: `pass --context ${context} to use the context anyway`,
+  };
 }

@@ -22,3 +22,8 @@ export function adjacentAddresses(peerAddress: string): { readonly client: strin
   const port = portOf(peerAddress);
   return { client: `${host}:${port - 1}`, http: `${host}:${port + 1}` };
 }
+
+/** The URL of a node's HTTP port, which by default is its client port plus two. */
+export function httpUrlOf(endpoint: string): string {
+  return `http://${hostOf(endpoint)}:${portOf(endpoint) + 2}/`;
+}

@@ -1,7 +1,10 @@
+import { startingProblem } from "@quorate/common/health/starting-checks";
 import { parseDurationMs } from "../arguments/duration.js";
+import { resolveConnection, withheldSettings } from "../client/reserved.js";
 import { clusterStatus } from "../cluster/cluster-status.js";
 import { hasResponded, waitForLeader } from "../cluster/leader-wait.js";
 import { nodeTable } from "../cluster/node-table.js";
+import { startingNodes } from "../cluster/starting-nodes.js";
 import { defineCommand } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
@@ -24,10 +27,20 @@ export const status = defineCommand({
       'Print JSON of the form {"nodes": [{name, endpoint, role, term, revision, appliedIndex, history, diskLow, memoryLow, problem}], "strangers": [endpoint]}',
     ],
   ],
-  async run({ wait }, { terminal, output, options }) {
+  async run({ wait }, { terminal, output, options: given }) {
     const waitMs = wait === undefined ? 0 : parseDurationMs("wait", wait);
+    const options = await resolveConnection(given);
     const cluster = await waitForLeader(() => clusterStatus(options), waitMs);
-    const { nodes, strangers, leadership, membersProblem } = cluster;
+    const { strangers, leadership, membersProblem } = cluster;
+    const starting = await startingNodes(cluster, options.tls?.());
+    const ifStarting = (endpoint: string): string | undefined => {
+      const found = starting.get(endpoint);
+      return found && startingProblem(found);
+    };
+    const nodes = cluster.nodes.map((node) => ({
+      ...node,
+      problem: ifStarting(node.endpoint) ?? node.problem,
+    }));
     output.document(
       { nodes, strangers },
       () => `${nodeTable(nodes, { columns: terminal.columns, colors: output.colors }).join("\n")}\n`,
@@ -42,9 +55,8 @@ export const status = defineCommand({
       );
     }
     for (const endpoint of leadership.state === "not-begun" ? [] : strangers) {
-      terminal.error(
-        `quorate: ${endpoint} does not respond and is not in the member list: remove it from --endpoints`,
-      );
+      const advice = ifStarting(endpoint) ?? "remove it from --endpoints";
+      terminal.error(`quorate: ${endpoint} does not respond and is not in the member list: ${advice}`);
     }
     if (new Set(nodes.flatMap(({ history }) => history ?? [])).size > 1) {
       terminal.error(
@@ -74,6 +86,14 @@ export const status = defineCommand({
       );
     }
     const reachable = nodes.filter((node) => node.role !== "unreachable").length;
+    if (reachable === 0 && starting.size > 0) {
+      throw new CommandFailure(
+        exitCode.unavailable,
+        `no node serves clients yet: ${starting.size} of ${nodes.length} are running, and waiting to form or join a cluster. \`quorate doctor\` says what to do`,
+      );
+    }
+    const withheld = withheldSettings(options);
+    if (withheld !== undefined) terminal.error(`quorate: ${withheld.problem}: ${withheld.advice}`);
     throw new CommandFailure(
       exitCode.unavailable,
       reachable === 0

@@ -17,7 +17,7 @@ export function certificateExpiry(port: string, leftMs: number): NodeFinding[] {
   return expiry(
     `its CA or certificate for the ${port} port`,
     leftMs,
-    "Replace the file that the node's log names: it is reloaded without a restart. `quorate cert node --force` renews a certificate.",
+    "Replace the file that the node's log names: it is reloaded without a restart. To renew a certificate, see `quorate runbook expired-certificate`.",
   );
 }
 
@@ -55,4 +55,17 @@ export function tlsFiles({ certificates }: ReportInfo, nodes: readonly NodeSurve
     }
     return found.map(([problem, advice]) => ({ severity: "risky", check: "certificates", problem, advice }));
   });
+}
+
+/** What to do if `problem` says that a node's certificate could not be verified; otherwise undefined. */
+export function rejectedCertificateAdvice(problem: string): string | undefined {
+  if (/certificate has expired/i.test(problem) && !/client certificate/.test(problem)) {
+    return "Renew its certificates, which it reads without a restart: `quorate runbook expired-certificate`.";
+  }
+  if (!problem.includes("the server's certificate was rejected")) return undefined;
+  if (/not yet valid/.test(problem)) return "Check the clocks of this machine and of the one that issued it.";
+  if (/altnames/.test(problem)) {
+    return "Its certificate is for another host. If the nodes' folders were swapped, start each node with its own. Otherwise use an address that the certificate has, or add this one with the option --host of `quorate cert node`.";
+  }
+  return "Its certificate is not from a CA that this command trusts. Its folder and your context may be from different runs of `quorate init`: use the folders of one run everywhere. Without a context, pass --tls-ca.";
 }

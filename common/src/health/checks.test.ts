@@ -155,7 +155,7 @@ describe("the health checks", () => {
     const problem = "UNAVAILABLE: certificate has expired";
     const nodes = given.nodes.map((node) => (node.status === undefined ? { ...node, problem } : node));
     const finding = clusterFindings({ ...given, nodes }).find(({ check }) => check === "reachable");
-    expect(finding?.advice).toContain("quorate cert node n3 --force");
+    expect(finding?.advice).toContain("quorate runbook expired-certificate");
     expect(finding?.advice).not.toContain("new member");
   });
 

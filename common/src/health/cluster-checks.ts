@@ -1,7 +1,9 @@
 import { count, span } from "../format.js";
+import { rejectedCertificateAdvice } from "./certificate-checks.js";
 import type { Finding } from "./finding.js";
 import { decisiveZone, majorityOf, outdatedMembers } from "./membership.js";
 import { conflict, unreadyVoter } from "./readiness-checks.js";
+import { formingFindings, startingFinding } from "./starting-checks.js";
 import {
   type ClusterSurvey,
   isLeader,
@@ -26,7 +28,12 @@ const wildcard = /^(?:0\.0\.0\.0|\[?::\]?):\d+$/;
 export function clusterFindings(survey: ClusterSurvey): Finding[] {
   const { nodes, members, leadership } = survey;
   const reachable = nodes.filter(({ status }) => status !== undefined);
+  const ifStarting = (endpoint: string, name: string): Finding | undefined => {
+    const found = survey.starting?.get(endpoint);
+    return found && startingFinding(name, found);
+  };
   if (reachable.length === 0) {
+    if (nodes.some(({ endpoint }) => survey.starting?.has(endpoint))) return formingFindings(survey);
     return [
       {
         severity: "wrong",
@@ -67,6 +74,7 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
         advice:
           "All members in --initial-cluster must be running and able to reach each other. Each node's `/readyz` shows which members it is waiting for.",
       },
+      ...unreachableNodes.flatMap((node) => ifStarting(node.endpoint, nameOf(node)) ?? []),
     ];
   }
   const isLed = leadership.state === "led";
@@ -81,7 +89,11 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
   const working = connected.filter(({ status }) => status?.unreadyReason === undefined);
   return [
     ...leaderless(survey),
-    ...unreachableNodes.map((node) => unreachable(node, isLed, isLed && !reachesMajority(survey))),
+    ...unreachableNodes.map(
+      (node) =>
+        ifStarting(node.endpoint, nameOf(node)) ??
+        unreachable(node, isLed, isLed && !reachesMajority(survey)),
+    ),
     ...waiting.map(notJoined),
     ...conflicting.map(conflict),
     ...cutOff.map(disconnected),
@@ -97,7 +109,11 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
     ...frequentElections(survey),
     ...members.filter(({ clientEndpoint }) => wildcard.test(clientEndpoint)).map(wildcardAddress),
     ...(isLed ? members.filter(({ learner }) => learner).map(learnerNote) : []),
-    ...survey.strangers.map(unknownEndpoint),
+    ...survey.strangers.map((endpoint): Finding => {
+      const found = ifStarting(endpoint, endpoint);
+      // The cluster does not depend on a node that is not its member.
+      return found === undefined ? unknownEndpoint(endpoint) : { ...found, severity: "note" };
+    }),
   ];
 }
 
@@ -177,15 +193,13 @@ function unreachable(node: NodeSurvey, isLed: boolean, isLikelyRunning = false):
     return {
       ...about,
       problem: "it has never joined, or is still receiving the data",
-      advice: `If it is running, wait: the leader's log shows the progress of a snapshot. Otherwise start it with --join, using the command that \`quorate member add\` printed${isLed ? ", or remove it: `quorate member remove`" : ""}.`,
+      advice: `If it is running, wait: the leader's log shows the progress of a snapshot. Otherwise start it as \`quorate member add\` printed${isLed ? ", or remove it: `quorate member remove`" : ""}.`,
     };
   }
   const why = node.problem === null ? "" : `: ${node.problem}`;
   const problem = `it does not respond at ${node.endpoint}${why}`;
-  if (/certificate has expired/i.test(why)) {
-    const advice = `Issue a new certificate: \`quorate cert node ${node.name ?? "NAME"} --force\`, and copy it to its machine. The server reads it without a restart: \`quorate runbook expired-certificate\`.`;
-    return { ...about, problem, advice };
-  }
+  const ofCertificate = rejectedCertificateAdvice(why);
+  if (ofCertificate !== undefined) return { ...about, problem, advice: ofCertificate };
   if (isLikelyRunning) {
     const advice =
       "The cluster has a leader although no majority responds here, so this node may be running. Check its --client-advertise, or repeat this check inside the cluster's network, for example with `kubectl exec`.";
@@ -197,7 +211,7 @@ function unreachable(node: NodeSurvey, isLed: boolean, isLikelyRunning = false):
   return {
     ...about,
     problem,
-    advice: `The last lines of its log say why it exited, and whether it can be started again. If it is running, check the network, and see \`quorate runbook hanging-node\`. ${replacement}`,
+    advice: `If it has not been started, start it. If it has exited, the last lines of its log say why, and whether it can be started again. If it is running, check its address and the network, and see \`quorate runbook hanging-node\`. ${replacement}`,
   };
 }
 
@@ -440,6 +454,7 @@ function unknownEndpoint(endpoint: string): Finding {
     check: "endpoints",
     node: endpoint,
     problem: "this endpoint does not respond, and is not in the member list",
-    advice: "Remove it from --endpoints and from your applications' endpoints.",
+    advice:
+      "Unless you are about to add its node, remove it from --endpoints or your context, and from your applications' endpoints.",
   };
 }

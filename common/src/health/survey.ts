@@ -104,6 +104,14 @@ export interface NodeSurvey {
   readonly rejection?: string | undefined;
 }
 
+/** A node that responds at its HTTP port, but has not opened its client port yet. */
+export interface StartingNode {
+  /** False if its certificate was rejected. */
+  readonly isVerified: boolean;
+  /** What it waits for, or why its certificate was rejected. */
+  readonly reason: string;
+}
+
 /** The responses of all nodes at one moment. */
 export interface ClusterSurvey {
   /** Empty if no node returned the member list. */
@@ -112,6 +120,8 @@ export interface ClusterSurvey {
   readonly leadership: Leadership;
   /** Configured endpoints that are unreachable and belong to no member. */
   readonly strangers: readonly string[];
+  /** The unreachable endpoints whose node is known to be starting. */
+  readonly starting?: ReadonlyMap<string, StartingNode>;
 }
 
 /**

@@ -4,6 +4,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { fieldLines } from "../../output/table.js";
 import { loadRepair } from "../../server-main.js";
+import { dataDirectoryAt } from "../repair/node-folder.js";
 import { translateErrors } from "../repair/server-errors.js";
 import { randomToken } from "./random-token.js";
 import { rightNames, ruleText } from "./rules.js";
@@ -118,7 +119,7 @@ const regain = defineCommand({
   async run({ user, dataDir }, { output }) {
     if (dataDir === undefined) throw new CommandFailure(exitCode.usage, "auth regain: give --data-dir");
     const repair = await loadRepair();
-    const regained = await translateErrors(async () => repair.regain(dataDir, user));
+    const regained = await translateErrors(async () => repair.regain(dataDirectoryAt(dataDir), user));
     output.document(
       regained,
       () =>

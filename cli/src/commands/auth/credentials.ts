@@ -4,6 +4,7 @@ import { shellWord } from "@quorate/common/shell-word";
 import type { RoleRule, TlsOptions } from "@quorate/sdk";
 import { withoutSlash } from "../../arguments/option.js";
 import { withClient } from "../../client/client.js";
+import { resolveConnection } from "../../client/reserved.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -42,7 +43,8 @@ export const credentials = defineCommand({
     ["quorate credentials billing /invoices /locks/invoices", "Write the folder billing-credentials"],
   ],
   async run({ name, paths, dir = `${encodeURIComponent(name)}-credentials`, ttl, note }, context) {
-    const { terminal, options, output } = context;
+    const { terminal, output } = context;
+    const options = await resolveConnection(context.options);
     if (name.startsWith("/")) {
       throw new CommandFailure(exitCode.usage, `${name} is a path: give the application's name first`);
     }

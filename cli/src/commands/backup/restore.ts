@@ -3,6 +3,7 @@ import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
 import type { Quorate, SavedLease } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
+import { resolveConnection } from "../../client/reserved.js";
 import type { CommandContext } from "../../command.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -116,7 +117,7 @@ async function recordsToRestore(
   { options, terminal }: CommandContext,
 ): Promise<readonly string[]> {
   const { head, authRecords = [] } = backup;
-  const kept = await keepOwnToken(client, options, authRecords);
+  const kept = await keepOwnToken(client, await resolveConnection(options), authRecords);
   if (!force) await checkNoUsers(client, backup, kept);
   const supported = await supportedRecords(client, authRecords, widenPrefixes);
   if (head.auth?.enabled === true && kept === undefined) {

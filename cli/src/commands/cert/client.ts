@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { shellWord } from "@quorate/common/shell-word";
 import { defineCommand } from "../../command.js";
 import { issue } from "./authority.js";
+import { authorityFolder, authorityFolderOption } from "./authority-folder.js";
 import {
   authorities,
   certificateOptions,
@@ -10,6 +11,7 @@ import {
   warnIfOutlived,
   writeIssued,
 } from "./files.js";
+import { warnIfReadable } from "./kept-modes.js";
 
 /** `quorate cert client NAME`: issues a client certificate. */
 export const certClient = defineCommand({
@@ -21,10 +23,12 @@ export const certClient = defineCommand({
   positionals: { name: { describe: "Name of the person or application", required: true } },
   options: {
     ...certificateOptions,
+    ...authorityFolderOption,
     days: { type: "string", value: "N", default: "365", describe: "Days until the certificate expires" },
   },
   examples: [["quorate cert client ann", "Writes certs/client-ann.crt and .key"]],
-  async run({ name, dir, force, days }, context) {
+  async run({ name, dir: given, force, days }, context) {
+    const dir = authorityFolder(given, context.terminal);
     const request = {
       name,
       hosts: [],
@@ -35,6 +39,7 @@ export const certClient = defineCommand({
     const { cert, key } = writeIssued(dir, `client-${name}`, issued, force);
     const ca = join(dir, `${authorities.clients}.crt`);
     warnIfOutlived(ca, request.days, context.terminal);
+    warnIfReadable([key], context.terminal);
     const options = [
       `--tls-ca ${shellWord(ca)}`,
       `--tls-cert ${shellWord(cert)}`,

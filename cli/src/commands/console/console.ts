@@ -1,8 +1,10 @@
 import { spawn } from "node:child_process";
+import type { TlsOptions } from "@quorate/sdk";
+import { getWithUpgrade, RejectedCertificate } from "../../cluster/http-port.js";
+import { httpUrlOf } from "../../cluster/node-addresses.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { consoleAddress } from "./console-address.js";
 
 /** The command on each platform that opens a URL in the default browser. */
 const openers: Readonly<Record<string, readonly [program: string, ...args: string[]]>> = {
@@ -15,7 +17,7 @@ export const consoleCommand = defineCommand({
   name: "console",
   summary: "Open a node's web console, which shows the cluster and its keys, locks and users",
   details:
-    "Also prints the console's address. Without a URL, the console's port is assumed to be the --endpoints port plus 2, as in `quorate dev`.",
+    "Also prints the console's address. Without a URL, the console's port is assumed to be the --endpoints port plus 2, as after `quorate init` and in `quorate dev`. If that port has TLS, the address begins with https.",
   positionals: { url: { describe: "URL of a node's HTTP port, such as http://HOST:7402" } },
   options: { print: { type: "boolean", describe: "Print the address without opening a browser" } },
   examples: [
@@ -23,17 +25,29 @@ export const consoleCommand = defineCommand({
     ["quorate console http://10.0.0.1:7402", "Open the console of another node"],
   ],
   async run({ url, print }, { options, output, terminal }) {
-    const candidates = url === undefined ? options.endpoints.map(consoleAddress) : [url];
-    const address = await firstReachable(candidates);
+    const candidates = url === undefined ? options.endpoints.map(httpUrlOf) : [url];
+    const tls = options.tls?.();
+    const address = await firstReachable(candidates, tls);
     output.document({ url: address }, () => `${address}\n`);
-    if (print !== true && terminal.interactive) openBrowser(address);
+    if (tls !== undefined && address.startsWith("http:")) {
+      terminal.error(
+        "note: unlike the client port, this port has no TLS, so what you enter is not encrypted",
+      );
+    }
+    if (print === true || !terminal.interactive) return;
+    if (address.startsWith("https:") && tls?.ca !== undefined) {
+      terminal.error(
+        'note: if the browser warns about the certificate, see "With a private CA" in docs/console.md',
+      );
+    }
+    openBrowser(address);
   },
 });
 
 /** The timeout for a node's response, in milliseconds. */
 const RESPONSE_TIMEOUT_MS = 3_000;
 
-async function firstReachable(addresses: readonly string[]): Promise<string> {
+async function firstReachable(addresses: readonly string[], tls: TlsOptions | undefined): Promise<string> {
   const problems: string[] = [];
   for (const address of addresses) {
     if (!/^https?:/.test(address) || !URL.canParse(address)) {
@@ -43,17 +57,17 @@ async function firstReachable(addresses: readonly string[]): Promise<string> {
       );
     }
     try {
-      await fetch(new URL("/livez", address), { signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
-      return new URL("/", address).href;
+      const { url } = await getWithUpgrade(new URL("/livez", address), tls, RESPONSE_TIMEOUT_MS);
+      return new URL("/", url).href;
     } catch (error) {
-      // Ignore certificate errors: the browser may trust a certificate that this process does not.
-      if (address.startsWith("https:") && /certificate/i.test(String((error as Error).cause))) return address;
+      // The browser may trust a certificate that this process does not.
+      if (error instanceof RejectedCertificate) return new URL("/", error.url).href;
       problems.push(new URL(address).host);
     }
   }
   throw new CommandFailure(
     exitCode.unavailable,
-    `no node responds at ${problems.join(", ")}: specify the node's --http-listen address, as in \`quorate console http://HOST:7402\``,
+    `no node responds at ${problems.join(", ")}: check the nodes with \`quorate status\`, or specify a node's --http-listen address, as in \`quorate console http://HOST:7402\``,
   );
 }
 

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { wholeNumber } from "../../arguments/whole-number.js";
+import { httpUrlOf } from "../../cluster/node-addresses.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -10,7 +11,6 @@ import { count } from "../../output/quantity.js";
 import { serverMainPath } from "../../server-main.js";
 import { listenForInterruption } from "../../signals/interruption.js";
 import type { Terminal } from "../../terminal.js";
-import { consoleAddress } from "../console/console-address.js";
 import { commandCall, optionCall } from "./command-call.js";
 import { type Display, displayFor } from "./display.js";
 import { checkPortsFree, freePort } from "./free-ports.js";
@@ -139,7 +139,7 @@ async function announceStop(cluster: LocalCluster, display: Display, inMemory: b
 function introduce(plan: ClusterPlan, display: Display, call: string): void {
   const endpoints = plan.nodes.map((node) => node.endpoint).join(",");
   const [first] = plan.nodes;
-  if (first !== undefined) display.print(`Console: ${consoleAddress(first.endpoint)}`);
+  if (first !== undefined) display.print(`Console: ${httpUrlOf(first.endpoint)}`);
   display.print("In another terminal, in this directory:");
   display.print(`  export QUORATE_ENDPOINTS=${endpoints}`);
   display.print(`  ${call} put /hello world`);

@@ -1,13 +1,16 @@
 import type { Finding } from "@quorate/common/health/finding";
+import { shellWord } from "@quorate/common/shell-word";
 import { bytes } from "../../output/quantity.js";
 import { loadRepair } from "../../server-main.js";
+import { dataDirectoryAt } from "../repair/node-folder.js";
 import { translateErrors } from "../repair/server-errors.js";
 
 /** The default of the server's --disk-space-min-bytes. */
 const DISK_FREE_BYTES_MIN = 268_435_456;
 
 /** Checks that a node could start with this data directory, and that enough disk space is free. */
-export async function directoryFindings(directory: string): Promise<Finding[]> {
+export async function directoryFindings(path: string): Promise<Finding[]> {
+  const directory = dataDirectoryAt(path);
   const { freeBytesOf, inspect } = await loadRepair();
   const { identity, inUse, problems } = await translateErrors(async () => inspect(directory));
   const node = identity?.name ?? directory;
@@ -19,7 +22,8 @@ export async function directoryFindings(directory: string): Promise<Finding[]> {
           check: "directory",
           node,
           problem: "a running process is using this directory, so only its member identity was checked",
-          advice: "Check the running node: `quorate doctor http://127.0.0.1:7402`.",
+          advice:
+            "Check the running node with `quorate doctor`, or only this one with `quorate doctor http://HOST:7402`.",
         },
       ]
     : problems.map((problem) => ({
@@ -27,8 +31,7 @@ export async function directoryFindings(directory: string): Promise<Finding[]> {
         check: "directory",
         node,
         problem,
-        advice:
-          "`quorate inspect` shows the details, and `quorate runbook damaged-data-directory` explains what to do.",
+        advice: `\`quorate inspect ${shellWord(directory)}\` shows the details, and \`quorate runbook damaged-data-directory\` explains what to do.`,
       }));
   if (freeBytes === undefined || freeBytes >= DISK_FREE_BYTES_MIN) return findings;
   const problem = `${bytes(freeBytes)} are free on its disk, but ${bytes(DISK_FREE_BYTES_MIN)} must be free`;

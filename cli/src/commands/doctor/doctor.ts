@@ -4,6 +4,8 @@ import { trustedCaExpiry } from "@quorate/common/health/certificate-checks";
 import { checkHealth } from "@quorate/common/health/checks";
 import { type Finding, type Severity, severityLabels, worstFirst } from "@quorate/common/health/finding";
 import type { GlobalOptions } from "../../arguments/global-options.js";
+import { resolveConnection, withheldSettings } from "../../client/reserved.js";
+import { startingNodes } from "../../cluster/starting-nodes.js";
 import { Surveyor } from "../../cluster/survey.js";
 import { defineCommand } from "../../command.js";
 import { wrapped } from "../../command-line/wrap.js";
@@ -11,6 +13,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import type { Colors } from "../../output/colors.js";
 import { count } from "../../output/quantity.js";
+import { localSecretFindings } from "./secret-checks.js";
 import { workFindings } from "./work-checks.js";
 
 /** The line width used when stdout is not a terminal. */
@@ -30,7 +33,7 @@ export const doctor = defineCommand({
   name: "doctor",
   summary: "Diagnose problems and risks, and suggest fixes",
   details:
-    "Checks which nodes respond, the leader, fault tolerance, versions, lag, clocks, timing, disks, memory, space, certificates, leases, elections, backups, and unassigned work. Ports that are open to the network without TLS or authentication are reported as notes. Given a URL or a data directory, it checks only that node. It changes nothing. Exit codes: 0 no problems (there may be notes); 1 a problem or risk; 3 no leader. With authentication on, most checks require an administrator.",
+    "Checks which nodes respond, the leader, fault tolerance, versions, lag, clocks, timing, disks, memory, space, certificates, leases, elections, backups, and unassigned work. Ports that are open to the network without TLS or authentication, and keys or tokens that every user can read, are reported as notes. Given a URL or a data directory, it checks only that node. It changes nothing. Exit codes: 0 no problems (there may be notes); 1 a problem or risk; 3 no leader. With authentication on, most checks require an administrator.",
   positionals: {
     node: {
       describe: "URL of a node's HTTP port, such as http://HOST:7402, or a node's data directory",
@@ -49,7 +52,8 @@ export const doctor = defineCommand({
     const { findings, nodes, serves } = await (node === undefined
       ? clusterDiagnosis(options)
       : nodeDiagnosis(node, options));
-    const sorted = worstFirst(findings);
+    const local = node === undefined ? await localSecretFindings(options, terminal.env) : [];
+    const sorted = worstFirst([...findings, ...local]);
     output.document(
       { serves, nodes, findings: sorted },
       () => `${diagnosisLines(sorted, nodes, terminal.columns ?? COLUMNS_USUAL, output.colors).join("\n")}\n`,
@@ -60,16 +64,28 @@ export const doctor = defineCommand({
   },
 });
 
-async function clusterDiagnosis(options: GlobalOptions): Promise<Diagnosis> {
+async function clusterDiagnosis(given: GlobalOptions): Promise<Diagnosis> {
+  const options = await resolveConnection(given);
   await using surveyor = await Surveyor.open(options);
   const survey = await surveyor.poll();
   const serves = survey.leadership.state === "led";
-  const work = serves ? await workFindings(surveyor.client) : [];
+  const starting = await startingNodes(survey, options.tls?.());
   return {
-    findings: [...checkHealth(survey), ...trustFindings(options), ...work],
+    findings: [
+      ...checkHealth({ ...survey, starting }),
+      ...trustFindings(options),
+      ...(serves ? await workFindings(surveyor.client) : contextFindings(options)),
+    ],
     nodes: survey.nodes.map(({ name, endpoint }) => name ?? endpoint),
     serves,
   };
+}
+
+function contextFindings(options: GlobalOptions): Finding[] {
+  const withheld = withheldSettings(options);
+  if (withheld === undefined) return [];
+  const advice = `If it belongs to that cluster, ${withheld.advice}.`;
+  return [{ severity: "note", check: "context", node: null, problem: withheld.problem, advice }];
 }
 
 /** A node that requires no client certificates has no CA file, so only its clients know that expiry. */

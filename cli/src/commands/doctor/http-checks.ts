@@ -1,8 +1,4 @@
-import { request as httpRequest } from "node:http";
-import { request as httpsRequest } from "node:https";
-import { isIP } from "node:net";
-import { checkServerIdentity, type PeerCertificate } from "node:tls";
-import { certificateExpiry } from "@quorate/common/health/certificate-checks";
+import { certificateExpiry, rejectedCertificateAdvice } from "@quorate/common/health/certificate-checks";
 import type { Finding, Severity } from "@quorate/common/health/finding";
 import {
   blockedEventLoop,
@@ -13,16 +9,12 @@ import {
   stalledReads,
 } from "@quorate/common/health/node-checks";
 import type { TlsOptions } from "@quorate/sdk";
+import { get, getWithUpgrade, type HttpResponse, readinessReason } from "../../cluster/http-port.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
 /** The timeout for a node's response, in milliseconds. */
 const TIMEOUT_MS = 5_000;
-
-interface HttpResponse {
-  readonly status: number;
-  readonly text: string;
-}
 
 /** Checks a node through its HTTP port: readiness, and metrics that show a resource shortage. */
 export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promise<Finding[]> {
@@ -32,18 +24,19 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
   let ready: HttpResponse;
   let metrics: HttpResponse;
   try {
-    ready = await get(new URL("/readyz", url), tls);
-    metrics = await get(new URL("/metrics", url), tls);
+    ready = await getWithUpgrade(new URL("/readyz", url), tls, TIMEOUT_MS);
+    metrics = await get(new URL("/metrics", ready.url), tls, TIMEOUT_MS);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     return [
       found(
         ...(["wrong", "reachable", `it does not respond: ${reason}`] as const),
-        "The last lines of its log say why it exited. Also check that this is its --http-listen address (default: 127.0.0.1:7402).",
+        rejectedCertificateAdvice(reason) ??
+          "If it has exited, the last lines of its log say why. Also check that this is its --http-listen address (default: 127.0.0.1:7402).",
       ),
     ];
   }
-  const reason = /"reason":"([^"\\\p{Cc}]*)"/u.exec(ready.text)?.[1];
+  const reason = readinessReason(ready);
   const why = reason === undefined ? "" : `: ${reason}`;
   if (ready.status === 404) {
     throw new CommandFailure(exitCode.usage, `${url.href} is not the HTTP port of a node: see --http-listen`);
@@ -88,36 +81,4 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
   const longest = Array.from(turns, ([, cause = "", seconds]) => ({ cause, cpuMs: Number(seconds) * 1_000 }));
   problems.push(...blockedEventLoop(longest));
   return [...findings, ...problems.map((problem) => ({ ...problem, node: url.host }))];
-}
-
-function get(url: URL, tls: TlsOptions | undefined): Promise<HttpResponse> {
-  const { ca, cert, key, serverName } = tls ?? {};
-  // TLS does not allow a client to send an IP address as the server's name.
-  const servername = serverName !== undefined && isIP(serverName) === 0 ? serverName : undefined;
-  const pem = { ca, cert, key, servername };
-  const verify = (host: string, certificate: PeerCertificate) =>
-    checkServerIdentity(serverName ?? host, certificate);
-  // Omit unset TLS options: with an empty CA, no certificate would be trusted.
-  const given = Object.entries(pem).filter(([, value]) => value !== undefined);
-  const secured = Object.fromEntries(
-    given.map(([name, value]) => [name, typeof value === "string" ? value : Buffer.from(value ?? "")]),
-  );
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const request =
-      url.protocol === "https:"
-        ? httpsRequest(url, { ...secured, checkServerIdentity: verify, signal })
-        : httpRequest(url, { signal });
-    request.once("error", reject);
-    request.once("response", (response) => {
-      let text = "";
-      response.setEncoding("utf8");
-      response.on("data", (part: string) => {
-        text += part;
-      });
-      response.once("error", reject);
-      response.once("end", () => resolve({ status: response.statusCode ?? 0, text }));
-    });
-    request.end();
-  });
 }

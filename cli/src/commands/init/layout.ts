@@ -10,5 +10,7 @@ export const CONTEXTS_FILE = "contexts.json";
 export const ROOT_TOKEN_FILE = "root-token";
 /** In a node's folder: its options. */
 export const CONFIGURATION_FILE = "quorate.yaml";
+/** In a node's folder: its data directory, unless it runs under systemd or in a container. */
+export const DATA_FOLDER = "data";
 /** In a node's folder: the environment file that the systemd unit reads. */
 export const ENVIRONMENT_FILE = "quorate.env";

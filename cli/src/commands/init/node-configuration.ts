@@ -1,7 +1,7 @@
 import { CONFIG_DIR } from "@quorate/common/path-placeholders";
 import { adjacentAddresses, isLoopback, portOf } from "../../cluster/node-addresses.js";
 import type { ClusterPlan } from "./cluster-plan.js";
-import { CONFIGURATION_FILE, ROOT_TOKEN_FILE } from "./layout.js";
+import { CONFIGURATION_FILE, DATA_FOLDER, ROOT_TOKEN_FILE } from "./layout.js";
 import { nodeText, type PlannedNode } from "./planned-nodes.js";
 
 /** The environment file for `deploy/systemd/quorate.service`. */
@@ -18,7 +18,7 @@ export function nodeConfiguration({ name, peerAddress }: PlannedNode, plan: Clus
   return `# Start this node with \`quorate server --config ${CONFIGURATION_FILE}\`. ${CONFIG_DIR} is the folder of this file.
 name: ${name}
 # The systemd unit uses /var/lib/quorate instead, and the image /data.
-data-dir: ${CONFIG_DIR}/data
+data-dir: ${CONFIG_DIR}/${DATA_FOLDER}
 # For 2 GiB of memory and small values.
 space-bytes-max: 512MiB
 

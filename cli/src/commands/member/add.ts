@@ -1,7 +1,7 @@
 import type { Member } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.js";
-import { defineCommand } from "../../command.js";
+import { type CommandContext, defineCommand } from "../../command.js";
 import { memberJson } from "../../output/member-table.js";
 import { CONFIGURATION_FILE } from "../init/layout.js";
 
@@ -35,20 +35,13 @@ export const memberAdd = defineCommand({
       );
       return { member: added, start: argv.promote ? `${command} \\\n    --promotion automatic` : command };
     });
-    const secured =
-      context.options.tls === undefined
-        ? ""
-        : "and the --tls… flags of the other nodes, with a certificate of its own (`quorate cert node`)\n\n" +
-          `With a folder from \`quorate init --add\`, run only: quorate server --config ${member.name}/${CONFIGURATION_FILE}\n\n`;
     const next = argv.promote
       ? "It is promoted automatically once it has kept up for ten seconds"
       : `Then, when it has caught up: quorate member promote ${member.name}`;
     context.output.document(
       { member: memberJson(member), start },
       () =>
-        `added ${member.name} (${member.memberId}) as a learner. On its machine, with an empty data directory:\n\n` +
-        `  ${start}\n\n${secured}` +
-        `${next}\n`,
+        `added ${member.name} (${member.memberId}) as a learner. ${startText(member.name, start, context)}\n${next}\n`,
     );
   },
 });
@@ -72,4 +65,18 @@ export function startCommand(name: string, peerAddress: string, join: readonly s
     `quorate server --name ${name} --join ${join.join(",")}`,
     `--peer-listen ${peerAddress} --client-listen ${client} --http-listen ${http}`,
   ].join(" \\\n    ");
+}
+
+/** Says how to start the node of a new member. Only a cluster with TLS can be from `quorate init`. */
+export function startText(name: string, command: string, { options }: CommandContext): string {
+  const place = "On its machine, with an empty data directory";
+  if ((options.tls ?? options.reserved?.tls) === undefined) return `${place}:\n\n  ${command}\n`;
+  return `${place} and its folder from \`quorate init\` (--add writes one for a new node):
+
+  quorate server --config ${name}/${CONFIGURATION_FILE}
+
+Without such a folder, give it a certificate of its own (\`quorate cert node\`), and add the other nodes' TLS options to:
+
+  ${command}
+`;
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseDurationMs } from "../../arguments/duration.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
+import { resolveConnection } from "../../client/reserved.js";
 import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
 import { Surveyor } from "../../cluster/survey.js";
 import { defineCommand } from "../../command.js";
@@ -39,7 +40,7 @@ export const memberCheck = defineCommand({
     const kind = argv.for === "delete" ? "delete" : "stop";
     const departure: Departure = { member: argv.member, kind, voters: wholeNumber("voters", argv.voters, 1) };
     const deadlineMs = performance.now() + parseDurationMs("wait", argv.wait);
-    await using surveyor = await Surveyor.open(options);
+    await using surveyor = await Surveyor.open(await resolveConnection(options));
     // A survey hides why the member list is unavailable, and waiting would not supply a token.
     const members = await surveyor.client
       .members({ timeoutMs: NODE_STATUS_TIMEOUT_MS })

@@ -1,7 +1,7 @@
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { memberJson } from "../../output/member-table.js";
-import { joinEndpoints, startCommand } from "./add.js";
+import { joinEndpoints, startCommand, startText } from "./add.js";
 
 /** `quorate member replace`: replaces a member that has lost its data with a new learner. */
 export const memberReplace = defineCommand({
@@ -21,8 +21,8 @@ export const memberReplace = defineCommand({
     context.output.document(
       { member: memberJson(member), start },
       () =>
-        `replaced ${name} with a learner (${memberId}). On its machine, with an empty data directory:\n\n  ${start}\n\n` +
-        "Keep its other options, except --initial-cluster. It is promoted once it has kept up for ten seconds\n",
+        `replaced ${name} with a learner (${memberId}). ${startText(name, start, context)}\n` +
+        "With --join, keep its other options, except --initial-cluster. It is promoted once it has kept up for ten seconds\n",
     );
   },
 });

@@ -2,6 +2,7 @@ import { defineCommand } from "../../command.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { loadRepair } from "../../server-main.js";
 import { inspectionText } from "./inspection-text.js";
+import { dataDirectoryAt } from "./node-folder.js";
 import { translateErrors } from "./server-errors.js";
 
 /** `quorate inspect DATA-DIR`: describes a data directory and checks whether a node could start from it. */
@@ -11,13 +12,19 @@ export const inspect = defineCommand({
   details:
     "Use this on a node that is stopped or has damaged files; for a running node, it shows only the identity. It changes nothing, and works on a copy of the state in TMPDIR, which must have enough space. If a node cannot start on the directory, it explains why and what to do, and exits with 1. Needs @quorate/server.",
   local: "prints",
-  positionals: { directory: { describe: "The node's --data-dir", required: true, completes: "file" } },
+  positionals: {
+    directory: {
+      describe: "The node's --data-dir",
+      required: true,
+      completes: "file",
+    },
+  },
   examples: [
     ["quorate inspect /var/lib/quorate", "Show the member, log and state, and any corrupt log files"],
   ],
   async run({ directory }, { output, terminal, exitWith }) {
     const { inspect: read } = await loadRepair();
-    const inspection = await translateErrors(async () => read(directory));
+    const inspection = await translateErrors(async () => read(dataDirectoryAt(directory)));
     output.document(inspection, () => inspectionText(inspection, terminal.columns));
     if (inspection.problems.length > 0) exitWith(exitCode.failed);
   },

@@ -3,6 +3,7 @@ import type { Recovered } from "@quorate/server/repair";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
+import { CONFIGURATION_FILE } from "../init/layout.js";
 
 /** The options of a command that creates the data directory of a new cluster. */
 export const newClusterOptions = {
@@ -48,6 +49,7 @@ quorate auth regain --data-dir ${shellWord(to)}`
 ${kept}${access}
 Start its node with your usual options, but without --join, and without --initial-cluster unless you use --auto-replace:
 quorate server --name ${name} --data-dir ${shellWord(to)} --peer-listen ${peerAddress} …
+Or, with its folder from \`quorate init\`: quorate server --config ${name}/${CONFIGURATION_FILE} --data-dir ${shellWord(to)}
 Add the other members one at a time, each with an empty --data-dir:
 quorate member add NAME HOST:PORT
 `;

@@ -5,6 +5,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { loadRepair } from "../../server-main.js";
 import type { Terminal } from "../../terminal.js";
 import { missingFlags, newClusterOptions, newClusterText } from "./new-cluster.js";
+import { dataDirectoryAt } from "./node-folder.js";
 import { translateErrors } from "./server-errors.js";
 
 /** `quorate recover`: creates a new cluster from the data of one surviving node. */
@@ -40,8 +41,9 @@ export const recover = defineCommand({
     }
     const repair = await loadRepair();
     const made = await translateErrors(() =>
-      repair.recover({ from, to, inPlace, name, peerAddress, force }, (survivor) =>
-        consent(survivor, yes, terminal),
+      repair.recover(
+        { from: dataDirectoryAt(from), to: dataDirectoryAt(to), inPlace, name, peerAddress, force },
+        (survivor) => consent(survivor, yes, terminal),
       ),
     );
     if (made === undefined) throw new CommandFailure(exitCode.failed, "nothing was created");

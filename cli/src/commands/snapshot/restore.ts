@@ -2,6 +2,7 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { defineCommand } from "../../command.js";
 import { loadRepair } from "../../server-main.js";
 import { missingFlags, newClusterOptions, newClusterText } from "../repair/new-cluster.js";
+import { dataDirectoryAt } from "../repair/node-folder.js";
 import { translateErrors } from "../repair/server-errors.js";
 import { checking, piecesOf } from "./snapshot-input.js";
 
@@ -34,7 +35,7 @@ export const snapshotRestore = defineCommand({
       throw missingFlags("snapshot restore", { to, name, "peer-address": peerAddress });
     }
     const raisedBy = wholeNumber("raise-by", raiseBy, 1);
-    const options = { from: file, to, inPlace, name, peerAddress, raisedBy };
+    const options = { from: file, to: dataDirectoryAt(to), inPlace, name, peerAddress, raisedBy };
     const repair = await loadRepair();
     const made = await checking(file, () =>
       translateErrors(() => repair.restoreSnapshot(options, piecesOf(file, terminal))),

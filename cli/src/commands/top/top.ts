@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseDurationMs } from "../../arguments/duration.js";
+import { resolveConnection } from "../../client/reserved.js";
 import { Surveyor } from "../../cluster/survey.js";
 import { defineCommand } from "../../command.js";
 import { untilInterrupted } from "../../signals/interruption.js";
@@ -38,7 +39,7 @@ export const top = defineCommand({
   async run(argv, { options, output, terminal }) {
     const given = argv.interval === undefined ? undefined : parseDurationMs("interval", argv.interval);
     const intervalMs = given ?? INTERVAL_MS_USUAL;
-    await using surveyor = await Surveyor.open(options);
+    await using surveyor = await Surveyor.open(await resolveConnection(options));
     const columns = (): number => terminal.columns ?? COLUMNS_USUAL;
     if (argv.once) {
       const before = await surveyor.poll();

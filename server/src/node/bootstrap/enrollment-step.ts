@@ -42,9 +42,10 @@ export function nextStep(
     }
     return problems.length === 0
       ? { kind: "found" }
-      : wait(
-          "waiting for the other nodes: this node has no data, and one of them may hold that of an existing cluster. Start them with the volumes that they have",
-        );
+      : {
+          kind: "wait",
+          reason: `waiting for the other nodes: ${problems.join("; ")}. A new cluster forms once all of them respond. If they have run before, start them with the data that they have`,
+        };
   }
   if (new Set(survivors.flatMap(({ historyId }) => historyId || [])).size > 1) {
     return wait("the other nodes belong to different clusters: check their addresses and DNS");

@@ -1,0 +1,45 @@
+import type { StartingNode } from "@quorate/common/health/survey";
+import type { TlsOptions } from "@quorate/sdk";
+import type { ClusterView } from "./cluster-view.js";
+import { get, getWithUpgrade, RejectedCertificate, readinessReason, unverifiedStatus } from "./http-port.js";
+import { httpUrlOf } from "./node-addresses.js";
+
+/** The timeout of each request, in milliseconds. After it, a node just counts as unreachable. */
+const TIMEOUT_MS = 2_000;
+/** The status of `/metrics` until a node opens its client port. */
+const STARTING = 503;
+
+/**
+ * Finds the nodes that run but have not opened their client port, as while they wait for their cluster. It
+ * asks the usual HTTP port of each endpoint that did not respond, and returns the results by endpoint.
+ */
+export async function startingNodes(
+  view: { readonly nodes: readonly Probed[] } & Pick<ClusterView, "strangers">,
+  tls: TlsOptions | undefined,
+): Promise<Map<string, StartingNode>> {
+  const silent = view.nodes.filter(({ role }) => role === "unreachable").map(({ endpoint }) => endpoint);
+  const found = [...silent, ...view.strangers].map(async (endpoint) => {
+    const node = await startingNodeAt(endpoint, tls).catch(() => undefined);
+    return node === undefined ? [] : [[endpoint, node] as const];
+  });
+  return new Map((await Promise.all(found)).flat());
+}
+
+type Probed = Pick<ClusterView["nodes"][number], "endpoint" | "role">;
+
+/** With other ports than the usual ones, the response may come from a node that has long been serving. */
+async function startingNodeAt(
+  endpoint: string,
+  tls: TlsOptions | undefined,
+): Promise<StartingNode | undefined> {
+  try {
+    const { url, status } = await getWithUpgrade(new URL("/metrics", httpUrlOf(endpoint)), tls, TIMEOUT_MS);
+    if (status !== STARTING) return undefined;
+    const reason = readinessReason(await get(new URL("/readyz", url), tls, TIMEOUT_MS));
+    return reason === undefined ? undefined : { isVerified: true, reason };
+  } catch (error) {
+    if (!(error instanceof RejectedCertificate)) throw error;
+    const isStarting = (await unverifiedStatus(error.url, TIMEOUT_MS)) === STARTING;
+    return isStarting ? { isVerified: false, reason: error.message } : undefined;
+  }
+}

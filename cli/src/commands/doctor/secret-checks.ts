@@ -1,0 +1,43 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { type Finding, sentence } from "@quorate/common/health/finding";
+import { readableSecrets, readableSecretsWarnings } from "@quorate/common/readable-secrets";
+import { contextsPath, hasToken, readContexts } from "../../arguments/contexts.js";
+import type { GlobalOptions } from "../../arguments/global-options.js";
+import type { Terminal } from "../../terminal.js";
+import { adminFolderInUse } from "../init/admin-in-use.js";
+import { CONFIGURATION_FILE, ROOT_TOKEN_FILE } from "../init/layout.js";
+
+/** Reports the secrets on this machine that the caller uses or keeps, and that every user can read. */
+export async function localSecretFindings(options: GlobalOptions, env: Terminal["env"]): Promise<Finding[]> {
+  const files = await readableSecrets([...options.secretFiles, ...secretsOfContexts(env)]);
+  return readableSecretsWarnings(files).map(({ check, problem, advice }) => ({
+    severity: "note",
+    check,
+    node: null,
+    problem: `where this command runs, ${problem}`,
+    advice: sentence(advice),
+  }));
+}
+
+/** After `quorate init`, the contexts are next to the CAs' keys, and the nodes' folders are one level up. */
+function secretsOfContexts(env: Terminal["env"]): string[] {
+  const path = contextsPath(env);
+  if (path === undefined) return [];
+  const own = hasToken(readContexts(env)) ? [path] : [];
+  const admin = adminFolderInUse(env);
+  if (admin === undefined) return own;
+  const nodes = entriesOf(join(admin, "..")).filter((folder) => existsSync(join(folder, CONFIGURATION_FILE)));
+  const isSecret = (file: string): boolean =>
+    /(?:\.key|-key\.pem)$/.test(file) || file.endsWith(ROOT_TOKEN_FILE);
+  return [...own, ...[admin, ...nodes].flatMap(entriesOf).filter(isSecret)];
+}
+
+/** A folder that cannot be listed has nothing to report. */
+function entriesOf(folder: string): string[] {
+  try {
+    return readdirSync(folder).map((name) => join(folder, name));
+  } catch {
+    return [];
+  }
+}

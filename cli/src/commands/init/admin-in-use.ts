@@ -1,0 +1,11 @@
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { contextsPath } from "../../arguments/contexts.js";
+import type { Terminal } from "../../terminal.js";
+import { PLAN_FILE } from "./layout.js";
+
+/** Returns the administrator's folder from `quorate init`, if the contexts in use are in one. */
+export function adminFolderInUse(env: Terminal["env"]): string | undefined {
+  const path = contextsPath(env);
+  return path !== undefined && existsSync(join(dirname(path), PLAN_FILE)) ? dirname(path) : undefined;
+}
