@@ -1,5 +1,11 @@
 /** Overrides for an example that cannot run as printed, or does not exit with 0. */
 export interface ExampleRun {
+  /** The cluster whose context the example uses, instead of the main one's. */
+  readonly on?: "empty" | "moved";
+  /** Commands that prepare the example. */
+  readonly before?: readonly string[];
+  /** A command that undoes what would disturb the other examples. */
+  readonly after?: string;
   /** Commands to run concurrently with the example. */
   readonly beside?: readonly string[];
   /** Output that each of the concurrent commands must print before the example starts. */
@@ -25,8 +31,6 @@ export interface Place {
   readonly freePort: number;
   /** The data directory of a stopped node. */
   readonly stoppedDir: string;
-  /** The HTTP port of a node. */
-  readonly httpUrl: string;
   /** URL of a node's etcd API. */
   readonly etcdUrl: string;
   /** The endpoints of the cluster that replaces the one at `etcdUrl`. */
@@ -44,7 +48,6 @@ export const exampleRuns = ({
   history,
   freePort,
   stoppedDir,
-  httpUrl,
   etcdUrl,
   movedEndpoints,
 }: Place): Readonly<Record<string, ExampleRun>> => ({
@@ -66,29 +69,25 @@ export const exampleRuns = ({
   // Like diff(1), exits with 1 when something differs.
   "quorate diff /app/config": { code: 1, prints: /^\+/m },
   "quorate diff /app/config --from 42": { code: 1, prints: /^\+/m },
-  // Enable authentication on the empty cluster, since the other examples have no token.
-  "quorate auth enable": {
-    instead: [["auth enable", `auth enable --endpoints ${newEndpoints}`]],
-    prints: /QUORATE_TOKEN=quorate_/,
-  },
+  "quorate auth enable": { before: ["quorate auth disable"] },
+  "quorate auth disable": { after: "quorate auth enable" },
   "quorate auth can shop read /orders -r": { prints: /^yes: allowed by read,watch,write,delete:\/orders\// },
   "quorate token create shop --ttl 90d --note 'the shop in Oslo'": { prints: /^quorate_[0-9a-f]{64}$/m },
-  // There is no terminal to prompt on, and hashing a password takes seconds on a busy machine.
-  "quorate user passwd anna": { instead: [["anna", "anna --timeout 60s < password.txt"]] },
+  // There is no terminal to prompt on.
+  "quorate user passwd anna": { instead: [["anna", "anna < password.txt"]] },
   "export QUORATE_TOKEN=$(quorate login anna)": {
-    instead: [["anna", "anna < password.txt"]],
-    prints: /no token is needed/,
+    before: ["quorate user set anna", "quorate user passwd anna --password-file password.txt"],
+    instead: [["anna)", "anna < password.txt) && quorate auth whoami"]],
+    prints: /anna/,
   },
   // The token belongs to another cluster.
   "quorate token rm 5a3f0c9b21d4": { code: 1, prints: /there is no token/ },
-  "quorate backup restore nightly.quorate --endpoints new:7400": { instead: [["new:7400", newEndpoints]] },
-  // The main cluster has a user, so its snapshots require an administrator.
-  "quorate snapshot save nightly.snapshot": { instead: [["save", `save --endpoints ${newEndpoints}`]] },
+  "quorate backup restore nightly.quorate --endpoints new:7400": {
+    on: "empty",
+    instead: [["new:7400", newEndpoints]],
+  },
   "quorate snapshot save - | gzip > $(date +%s).snapshot.gz": {
-    instead: [
-      ["save", `save --endpoints ${newEndpoints}`],
-      [".gz", ".gz && gunzip -c *.snapshot.gz | quorate snapshot verify -"],
-    ],
+    after: "gunzip -c *.snapshot.gz | quorate snapshot verify -",
   },
   "quorate snapshot restore nightly.snapshot --to /var/lib/quorate --name n1 --peer-address 10.0.0.1:7401": {
     instead: [["/var/lib/quorate", "restored"]],
@@ -147,16 +146,15 @@ export const exampleRuns = ({
   // Expected to fail: the other examples need all voters running.
   "quorate member replace n2": { code: 1, prints: /is running/ },
   "quorate member remove n1": { instead: [["n1", "n4"]], prints: /^removed n4/m },
-  "quorate context remove staging": {
-    beside: ["quorate context set staging --endpoints s1"],
-    besidePrinted: /staging/,
-  },
+  "quorate context use production": { after: "quorate context use admin" },
+  "quorate context remove staging": { before: ["quorate context set staging --endpoints s1"] },
   "quorate dev": { instead: [["dev", "dev --port 0 --data-dir dev-3"]], until: /^ready: /m },
   "quorate dev --nodes 1 --port 0": {
     instead: [["--nodes 1", "--nodes 1 --data-dir dev-1"]],
     until: /^ready: /m,
   },
   "quorate import etcd --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400": {
+    on: "moved",
     instead: [
       ["http://10.0.0.1:2379", etcdUrl],
       ["10.0.0.4:7400", movedEndpoints],
@@ -165,10 +163,12 @@ export const exampleRuns = ({
     prints: /verified against etcd/,
   },
   "quorate import etcd /app --until-caught-up": {
-    instead: [["/app", `/app --force --from ${etcdUrl} --endpoints ${movedEndpoints}`]],
+    on: "moved",
+    instead: [["/app", `/app --force --from ${etcdUrl}`]],
     prints: /verified against etcd/,
   },
   "quorate mirror --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400": {
+    on: "moved",
     instead: [
       ["http://10.0.0.1:2379", `${etcdUrl} --force`],
       ["10.0.0.4:7400", movedEndpoints],
@@ -191,11 +191,8 @@ export const exampleRuns = ({
     instead: [["/var/lib/quorate", stoppedDir]],
     prints: /root has full access:\n {2}export QUORATE_TOKEN=quorate_[0-9a-f]{64}$/m,
   },
-  "quorate console": { instead: [["console", `console ${httpUrl}`]], prints: /^http:\S+$/m },
-  "quorate console http://10.0.0.1:7402": {
-    instead: [["http://10.0.0.1:7402", httpUrl]],
-    prints: /^http:\S+$/m,
-  },
+  "quorate console": { prints: /^https:\S+$/m },
+  "quorate console http://10.0.0.1:7402": { prints: /^https:\S+$/m },
   "quorate doctor": { prints: /checked 3 nodes: no problems found/ },
   "quorate doctor /var/lib/quorate": {
     instead: [["/var/lib/quorate", stoppedDir]],

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { freePorts } from "../../cluster/free-ports.js";
+import { InitCluster } from "../../cluster/init-cluster.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
 import { eventually } from "../../eventually.js";
 import { cli, root } from "../cli-run.js";
@@ -15,11 +16,11 @@ import { type LineEnd, Sandbox } from "./sandbox.js";
 const examples = exampleLines(readFileSync(join(root, "docs/cli.md"), "utf8"));
 const commands = [...new Set(examples.map(({ command }) => command))];
 
-let cluster: LocalCluster;
-let newCluster: LocalCluster;
-let stopped: LocalCluster;
+let cluster: InitCluster;
+let empty: InitCluster;
+let stopped: InitCluster;
+let moved: InitCluster;
 let etcd: LocalCluster;
-let moved: LocalCluster;
 let client: Quorate;
 let sandbox: Sandbox;
 let furnished = 0;
@@ -29,34 +30,28 @@ let runs: Readonly<Record<string, ExampleRun>>;
 const startedIn = process.cwd();
 
 beforeAll(async () => {
-  [cluster, newCluster, stopped, etcd, moved] = await Promise.all([
-    LocalCluster.start({ defaultTimeouts: true }),
-    LocalCluster.start({ nodes: 1 }),
-    LocalCluster.start({ nodes: 1 }),
+  [cluster, empty, stopped, moved, etcd] = await Promise.all([
+    InitCluster.serving(3),
+    InitCluster.serving(),
+    InitCluster.serving(),
+    InitCluster.serving(),
     LocalCluster.start({ nodes: 1, etcd: true }),
-    LocalCluster.start({ nodes: 1 }),
   ]);
-  await stopped.shutDown(0);
+  await stopped.stop();
   client = await cluster.connect();
   await client.auth.setUser("anna", []);
-  sandbox = new Sandbox(cluster.endpoints);
+  sandbox = new Sandbox(cluster.env);
   process.chdir(sandbox.dir);
   await numberedAsPrinted();
   const [freePort = 0] = await freePorts(1);
-  const history = (await cluster.status(0))?.historyId ?? "";
-  const [endpoints, newEndpoints] = [cluster.endpoints.join(), newCluster.endpoints.join()];
-  const stoppedDir = stopped.node(0).dataDir;
-  const httpUrl = `http://127.0.0.1:${cluster.node(0).httpPort}`;
-  const [movedEndpoints, etcdUrl] = [moved.endpoints.join(), `http://${etcd.etcdEndpoint(0)}`];
   runs = exampleRuns({
-    endpoints,
-    newEndpoints,
-    history,
+    endpoints: cluster.address("n1", "client"),
+    newEndpoints: empty.address("n1", "client"),
+    history: client.historyId ?? "",
     freePort,
-    stoppedDir,
-    httpUrl,
-    etcdUrl,
-    movedEndpoints,
+    stoppedDir: stopped.path("n1/data"),
+    etcdUrl: `http://${etcd.etcdEndpoint(0)}`,
+    movedEndpoints: moved.address("n1", "client"),
   });
 });
 
@@ -64,7 +59,7 @@ afterAll(async () => {
   process.chdir(startedIn);
   await sandbox[Symbol.asyncDispose]();
   await client.close();
-  await Promise.all([cluster, newCluster, stopped, etcd, moved].map((each) => each[Symbol.asyncDispose]()));
+  await Promise.all([cluster, empty, stopped, moved, etcd].map((each) => each[Symbol.asyncDispose]()));
 });
 
 /** Creates the lease and the revisions 42, 51 and 120 that the examples refer to. */
@@ -87,7 +82,7 @@ async function createSampleData(): Promise<void> {
   for (const key of ["/app/owner", "/app/green"]) await client.delete(key, { recursive: true });
 }
 
-describe("examples in the command help", () => {
+describe("examples in the command help, on a cluster from init", () => {
   it.each(commands)("the help example works: %s", async (command) => {
     for (const { line } of examples.filter((example) => example.command === command)) {
       await shown(line, runs[line] ?? {});
@@ -107,11 +102,16 @@ async function shown(line: string, run: ExampleRun): Promise<void> {
     return;
   }
   await createSampleData();
+  for (const step of run.before ?? []) expect(await ran(step), step).toMatchObject({ code: 0 });
   const others = beside.map((other) => sandbox.start(other));
   await eventually(() => others.every(({ output }) => besidePrinted.test(output)), `${beside} to print`);
   const here = instead
     .reduce((text, [printed, replacement]) => text.replace(printed, replacement), line)
-    .replace(/(?<=lease(?: [a-z-]+)? )42\b/, String(lease));
+    .replace(/(?<=lease(?: [a-z-]+)? )42\b/, String(lease))
+    .replace(/10\.0\.0\.(\d):740([12])/g, (_, n, port) =>
+      cluster.address(`n${n}`, port === "1" ? "peer" : "http"),
+    );
+  Object.assign(sandbox.env, (run.on === undefined ? cluster : { empty, moved }[run.on]).env);
   const changing = until === undefined ? undefined : setInterval(change, 200);
   try {
     const end =
@@ -124,7 +124,9 @@ async function shown(line: string, run: ExampleRun): Promise<void> {
     });
   } finally {
     clearInterval(changing);
+    Object.assign(sandbox.env, cluster.env);
   }
+  if (run.after !== undefined) expect(await ran(run.after), run.after).toMatchObject({ code: 0 });
 }
 
 /** Runs a line to completion: in-process, unless it needs a shell or may spawn a program. */

@@ -61,7 +61,8 @@ export class Sandbox implements AsyncDisposable {
   readonly env: NodeJS.ProcessEnv;
   readonly #running = new Set<ChildProcess>();
 
-  constructor(endpoints: readonly string[]) {
+  /** `connection` has the variables that select the cluster. */
+  constructor(connection: NodeJS.ProcessEnv) {
     const bin = join(this.dir, "bin");
     for (const folder of [bin, join(this.dir, "etc")]) mkdirSync(folder);
     for (const [name, text] of Object.entries(files)) writeFileSync(join(this.dir, name), text);
@@ -71,8 +72,7 @@ export class Sandbox implements AsyncDisposable {
     this.env = {
       ...process.env,
       PATH: [bin, process.env.PATH].join(delimiter),
-      QUORATE_ENDPOINTS: endpoints.join(),
-      QUORATE_CONTEXTS: join(this.dir, "contexts.json"),
+      ...connection,
       EDITOR: "vi",
     };
   }
