@@ -80,6 +80,7 @@ describe("global options", () => {
     expect(readGlobalOptions({}, env).endpoints).toEqual(["env:1"]);
     expect(readGlobalOptions({}, { QUORATE_ENDPOINTS: "" })).toEqual({
       endpoints: defaultEndpoints,
+      secretFiles: [],
       timeoutMs: 5_000,
       isTimeoutDefault: true,
       output: "text",
