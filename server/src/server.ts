@@ -283,6 +283,7 @@ class Server implements RunningServer {
       logger,
       isAuthOn,
       hasRoot: () => operations.state.auth.person(ROOT)?.isAdministrator === true,
+      presented: { certificateOf: (port) => ports.certificateOf(port), peerAddress: () => node.peerAddress },
       directoryProblem: this.#parts.directoryProblem,
       readableSecrets: this.#parts.readableSecrets,
     });

@@ -17,6 +17,7 @@ function checklistOf(options, isAuthOn = false, warn = vi.fn()) {
     logger: { warn },
     isAuthOn: () => isAuthOn,
     hasRoot: () => isAuthOn,
+    presented: { certificateOf: () => undefined, peerAddress: () => "" },
     directoryProblem,
   });
 }

@@ -1,10 +1,13 @@
 import type { Logger } from "pino";
 import type { ServerOptions } from "../options/server-options.js";
+import { certificateNameWarnings, type Presented } from "./certificate-names.js";
 import { type ConfigurationWarning, configurationWarnings } from "./configuration-warnings.js";
 import { type FindReadable, SecretFiles } from "./secret-files.js";
 
 /** Milliseconds between checks of a backup directory that cannot be written. */
 const BACKUP_DIR_CHECK_MS = 60_000;
+/** Milliseconds between checks of the certificates, which a reload or a move of the member can outdate. */
+const CERTIFICATES_CHECK_MS = 1_000;
 
 /** The dependencies of {@link Checklist}. */
 export interface ChecklistParts {
@@ -12,6 +15,7 @@ export interface ChecklistParts {
   readonly logger: Logger;
   readonly isAuthOn: () => boolean;
   readonly hasRoot: () => boolean;
+  readonly presented: Presented;
   /** Returns why a directory cannot be written. Undefined for a node without a real file system. */
   readonly directoryProblem: ((directory: string) => Promise<string | undefined>) | undefined;
   /** Undefined for a node without a real file system. */
@@ -25,6 +29,7 @@ export class Checklist {
   #backupDirProblem: string | undefined;
   #logged: readonly string[] = [];
   #timer: NodeJS.Timeout | undefined;
+  #certificatesTimer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
   constructor(parts: ChecklistParts) {
@@ -32,13 +37,14 @@ export class Checklist {
   }
 
   get warnings(): ConfigurationWarning[] {
-    const { options, isAuthOn, hasRoot } = this.#parts;
+    const { options, isAuthOn, hasRoot, presented } = this.#parts;
     return [
       ...configurationWarnings(options, {
         isAuthOn: isAuthOn(),
         hasRoot: hasRoot(),
         backupDirProblem: this.#backupDirProblem,
       }),
+      ...certificateNameWarnings(options, presented),
       ...this.#secrets.warnings,
     ];
   }
@@ -50,12 +56,26 @@ export class Checklist {
     if (options.backupDir !== "") void this.#checkBackupDir();
     if (readableSecrets !== undefined)
       this.#secrets.start(options, readableSecrets, () => this.logNewWarnings());
+    this.#followCertificates();
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#secrets.stop();
     clearTimeout(this.#timer);
+    clearInterval(this.#certificatesTimer);
+  }
+
+  #followCertificates(): void {
+    const { options, presented } = this.#parts;
+    if (options.clientTlsCert === "" && options.peerTlsCert === "") return;
+    const problems = (): string => JSON.stringify(certificateNameWarnings(options, presented));
+    let known = problems();
+    this.#certificatesTimer = setInterval(() => {
+      const before = known;
+      known = problems();
+      if (known !== before) this.logNewWarnings();
+    }, CERTIFICATES_CHECK_MS).unref();
   }
 
   async #checkBackupDir(): Promise<void> {

@@ -1,6 +1,11 @@
-import { constants } from "node:crypto";
+import { constants, X509Certificate } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
-import { createSecureContext, type SecureContextOptions, type SecureVersion } from "node:tls";
+import {
+  createSecureContext,
+  type PeerCertificate,
+  type SecureContextOptions,
+  type SecureVersion,
+} from "node:tls";
 import { authorityExpiry, certificatesOf, expiryOf } from "@quorate/common/certificate-expiry";
 import { type PemKind, pemOf } from "@quorate/common/pem";
 import type { Logger } from "pino";
@@ -33,6 +38,8 @@ export interface CertificatePaths {
 export interface Certificates {
   /** The TLS context for both incoming and outgoing connections. */
   readonly context: SecureContextOptions;
+  /** The port's own certificate, as callers see it. */
+  readonly own: PeerCertificate;
   readonly revocations: RevocationLists;
   /**
    * When the port's own certificate, an intermediate one or the CA in use expires, whichever is first, in
@@ -223,6 +230,7 @@ export class CertificateFiles {
       const [ownMs, caMs] = [Math.min(...chain.map(expiryOf)), authorityExpiry(trusted, chain)];
       return {
         context,
+        own: new X509Certificate(cert).toLegacyObject(),
         revocations: new RevocationLists(crl, trusted),
         expiresMs: Math.min(ownMs, caMs),
         expiring: caMs < ownMs ? "ca" : "cert",

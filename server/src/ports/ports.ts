@@ -1,5 +1,5 @@
 import type { Server as NetServer } from "node:net";
-import type { SecureVersion } from "node:tls";
+import type { PeerCertificate, SecureVersion } from "node:tls";
 import type { Logger } from "pino";
 import { ConfigurationError } from "../options/configuration-error.js";
 import type { ServerOptions } from "../options/server-options.js";
@@ -26,6 +26,8 @@ export interface Ports {
   readonly rejectedConnections: ReadonlyMap<string, number>;
   /** When the certificates in use expire, in milliseconds since 1970, by port name. */
   expiries(): ReadonlyMap<string, number>;
+  /** Returns the certificate that the named port uses now; undefined without TLS. */
+  certificateOf(port: string): PeerCertificate | undefined;
   /** Returns the status of the named port's TLS files. */
   filesOf(port: string): FilesCondition;
   /** Stops accepting gRPC connections and watching the certificate files. */
@@ -74,6 +76,7 @@ export async function openPorts(options: ServerOptions, logger: Logger): Promise
     guardHttp: (server) => connections.guard("http", server),
     rejectedConnections: connections.rejected,
     expiries: () => new Map([...opened].map(([port, files]) => [port, files.current.expiresMs])),
+    certificateOf: (port) => opened.get(port)?.current.own,
     filesOf: (port) => opened.get(port)?.condition ?? {},
     close: () => {
       clients.close();

@@ -53,6 +53,7 @@ export async function openPorts(): Promise<Ports> {
     guardHttp: () => undefined,
     rejectedConnections: new Map(),
     expiries: () => new Map(),
+    certificateOf: () => undefined,
     filesOf: () => ({}),
     close: () => undefined,
   };

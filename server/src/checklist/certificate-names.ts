@@ -1,0 +1,35 @@
+import type { PeerCertificate } from "node:tls";
+import { shellWord } from "@quorate/common/shell-word";
+import { expectedServer, hostOf } from "@quorate/proto";
+import type { ServerOptions } from "../options/server-options.js";
+import type { ConfigurationWarning } from "./configuration-warnings.js";
+
+/** What a node presents to those who dial it. Both can change while it runs. */
+export interface Presented {
+  /** The certificate that a port uses now; undefined without TLS. */
+  certificateOf(port: "client" | "peer"): PeerCertificate | undefined;
+  /** Where the other members dial this node; "" while it does not know. */
+  peerAddress(): string;
+}
+
+/** Lists the addresses that a node tells others to dial, but for which its certificate is not valid. */
+export function certificateNameWarnings(
+  options: ServerOptions,
+  presented: Presented,
+): ConfigurationWarning[] {
+  const advertised = [
+    ["client", "endpoint", options.clientAdvertise],
+    ["client", "etcd endpoint", options.etcdListen === undefined ? "" : options.etcdAdvertise],
+    ["peer", "peer address", presented.peerAddress()],
+  ] as const;
+  return advertised.flatMap(([port, what, address]) => {
+    const certificate = presented.certificateOf(port);
+    const host = hostOf(address);
+    // Nobody dials a wildcard.
+    if (certificate === undefined || ["", "0.0.0.0", "::"].includes(host)) return [];
+    if (expectedServer(address).verify.checkServerIdentity(host, certificate) === undefined) return [];
+    const problem = `the certificate in --${port}-tls-cert is not valid for ${host}, so connections to the advertised ${what} ${address} fail verification`;
+    const advice = `issue one with that name, and copy it to the node: \`quorate init --update\` for a cluster from \`quorate init\`, otherwise \`quorate cert node ${options.name} --host ${shellWord(host)} --force\``;
+    return [{ check: "certificate names", problem, advice }];
+  });
+}
