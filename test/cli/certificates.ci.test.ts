@@ -1,6 +1,15 @@
 import { execFileSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -43,7 +52,7 @@ it("creates a node's certificate folder without the CA keys, and renews existing
   );
 });
 
-it("keeps the host names of a node's certificate when it is renewed without --host", async () => {
+it("keeps the host names of a node's certificate, unless they are dropped explicitly", async () => {
   const names = async (...args: string[]): Promise<unknown> => {
     const { stdout } = await cert("node", "n5", ...args, "-o", "json");
     const { hosts }: { hosts: unknown } = JSON.parse(stdout);
@@ -58,7 +67,43 @@ it("keeps the host names of a node's certificate when it is renewed without --ho
   await names(...given.flatMap((host) => ["--host", host]));
   expect(await names("--force")).toEqual([...own, "n5.example.com", "10.0.0.7", "fd00:0:0:0:0:0:0:7"]);
   expect(await names("--force")).toEqual([...own, "n5.example.com", "10.0.0.7", "fd00:0:0:0:0:0:0:7"]);
-  expect(await names("--force", "--host", "n5.example.org")).toEqual([...own, "n5.example.org"]);
+  const dropped = ["--drop-host", "N5.example.com", "--drop-host", "fd00::7"];
+  expect(await names("--force", "--host", "n5.example.org", ...dropped)).toEqual([
+    ...own,
+    "10.0.0.7",
+    "n5.example.org",
+  ]);
+});
+
+it("keeps the names that only the node's folder has, when the CAs are new", async () => {
+  const machine = join(dir, "machines", "n6");
+  await cert("node", "n6", "--machine", machine, "--host", "10.0.0.6", "--host", "*.example.com");
+  const renewed = ["--dir", join(dir, "renewed")];
+  await cli(["cert", "init", ...renewed]);
+  expect(await cli(["cert", "node", "n6", "--machine", machine, "--host", "lb", ...renewed])).toMatchObject({
+    code: 0,
+    stderr: "",
+  });
+  for (const name of ["client-cert.pem", "peer-cert.pem"]) {
+    const { subjectAltName } = new X509Certificate(readFileSync(join(machine, name)));
+    expect(subjectAltName).toMatch(/10\.0\.0\.6, DNS:\*\.example\.com, DNS:lb$/);
+  }
+});
+
+it("warns of every name that it cannot keep or drop", async () => {
+  const machine = ["--machine", join(dir, "machines", "staging")];
+  await cert("node", "n7", "--host", "10.0.0.7", ...machine);
+  // With the names of n7, n8 could impersonate it.
+  const other = await cert("node", "n8", ...machine, "-o", "json");
+  expect(JSON.parse(other.stdout).hosts).toEqual(["n8", "localhost", "127.0.0.1", "::1"]);
+  expect(other.stderr).toContain("also had n7, 10.0.0.7");
+  writeFileSync(file("n7-peer.crt"), "");
+  const { code, stderr } = await cert("node", "n7", "--force", "--drop-host", "localhost,typo");
+  expect(code).toBe(0);
+  for (const warning of ["need localhost", "did not have typo", "n7-peer.crt: the file is empty"]) {
+    expect(stderr).toContain(warning);
+  }
+  expect(new X509Certificate(readFileSync(file("n7-peer.crt"))).checkIP("10.0.0.7")).toBeDefined();
 });
 
 it("prints options that are correctly quoted for the shell, whatever the file paths", async () => {

@@ -84,7 +84,12 @@ it.each([
   ["n1=localhost n2=b", "for all nodes or for none"],
   [Array.from({ length: 17 }, (_, at) => `n${at}=h${at}`).join(), "limited to 16 members"],
   ["n1=a --backup-dir backups", "absolute path"],
-  ["n4=a --add", "--dir must be"],
+  ["n4=a --add", "give the directory that"],
+  ["--update", "lost-admin-folder"],
+  ["n1=a --from nowhere", "give the directory that"],
+  ["n1=a --add --update", "only one of"],
+  ["n1=a --drop-host b", "needs --update"],
+  ["n1 --remove --host b", "takes neither"],
 ])("init %s writes nothing", async (words, problem) => {
   expect(await init(words)).toMatchObject({ code: 2, stderr: expect.stringContaining(problem) });
   expect(readdirSync(dir)).toEqual([]);
@@ -98,6 +103,9 @@ it("a command that fails leaves an existing cluster's files unchanged", async ()
     ["n2=b", "use --add"],
     ["n1=b --add", "is taken"],
     ["n2=b --add", "peer-ca.key"],
+    ["--update", "peer-ca.key"],
+    ["n1 --remove", "needs a node"],
+    ["n2 --remove", "there is no node n2"],
   ]) {
     expect(await init(words)).toMatchObject({ code: 2, stderr: expect.stringContaining(problem) });
   }
@@ -123,15 +131,10 @@ it("an added node can take over the address of an earlier one, but not some of i
   expect(read("admin/contexts.json")).toContain('"a:7400,b:7400,c:7400"');
 });
 
-it("a node with a mistyped host can be added again after the manual's steps", async () => {
-  await init("n1=a");
-  await init("n4=typo --add");
-  expect((await init("n4=b --add")).stderr).toContain("To undo an --add");
-  execSync("rm -r n4 admin/n4{,-peer}.{crt,key}", { cwd: dir, shell: "bash" });
-  writeFileSync(join(dir, "admin/cluster.json"), read("admin/cluster.json").replace('"n4=typo:7401"', ""));
-  expect(await init("n4=b --add")).toMatchObject({ code: 0 });
-});
-
 it("a cert command that finds no CA points to the administrator's folder", async () => {
-  expect((await cli(["cert", "client", "shop", "--dir", dir])).stderr).toContain("--dir cluster/admin");
+  const adviceFor = async (folder: string) => (await cli(["cert", "client", "shop", "--dir", folder])).stderr;
+  expect(await adviceFor(dir)).toContain("--dir cluster/admin");
+  expect(await adviceFor(join(dir, "admin"))).toContain("quorate runbook lost-admin-folder");
+  await init("n1=a");
+  expect(await adviceFor(dir)).toContain(`pass --dir '${join(dir, "admin")}'`);
 });

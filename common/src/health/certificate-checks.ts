@@ -65,7 +65,7 @@ export function rejectedCertificateAdvice(problem: string): string | undefined {
   if (!problem.includes("the server's certificate was rejected")) return undefined;
   if (/not yet valid/.test(problem)) return "Check the clocks of this machine and of the one that issued it.";
   if (/altnames/.test(problem)) {
-    return "Its certificate is for another host. If the nodes' folders were swapped, start each node with its own. Otherwise use an address that the certificate has, or add this one with the option --host of `quorate cert node`.";
+    return "Its certificate is for another host. If the nodes' folders were swapped, start each node with its own. Otherwise use an address that the certificate has, or add this one with the option --host of `quorate init --update` or `quorate cert node`.";
   }
   return "Its certificate is not from a CA that this command trusts. Its folder and your context may be from different runs of `quorate init`: use the folders of one run everywhere. Without a context, pass --tls-ca.";
 }

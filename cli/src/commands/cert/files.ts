@@ -1,7 +1,8 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { makeDirectory } from "@quorate/common/make-directory";
+import { shellWord } from "@quorate/common/shell-word";
 import { syncPath } from "@quorate/common/sync-path";
 import type { Options } from "../../arguments/option.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
@@ -10,6 +11,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { ignoreSecret } from "../../files/git-ignore.js";
 import { readPem } from "../../files/pem.js";
 import type { Terminal } from "../../terminal.js";
+import { ADMIN_FOLDER } from "../init/layout.js";
 import { DAY_MS, type Issued } from "./authority.js";
 
 /** The names of the two authorities: one signs the certificates of clients, the other those of nodes. */
@@ -89,7 +91,7 @@ function ownerOf(file: string): string | undefined {
 export function readAuthority(dir: string, name: string): Issued {
   const paths = { cert: join(dir, `${name}.crt`), key: join(dir, `${name}.key`) };
   if (!existsSync(paths.cert)) {
-    const message = `there is no ${paths.cert}; \`quorate cert init --dir ${dir}\` creates it. For a cluster from \`quorate init\`, pass --dir cluster/admin instead`;
+    const message = `there is no ${paths.cert}: ${adviceWithoutAuthority(dir)}`;
     throw new CommandFailure(exitCode.usage, message);
   }
   // Do not suggest `cert init`: a new CA would invalidate every certificate that this one has signed.
@@ -110,6 +112,20 @@ export function readAuthority(dir: string, name: string): Issued {
   return { cert: certificate.toString(), key: key.export({ type: "pkcs8", format: "pem" }).toString() };
 }
 
+/** @throws CommandFailure (usage) unless both CAs in `dir` can sign. */
+export function checkAuthorities(dir: string): void {
+  for (const name of Object.values(authorities)) readAuthority(dir, name);
+}
+
+function adviceWithoutAuthority(dir: string): string {
+  if (basename(resolve(dir)) === ADMIN_FOLDER) {
+    return "check --dir, and run this command where the folders from `quorate init` are kept. If this one is lost, see `quorate runbook lost-admin-folder`";
+  }
+  const inside = join(dir, ADMIN_FOLDER);
+  if (existsSync(join(inside, `${authorities.clients}.crt`))) return `pass --dir ${shellWord(inside)}`;
+  return `for a cluster from \`quorate init\`, pass its folder ${ADMIN_FOLDER}, as in --dir cluster/admin. For a new cluster, \`quorate cert init --dir ${shellWord(dir)}\` creates the CAs`;
+}
+
 /**
  * Warns if the CA expires more than a day before the new certificate. Nodes and `cert show` report only the
  * certificate's own expiry.
@@ -118,7 +134,7 @@ export function warnIfOutlived(authorityFile: string, days: number, terminal: Te
   const until = new Date(readCertificate(authorityFile).validTo);
   if (until.getTime() >= Date.now() + (days - 1) * DAY_MS) return;
   terminal.error(
-    `quorate: ${authorityFile} expires at ${until.toISOString()}, so the certificates that it signs are valid only until then, regardless of --days. To replace a CA, see docs/security.md`,
+    `quorate: ${authorityFile} expires at ${until.toISOString()}, so the certificates that it signs are valid only until then, regardless of --days. To replace a CA, see \`quorate runbook replace-ca\``,
   );
 }
 

@@ -12,7 +12,7 @@ export const certInit = defineCommand({
   name: "cert init",
   summary: "Create the two CAs that sign a cluster's certificates",
   details:
-    "`ca` signs the certificates for client connections, and `peer-ca` those for connections between nodes. Keep ca.key and peer-ca.key away from nodes and clients, because anyone who has them can issue certificates. The revocation lists ca.crl and peer-ca.crl start empty.",
+    "`ca` signs the certificates for client connections, and `peer-ca` those for connections between nodes. Keep ca.key and peer-ca.key away from nodes and clients, because anyone who has them can issue certificates. The revocation lists ca.crl and peer-ca.crl start empty. With --force, all existing certificates must be issued again: see `quorate runbook replace-ca`.",
   local: "prints",
   options: {
     ...certificateOptions,

@@ -5,6 +5,7 @@ import type { Terminal } from "../../terminal.js";
 import { issue } from "./authority.js";
 import { copyTo } from "./copying.js";
 import { authorities, readAuthority, warnIfOutlived, writeIssued } from "./files.js";
+import { type HostChanges, hostsToCertify } from "./kept-hosts.js";
 import { warnIfReadable } from "./kept-modes.js";
 import { revocationListPath } from "./revocation-list.js";
 
@@ -12,10 +13,7 @@ import { revocationListPath } from "./revocation-list.js";
 export const NODE_DAYS = 365;
 
 /** The certificates to issue for a node. */
-export interface NodeRequest {
-  readonly name: string;
-  /** The node's host names and addresses, besides its own name and localhost. */
-  readonly hosts: readonly string[];
+export interface NodeRequest extends HostChanges {
   readonly days: number;
   /** The directory of the CAs, which also keeps the new certificates. */
   readonly dir: string;
@@ -38,10 +36,21 @@ export function certificateNames(node: string): { readonly client: string; reado
   return { client: node, peer: `${node}-peer` };
 }
 
-/** Issues the certificates of a node's client and peer ports. @throws CommandFailure (usage). */
+/** The paths of a node's certificates in the CAs' directory, and of their copies in `machine`. */
+export function certificateFiles(node: string, dir: string, machine?: string): string[] {
+  return Object.entries(certificateNames(node)).flatMap(([port, name]) => [
+    join(dir, `${name}.crt`),
+    ...(machine === undefined ? [] : [join(machine, `${port}-cert.pem`)]),
+  ]);
+}
+
+/**
+ * Issues the certificates of a node's client and peer ports, with the names of those that they replace.
+ * @throws CommandFailure (usage).
+ */
 export async function issueForNode(request: NodeRequest, terminal: Terminal): Promise<NodeCertificates> {
   const { name, days, dir, machine, force } = request;
-  const hosts = [...new Set([name, "localhost", "127.0.0.1", "::1", ...request.hosts])];
+  const { hosts, warnings } = hostsToCertify(request, certificateFiles(name, dir, machine));
   const uses = ["serverAuth", "clientAuth"] as const;
   const files = new Map<string, string>();
   const copies = new Map<string, string>();
@@ -63,6 +72,7 @@ export async function issueForNode(request: NodeRequest, terminal: Terminal): Pr
     copyTo(machine, copies);
     for (const port of ["client", "peer"]) ignoreSecret(join(machine, `${port}-key.pem`));
   }
+  for (const warning of warnings) terminal.error(`quorate: ${warning}`);
   warnIfReadable(
     [...files].flatMap(([option, file]) => (option.endsWith("-key") ? file : [])),
     terminal,

@@ -2,9 +2,11 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { shellWord } from "@quorate/common/shell-word";
 import { defineCommand } from "../../command.js";
-import { CONFIGURATION_FILE } from "../init/layout.js";
-import { certificateOptions, readCertificate, readDays } from "./files.js";
-import { readHosts } from "./hosts.js";
+import { CONFIGURATION_FILE, PLAN_FILE } from "../init/layout.js";
+import { authorityFolder, authorityFolderOption } from "./authority-folder.js";
+import { certificateOptions, readDays } from "./files.js";
+import { hostsOfFlag } from "./hosts.js";
+import { dropHostOption } from "./kept-hosts.js";
 import { issueForNode, NODE_DAYS } from "./node-certificates.js";
 
 /** `quorate cert node NAME`: issues a node's certificates. */
@@ -17,13 +19,15 @@ export const certNode = defineCommand({
   positionals: { name: { describe: "The node's name", required: true } },
   options: {
     ...certificateOptions,
+    ...authorityFolderOption,
     host: {
       type: "string",
       multiple: true,
       value: "HOST",
       describe:
-        "A host name or address of the node, besides its own name and localhost; repeatable. By default, a new certificate keeps the names of the old one",
+        "A host name or address of the node, besides its own name and localhost; repeatable. The names of the old certificates in --dir and --machine are kept",
     },
+    dropHost: dropHostOption,
     days: {
       type: "string",
       value: "N",
@@ -47,15 +51,15 @@ export const certNode = defineCommand({
       "quorate cert node n2 --machine machines/n2",
       "Also create a directory to copy to the node's machine or mount in its container",
     ],
+    ["quorate cert node n1 --host quorate.example.com --force", "Renew the certificates, and add a name"],
   ],
-  async run({ name, dir, force, days, host = hostsOf(join(dir, `${name}.crt`)), machine }, context) {
-    const given = readHosts(host);
-    for (const word of given.others) {
-      context.terminal.error(
-        `quorate: --host: "${word}" is neither a host name nor an IP address, and is ignored`,
-      );
-    }
-    const request = { name, hosts: given.hosts, days: readDays(days), dir, machine, force };
+  async run({ name, dir: given, force, days, host, dropHost, machine }, context) {
+    const dir = authorityFolder(given, context.terminal);
+    const changes = {
+      hosts: hostsOfFlag("host", host, context.terminal),
+      dropped: hostsOfFlag("drop-host", dropHost, context.terminal),
+    };
+    const request = { name, ...changes, days: readDays(days), dir, machine, force };
     const { hosts, files } = await issueForNode(request, context.terminal);
     const flags = [...files].map(([option, file]) => `--${option} ${shellWord(file)}`);
     context.output.document({ name, hosts, flags }, () => `${flags.join(" \\\n")}\n`);
@@ -63,21 +67,10 @@ export const certNode = defineCommand({
       context.terminal.error(
         `note: with its ${CONFIGURATION_FILE}, the node needs none of these flags: copy the .pem files in ${machine} over its own`,
       );
+    } else if (machine === undefined && existsSync(join(dir, PLAN_FILE))) {
+      context.terminal.error(
+        `note: the node's folder was not changed; \`quorate init --update --dir ${shellWord(join(dir, ".."))}\` renews the certificates in all folders`,
+      );
     }
   },
 });
-
-/**
- * Returns the host names and addresses in a certificate file, or an empty list if the file does not exist.
- */
-function hostsOf(file: string): string[] {
-  if (!existsSync(file)) return [];
-  const names = readCertificate(file).subjectAltName?.split(", ") ?? [];
-  return (
-    names
-      .map((each) => each.replace(/^(DNS|IP Address):/, ""))
-      // Names with special characters, such as commas, are JSON-encoded.
-      .map((each) => (each.startsWith('"') ? String(JSON.parse(each)) : each).toLowerCase())
-      .filter((each) => each !== "0:0:0:0:0:0:0:1")
-  );
-}

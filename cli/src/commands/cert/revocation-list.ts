@@ -47,7 +47,8 @@ export async function revoke(
   }
   const before = list?.entries ?? [];
   const listed = new Set(before.map(({ serialNumber }) => BigInt(`0x${serialNumber}`)));
-  const added = certificates.filter(({ serialNumber }) => !listed.has(BigInt(`0x${serialNumber}`)));
+  const serials = new Set(certificates.map(({ serialNumber }) => serialNumber));
+  const added = [...serials].filter((serialNumber) => !listed.has(BigInt(`0x${serialNumber}`)));
   const now = new Date();
   const issuer = new x509.X509Certificate(authority.cert);
   const renewed = await x509.X509CrlGenerator.create({
@@ -57,7 +58,7 @@ export async function revoke(
     nextUpdate: issuer.notAfter,
     entries: [
       ...before.map(({ serialNumber, revocationDate }) => ({ serialNumber, revocationDate })),
-      ...added.map(({ serialNumber }) => ({ serialNumber, revocationDate: now })),
+      ...added.map((serialNumber) => ({ serialNumber, revocationDate: now })),
     ],
     extensions: [
       await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { authorities, certificateOptions, readAuthority, readCertificate } from "./files.js";
+import { authorityFolder, authorityFolderOption } from "./authority-folder.js";
+import { authorities, readAuthority, readCertificate } from "./files.js";
 import { revoke } from "./revocation-list.js";
 
 /** `quorate cert revoke NAME`: revokes certificates. */
@@ -21,33 +22,20 @@ export const certRevoke = defineCommand({
       completes: "file",
     },
   },
-  options: { dir: certificateOptions.dir },
+  options: authorityFolderOption,
   examples: [["quorate cert revoke ann", "Revoke the certificate in certs/client-ann.crt"]],
-  async run({ name, dir }, context) {
-    const revoked: { file: string; serial: string; list: string }[] = [];
-    const found = filesOf(dir, name).map((file) => ({ file, certificate: readCertificate(file) }));
-    const ofAuthority = found.find(({ certificate }) => certificate.ca);
+  async run({ name, dir: given }, context) {
+    const dir = authorityFolder(given, context.terminal);
+    const files = filesOf(dir, name);
+    const ofAuthority = files.find((file) => readCertificate(file).ca);
     if (ofAuthority !== undefined) {
       throw new CommandFailure(
         exitCode.usage,
-        `${ofAuthority.file} is a CA certificate: revoking it would lock out every node and client whose certificate it signed. To replace a CA, see docs/security.md`,
+        `${ofAuthority} is a CA certificate: revoking it would lock out every node and client whose certificate it signed. To replace a CA, see \`quorate runbook replace-ca\``,
       );
     }
-    for (const authority of Object.values(authorities)) {
-      const issuer = readCertificate(join(dir, `${authority}.crt`));
-      const signed = found.filter(({ certificate }) => isSignedBy(certificate, issuer));
-      if (signed.length === 0) continue;
-      const list = await revoke(
-        dir,
-        authority,
-        readAuthority(dir, authority),
-        signed.map(({ certificate }) => certificate),
-      );
-      for (const { file, certificate } of signed) {
-        revoked.push({ file, serial: certificate.serialNumber, list });
-      }
-    }
-    if (revoked.length < found.length) {
+    const revoked = await revokeFiles(dir, files);
+    if (revoked.length < files.length) {
       throw new CommandFailure(
         exitCode.usage,
         `${name}: no CA in ${dir} signed it, so it cannot be revoked there; use --dir to choose another directory`,
@@ -58,6 +46,29 @@ export const certRevoke = defineCommand({
     );
   },
 });
+
+/** A certificate, and the revocation list that now has it. */
+export interface Revoked {
+  readonly file: string;
+  readonly serial: string;
+  readonly list: string;
+}
+
+/** Revokes those of the certificates that a CA in `dir` has signed. @throws CommandFailure (usage). */
+export async function revokeFiles(dir: string, files: readonly string[]): Promise<Revoked[]> {
+  const found = files.map((file) => ({ file, certificate: readCertificate(file) }));
+  const revoked: Revoked[] = [];
+  for (const authority of Object.values(authorities)) {
+    const issuer = readCertificate(join(dir, `${authority}.crt`));
+    const signed = found.filter(({ certificate }) => isSignedBy(certificate, issuer));
+    if (signed.length === 0) continue;
+    const certificates = signed.map(({ certificate }) => certificate);
+    const list = await revoke(dir, authority, readAuthority(dir, authority), certificates);
+    for (const { file, certificate } of signed)
+      revoked.push({ file, serial: certificate.serialNumber, list });
+  }
+  return revoked;
+}
 
 /**
  * The certificate files of the named node or client. @throws CommandFailure if the name matches neither, or
@@ -75,7 +86,10 @@ function filesOf(dir: string, name: string): readonly string[] {
   if (ofNode.length > 0) return ofNode;
   const file = existsSync(ofClient) ? ofClient : name;
   if (existsSync(file)) return [file];
-  throw new CommandFailure(exitCode.usage, `${dir} holds no certificate of a node or client called ${name}`);
+  throw new CommandFailure(
+    exitCode.usage,
+    `${dir} holds no certificate of a node or client called ${name}. For a cluster from \`quorate init\`, --dir is its folder admin`,
+  );
 }
 
 function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {

@@ -1,115 +1,140 @@
 import { randomUUID } from "node:crypto";
+import { copyFileSync, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CONFIG_DIR, DATA_DIR } from "@quorate/common/path-placeholders";
+import { DATA_DIR } from "@quorate/common/path-placeholders";
+import { syncPath } from "@quorate/common/sync-path";
 import { tokenInFile } from "@quorate/common/variables";
-import { readContexts, writeContexts } from "../../arguments/contexts.js";
-import { adjacentAddresses } from "../../cluster/node-addresses.js";
 import { ignoreNewFolder } from "../../files/git-ignore.js";
 import { fillNewFolders, writePrivateFile } from "../../files/new-folders.js";
-import type { Terminal } from "../../terminal.js";
 import { randomToken } from "../auth/random-token.js";
-import { authorities, readAuthority } from "../cert/files.js";
-import { readHosts } from "../cert/hosts.js";
+import { checkAuthorities } from "../cert/files.js";
+import { distinctHosts } from "../cert/hosts.js";
 import { AUTHORITY_DAYS, createAuthorities } from "../cert/init.js";
-import { issueForNode, NODE_DAYS } from "../cert/node-certificates.js";
-import { type ClusterPlan, readPlan, writePlan } from "./cluster-plan.js";
+import { AdminContext } from "./admin-context.js";
+import { type ClusterPlan, nodesOf, readPlan, withAddedNodes, writePlan } from "./cluster-plan.js";
+import type { FoldersRequest } from "./folders-request.js";
+import { ADMIN_FOLDER, ROOT_TOKEN_FILE } from "./layout.js";
 import {
-  ADMIN_FOLDER,
-  CONFIGURATION_FILE,
-  CONTEXTS_FILE,
-  ENVIRONMENT_FILE,
-  ROOT_TOKEN_FILE,
-} from "./layout.js";
-import { nodeConfiguration, unitEnvironment } from "./node-configuration.js";
+  certify,
+  configurationOf,
+  type PlannedFolders,
+  reviseConfiguration,
+  warnOfOwnOptions,
+  writeConfiguration,
+} from "./node-folder.js";
 import { checkNodes, type PlannedNode } from "./planned-nodes.js";
-
-/** The folders to write. */
-export interface FoldersRequest {
-  /** The directory that contains them. */
-  readonly dir: string;
-  readonly nodes: readonly PlannedNode[];
-  /** Where the nodes keep their backups; undefined for the default. */
-  readonly backupDir: string | undefined;
-  readonly terminal: Terminal;
-}
+import { sharedHosts } from "./shared-hosts.js";
 
 /** The data directory is the only place that a node can write to by hand, under systemd and in the image. */
 const BACKUP_DIR_DEFAULT = `${DATA_DIR}/backups`;
-const CONTEXT_NAME = "admin";
 
-/** Writes the folders of a new cluster's nodes and of its administrator. @throws CommandFailure (usage). */
-export async function writeNewCluster(request: FoldersRequest): Promise<void> {
-  const { dir, nodes, backupDir = BACKUP_DIR_DEFAULT } = request;
+/**
+ * Writes the folders of a new cluster's nodes and of its administrator. `from` is the directory of an earlier
+ * cluster, whose CAs, names and options the new one takes over.
+ *
+ * @throws CommandFailure (usage).
+ */
+export async function writeNewCluster(request: FoldersRequest, from: string | undefined): Promise<void> {
+  const { dir, nodes, terminal } = request;
   checkNodes(nodes);
   const admin = join(dir, ADMIN_FOLDER);
-  const plan = { clusterToken: randomUUID(), founders: nodes, added: [], backupDir };
-  const advice = "use --add to add a node to that cluster, or another --dir for a new cluster";
+  const earlier = from === undefined ? undefined : { dir: from, plan: readPlan(join(from, ADMIN_FOLDER)) };
+  if (earlier !== undefined) checkAuthorities(join(earlier.dir, ADMIN_FOLDER));
+  const plan: ClusterPlan = {
+    clusterToken: randomUUID(),
+    founders: nodes,
+    added: [],
+    removed: [],
+    hosts: distinctHosts([...(earlier === undefined ? [] : sharedHosts(earlier)), ...request.hosts]),
+    backupDir: request.backupDir ?? earlier?.plan.backupDir ?? BACKUP_DIR_DEFAULT,
+  };
+  const advice = "use --add or --update for that cluster, or another --dir for a new cluster";
   await fillNewFolders([admin, ...nodeFolders(request)], advice, async () => {
     ignoreNewFolder(admin);
+    if (earlier === undefined) await createAuthorities(admin, AUTHORITY_DAYS, false);
+    else copyFiles(join(earlier.dir, ADMIN_FOLDER), admin);
+    // Never the earlier cluster's token, which may have been revoked.
     const token = randomToken();
-    await createAuthorities(admin, AUTHORITY_DAYS, false);
     writePrivateFile(join(admin, ROOT_TOKEN_FILE), `${token}\n`);
-    await fillNodeFolders(request, plan, token);
+    const unrelated: string[] = [];
+    for (const node of nodes) {
+      const isInherited = earlier !== undefined && (await inheritFolder(node, earlier, request, plan));
+      if (!isInherited) unrelated.push(join(dir, node.name));
+      await fillNodeFolder(node, { dir, plan });
+      await certify(node, { dir, plan }, [], terminal);
+    }
     await writePlan(admin, plan);
-    const settings = {
-      endpoints: endpointsOf(nodes).join(","),
-      "tls-ca": `${CONFIG_DIR}/${authorities.clients}.crt`,
-      token,
-    };
-    await writeContexts(contextsIn(admin), { current: CONTEXT_NAME, contexts: { [CONTEXT_NAME]: settings } });
+    await new AdminContext(admin).create(plan, token);
+    if (earlier !== undefined) await warnOfOwnOptions(earlier, unrelated, terminal);
   });
+}
+
+/** Copies the files of the earlier cluster's node with the same name. Resolves to false if there is none. */
+async function inheritFolder(
+  node: PlannedNode,
+  earlier: PlannedFolders,
+  { dir, backupDir, terminal }: FoldersRequest,
+  plan: ClusterPlan,
+): Promise<boolean> {
+  const before = nodesOf(earlier.plan).find(({ name }) => name === node.name);
+  if (before === undefined || !existsSync(join(earlier.dir, node.name))) return false;
+  copyFiles(join(earlier.dir, node.name), join(dir, node.name));
+  const file = await configurationOf(dir, node.name);
+  if (file === undefined) return false;
+  const reset = ["cluster-token", "initial-cluster-state", "root-token-file"];
+  if (backupDir !== undefined) reset.push("backup-dir");
+  await reviseConfiguration(file, { before, after: node, plan, reset }, terminal);
+  return true;
+}
+
+/** Copies a folder's files, except for root's token. A subdirectory would be a node's data. */
+function copyFiles(from: string, to: string): void {
+  for (const name of readdirSync(from)) {
+    if (name === ROOT_TOKEN_FILE || !statSync(join(from, name)).isFile()) continue;
+    copyFileSync(join(from, name), join(to, name));
+    syncPath(join(to, name));
+  }
+  syncPath(to);
 }
 
 /**
- * Writes the folders of further nodes, and records them in the administrator's folder.
+ * Writes the folders of further nodes, and records them in the administrator's folder. The other nodes'
+ * folders stay as they are: founders that have not started yet would wait for the new nodes.
+ *
  * @throws CommandFailure (usage).
  */
 export async function writeAddedNodes(request: FoldersRequest): Promise<void> {
-  const { dir, nodes, backupDir } = request;
+  const { dir, nodes, terminal } = request;
   const admin = join(dir, ADMIN_FOLDER);
   const before = readPlan(admin);
-  const plan = { ...before, added: [...before.added, ...nodes] };
-  checkNodes(nodes, [...before.founders, ...before.added]);
-  // Read everything first: a certificate that a failure left behind would block the next attempt.
-  for (const authority of Object.values(authorities)) readAuthority(admin, authority);
-  const { current, contexts } = readContexts(contextsIn(admin));
+  const hosts = distinctHosts([...sharedHosts({ dir, plan: before }), ...request.hosts]);
+  const plan = { ...withAddedNodes(before, nodes), hosts };
+  // Read everything first, so that a failure changes nothing.
+  checkAuthorities(admin);
+  const context = new AdminContext(admin);
   await fillNewFolders(nodeFolders(request), "choose another name for the node", async () => {
-    const token = tokenInFile(join(admin, ROOT_TOKEN_FILE));
-    await fillNodeFolders(request, { ...plan, backupDir: backupDir ?? plan.backupDir }, token);
+    const folders = { dir, plan: { ...plan, backupDir: request.backupDir ?? plan.backupDir } };
+    for (const node of nodes) {
+      await fillNodeFolder(node, folders);
+      await certify(node, folders, [], terminal);
+    }
     await writePlan(admin, plan);
   });
-  const settings = contexts[CONTEXT_NAME];
-  if (settings?.endpoints === undefined) return;
-  const endpoints = new Set([...settings.endpoints.split(","), ...endpointsOf(nodes)]);
-  const extended = { ...settings, endpoints: [...endpoints].join(",") };
-  await writeContexts(contextsIn(admin), { current, contexts: { ...contexts, [CONTEXT_NAME]: extended } });
+  await context.follow(before, plan);
+  await warnOfOwnOptions({ dir, plan: before }, nodeFolders(request), terminal);
 }
 
-async function fillNodeFolders(request: FoldersRequest, plan: ClusterPlan, token: string): Promise<void> {
-  const admin = join(request.dir, ADMIN_FOLDER);
-  for (const node of request.nodes) {
-    const folder = join(request.dir, node.name);
-    ignoreNewFolder(folder);
-    const { hosts } = readHosts([node.peerAddress]);
-    await issueForNode(
-      { name: node.name, hosts, days: NODE_DAYS, dir: admin, machine: folder, force: false },
-      request.terminal,
-    );
-    writePrivateFile(join(folder, ROOT_TOKEN_FILE), `${token}\n`);
-    writePrivateFile(join(folder, CONFIGURATION_FILE), nodeConfiguration(node, plan));
-    writePrivateFile(join(folder, ENVIRONMENT_FILE), unitEnvironment);
-  }
+/** Writes what a node's new folder lacks, besides the certificates. */
+export async function fillNodeFolder(node: PlannedNode, folders: PlannedFolders): Promise<void> {
+  const folder = join(folders.dir, node.name);
+  ignoreNewFolder(folder);
+  const source = join(folders.dir, ADMIN_FOLDER, ROOT_TOKEN_FILE);
+  // A cluster with users ignores the token, but versions up to 0.6.0 do not start without the file.
+  const token = existsSync(source) ? tokenInFile(source) : randomToken();
+  writePrivateFile(join(folder, ROOT_TOKEN_FILE), `${token}\n`);
+  if ((await configurationOf(folders.dir, node.name)) === undefined) writeConfiguration(node, folders);
 }
 
 function nodeFolders({ dir, nodes }: FoldersRequest): string[] {
   return nodes.map(({ name }) => join(dir, name));
-}
-
-function endpointsOf(nodes: readonly PlannedNode[]): string[] {
-  return nodes.map(({ peerAddress }) => adjacentAddresses(peerAddress).client);
-}
-
-/** An environment that selects the contexts in the administrator's folder, instead of the user's own. */
-function contextsIn(admin: string): Terminal["env"] {
-  return { QUORATE_CONTEXTS: join(admin, CONTEXTS_FILE) };
 }

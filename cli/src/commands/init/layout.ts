@@ -2,7 +2,7 @@
 
 /** The administrator's folder, next to those of the nodes. */
 export const ADMIN_FOLDER = "admin";
-/** In the administrator's folder: what `init --add` needs to know about the cluster. */
+/** In the administrator's folder: what later runs of `init` need to know about the cluster. */
 export const PLAN_FILE = "cluster.json";
 /** In the administrator's folder: a context with the first administrator's token. */
 export const CONTEXTS_FILE = "contexts.json";

@@ -1,9 +1,10 @@
 import { join, resolve } from "node:path";
 import { shellWord } from "@quorate/common/shell-word";
 import { adjacentAddresses } from "../../cluster/node-addresses.js";
-import type { FoldersRequest } from "./cluster-folders.js";
+import type { FoldersRequest } from "./folders-request.js";
 import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE } from "./layout.js";
 import type { PlannedNode } from "./planned-nodes.js";
+import type { Update } from "./updated-folders.js";
 
 /** Says how to start and use a new cluster. */
 export function stepsForNewCluster({ dir, nodes, backupDir }: FoldersRequest): string {
@@ -28,6 +29,20 @@ For systemd, containers and the checklist, see docs/production.md.
 `;
 }
 
+/** Says how to start a cluster that takes the place of the one in `from`. */
+export function stepsForSuccessor({ dir, nodes }: FoldersRequest, from: string): string {
+  return `wrote ${foldersText(dir, nodes)} and ${join(dir, ADMIN_FOLDER)}: a new, empty cluster with the CAs and options of ${from}
+
+1. Copy each node's folder to its machine, and start the node there without any old data:
+${nodes.map(startLine).join("\n")}
+2. Here, connect as the administrator:
+${exportLine(dir)}
+     quorate status --wait 1m
+
+To fill it from a backup, see \`quorate runbook restore-backup\`.
+`;
+}
+
 /** Says how to make added nodes members of their cluster. */
 export function stepsForAddedNodes({ dir, nodes }: FoldersRequest): string {
   const additions = nodes.map(
@@ -41,8 +56,41 @@ ${additions.join("\n")}
 2. Copy each node's folder to its machine, and start the node there:
 ${nodes.map(startLine).join("\n")}
 
-A node becomes a voter once it has kept up for ten seconds.
+A node becomes a voter once it has kept up for ten seconds. Then tell the other nodes about it: run
+\`${updateCommand(dir)}\`, and copy their files.
 `;
+}
+
+/** Lists the names in the new certificates, and says how to get the files to the nodes. */
+export function stepsForUpdate({ dir, nodes: moved }: FoldersRequest, update: Update): string {
+  const folders = update.nodes.map(
+    ({ name, hosts }) => `updated ${join(dir, name)}, valid for ${hosts.join(", ")}`,
+  );
+  const copying = update.hasNewAuthorities
+    ? `The CAs are new. Running nodes and their clients must trust them before you copy these files: see \`quorate runbook replace-ca\`.`
+    : `Copy the .pem files and ${CONFIGURATION_FILE} of each folder over those on its machine. A node loads the .pem files within a
+second, and ${CONFIGURATION_FILE} at its next start.`;
+  const moves = moved.map(
+    ({ name, peerAddress }) =>
+      `If the cluster has formed, run this before ${name} moves: quorate member update ${name} --peer-address ${shellWord(peerAddress)}\n`,
+  );
+  return `${folders.join("\n")}\n\n${copying}\n${moves.join("")}`;
+}
+
+/** Says what is left to do after nodes were removed from the folders. */
+export function stepsForRemovedNodes(dir: string, names: readonly string[]): string {
+  return `removed ${names.join(", ")} from ${dir}, and revoked the certificates
+
+1. If you have not done so, remove each member from the cluster:
+${exportLine(dir)}
+${names.map((name) => `     quorate member remove ${name}`).join("\n")}
+2. Update the other nodes' folders, and copy their files, which include the revocation lists:
+     ${updateCommand(dir)}
+`;
+}
+
+function updateCommand(dir: string): string {
+  return `quorate init --update --dir ${shellWord(dir)}`;
 }
 
 function foldersText(dir: string, nodes: readonly PlannedNode[]): string {

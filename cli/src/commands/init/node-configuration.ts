@@ -27,7 +27,7 @@ cluster-token: ${quoted(plan.clusterToken)}
 initial-cluster: ${listOf(plan.founders)}
 added-members: ${listOf(plan.added)}
 # Set "existing" once the cluster has formed, so that nodes without data never form an empty one.
-initial-cluster-state: ${plan.added.length === 0 ? "new" : "existing"}
+initial-cluster-state: ${plan.added.length + plan.removed.length === 0 ? "new" : "existing"}
 # A node that has lost its data rejoins by itself.
 auto-replace: on
 

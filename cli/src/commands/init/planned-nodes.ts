@@ -92,7 +92,7 @@ function checkNames(nodes: readonly PlannedNode[]): void {
     if (names.some((name) => takenNames.has(name))) {
       throw new CommandFailure(
         exitCode.usage,
-        `the name ${node.name} is taken by the files of another node or of the administrator: choose another one. To undo an --add, see "Adding a node" in docs/production.md`,
+        `the name ${node.name} is taken by the files of another node or of the administrator: choose another one. To change a node's address, use --update`,
       );
     }
     for (const name of names) takenNames.add(name);

@@ -15,10 +15,12 @@ export const runbookPages = [
   "slow-disk",
   "growing-memory",
   "expired-certificate",
+  "replace-ca",
   "clock-jump",
   "hanging-node",
   "stuck-lock",
   "lost-administrator",
+  "lost-admin-folder",
 ] as const;
 
 /** `quorate runbook PAGE`: shows a troubleshooting guide offline. */
@@ -26,7 +28,7 @@ export const runbook = defineCommand({
   name: "runbook",
   summary: "Print the step-by-step procedure for an incident",
   details:
-    "The commands are for n1 at 10.0.0.1, n2 at 10.0.0.2 and n3 at 10.0.0.3, which run the systemd service `quorate`, with options in /etc/quorate/quorate.env and data in /var/lib/quorate. Paste one `# on` section at a time, and only if the one before succeeded. `quorate doctor` says which runbook to use.",
+    "The commands are for n1 at 10.0.0.1, n2 at 10.0.0.2 and n3 at 10.0.0.3, which run the systemd service `quorate`, with their folders from `quorate init` in /etc/quorate and data in /var/lib/quorate. `admin` is the machine with the directory cluster. On a node, export QUORATE_ENDPOINTS, QUORATE_TLS_CA=/etc/quorate/client-ca.pem and an administrator's QUORATE_TOKEN. Paste one `# on` section at a time, and only if the one before succeeded. `quorate doctor` says which runbook to use.",
   local: "prints",
   paged: true,
   positionals: { page: { describe: "Its name; without it, lists them", choices: runbookPages } },
@@ -56,7 +58,7 @@ function pageText(name: string): string {
   return (
     readFileSync(join(runbooksFolder, `${name}.md`), "utf8")
       // Rewrite Markdown links, which cannot be followed in a terminal.
-      .replace(/\[([^\]]+)\]\(([a-z-]+)\.md\)/g, "$1 (`quorate runbook $2`)")
+      .replace(/\[([^\]]+)\]\(([a-z-]+)\.md[^)]*\)/g, "$1 (`quorate runbook $2`)")
       .replace(/\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/g, "$1 (docs/$2)")
   );
 }

@@ -1,0 +1,117 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { tokenInFile } from "@quorate/common/variables";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { ignoreSecret } from "../../files/git-ignore.js";
+import { fillNewFolders } from "../../files/new-folders.js";
+import { readPem } from "../../files/pem.js";
+import { authorities, checkAuthorities } from "../cert/files.js";
+import { distinctHosts } from "../cert/hosts.js";
+import { AdminContext } from "./admin-context.js";
+import { fillNodeFolder } from "./cluster-folders.js";
+import { type ClusterPlan, nodesOf, readPlan, withMovedNodes, writePlan } from "./cluster-plan.js";
+import type { ConfigurationFile } from "./configuration-file.js";
+import type { FoldersRequest } from "./folders-request.js";
+import { ADMIN_FOLDER, CONFIGURATION_FILE, PLAN_FILE, ROOT_TOKEN_FILE } from "./layout.js";
+import { certify, configurationOf, type PlannedFolders, reviseConfiguration } from "./node-folder.js";
+import type { PlannedNode } from "./planned-nodes.js";
+import { checkSameCluster, planInNodeFolders } from "./recovered-plan.js";
+
+/** A node whose folder was updated. */
+export interface UpdatedNode extends PlannedNode {
+  /** The names in its new certificates. */
+  readonly hosts: readonly string[];
+}
+
+/** The result of an update. */
+export interface Update {
+  readonly nodes: readonly UpdatedNode[];
+  /** Whether the folders trusted other CAs, so that their nodes would reject the new certificates. */
+  readonly hasNewAuthorities: boolean;
+}
+
+/**
+ * Renews the certificates in all nodes' folders, and brings their configurations up to date. The request's
+ * nodes have new addresses. The plan is saved last, so that an interrupted command can be repeated.
+ *
+ * @throws CommandFailure (usage).
+ */
+export async function updateFolders(request: FoldersRequest, dropped: readonly string[]): Promise<Update> {
+  const { dir, backupDir, terminal } = request;
+  const admin = join(dir, ADMIN_FOLDER);
+  checkAuthorities(admin);
+  const before = existsSync(join(admin, PLAN_FILE))
+    ? readPlan(admin)
+    : await planInNodeFolders(dir, terminal);
+  const plan: ClusterPlan = {
+    ...withMovedNodes(before, request.nodes),
+    hosts: distinctHosts([...distinctHosts(before.hosts, dropped), ...request.hosts]),
+    backupDir: backupDir ?? before.backupDir,
+  };
+  const context = new AdminContext(admin);
+  const token = context.isMissing ? administratorToken(admin) : undefined;
+  const files = await configurationsOf({ dir, plan });
+  const hasNewAuthorities = [...files.keys()].some((name) => trustsOtherAuthority(dir, name));
+
+  const nodes: UpdatedNode[] = [];
+  for (const old of nodesOf(before)) {
+    const node = request.nodes.find(({ name }) => name === old.name) ?? old;
+    const file = files.get(node.name);
+    const reset = backupDir === undefined ? [] : ["backup-dir"];
+    if (file === undefined) await rewriteFolder(node, { dir, plan }, request);
+    else await reviseConfiguration(file, { before: old, after: node, plan, reset }, terminal);
+    nodes.push({ ...node, hosts: await certify(node, { dir, plan }, dropped, terminal) });
+  }
+  // The operator may have copied the tokens here.
+  for (const folder of [ADMIN_FOLDER, ...files.keys()]) ignoreSecret(join(dir, folder, ROOT_TOKEN_FILE));
+  await (token === undefined ? context.follow(before, plan) : context.create(plan, token));
+  await writePlan(admin, plan);
+  return { nodes, hasNewAuthorities };
+}
+
+/** Reads and checks the configurations of the nodes that have a folder, by name. */
+async function configurationsOf({ dir, plan }: PlannedFolders): Promise<Map<string, ConfigurationFile>> {
+  const files = new Map<string, ConfigurationFile>();
+  for (const { name } of nodesOf(plan)) {
+    const file = await configurationOf(dir, name);
+    if (file === undefined && existsSync(join(dir, name))) {
+      throw new CommandFailure(
+        exitCode.usage,
+        `${join(dir, name)} has no ${CONFIGURATION_FILE}: copy it from the node, or delete the folder to have it written again`,
+      );
+    }
+    if (file === undefined) continue;
+    checkSameCluster(file, plan);
+    files.set(name, file);
+  }
+  return files;
+}
+
+async function rewriteFolder(
+  node: PlannedNode,
+  folders: PlannedFolders,
+  { terminal }: FoldersRequest,
+): Promise<void> {
+  const folder = join(folders.dir, node.name);
+  await fillNewFolders([folder], "repeat the command", () => fillNodeFolder(node, folders));
+  terminal.error(
+    `quorate: ${folder} was missing, and was written again without your own options. If ${node.name} is no longer a member, run this command with \`${node.name} --remove\` instead of --update`,
+  );
+}
+
+function administratorToken(admin: string): string {
+  const path = join(admin, ROOT_TOKEN_FILE);
+  const token = existsSync(path) ? tokenInFile(path) : "";
+  if (token !== "") return token;
+  throw new CommandFailure(
+    exitCode.usage,
+    `${admin} has no context, and no token to make one: save an administrator's token as ${path}. See \`quorate runbook lost-admin-folder\``,
+  );
+}
+
+function trustsOtherAuthority(dir: string, name: string): boolean {
+  const trusted = join(dir, name, "peer-ca.pem");
+  const current = readPem(join(dir, ADMIN_FOLDER, `${authorities.peers}.crt`), "certificate");
+  return existsSync(trusted) && !readPem(trusted, "certificate").includes(current);
+}
