@@ -10,25 +10,17 @@ import { root } from "../cli/cli-run.js";
 import { onFastMachine } from "../cli/doctor-report.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { eventually, eventuallyPasses } from "../eventually.js";
-import { codeBlocks, examplesOf } from "../readme/code-block.js";
+import { examplesOf } from "../readme/code-block.js";
+import { Page } from "../runbooks/page.js";
 import { ProductionSite } from "./production-site.js";
 
 const page = readFileSync(join(root, "docs/production.md"), "utf8");
-const firstSteps = ["Start the cluster", "Connect an application", "Verify a backup"].flatMap(stepsOf);
+const production = new Page("production", "docs");
+const firstSteps = ["Start the cluster", "Connect an application", "Verify a backup"].flatMap((heading) =>
+  production.commands(heading),
+);
 let site: ProductionSite;
 let printedCall = "";
-
-/** The commands of a section, each with the machine that the comment above it names. */
-function stepsOf(heading: string) {
-  const section = page.split(/^## /m).find((each) => each.startsWith(heading)) ?? expect.unreachable(heading);
-  return codeBlocks(section)
-    .filter(({ language }) => language === "sh")
-    .flatMap(({ code }) => code.split(/^# on /m))
-    .flatMap((part) => {
-      const [machine, ...lines] = part.trim().split("\n");
-      return lines.map((line) => ({ machine, line }));
-    });
-}
 
 async function succeeds(line: string, machine = "admin"): Promise<string> {
   const { code, stdout, stderr } = await site.run(machine, line);
@@ -113,8 +105,11 @@ it("a client keeps its lock while a fourth node joins and a certificate is renew
   const lock = await shop.lock("/locks/orders/2");
   const installed = () => new X509Certificate(readFileSync(join(site.dir, "n1/n1/client-cert.pem")));
   const before = installed();
-  for (const { machine, line } of ["Adding a node", "Renewing certificates"].flatMap(stepsOf)) {
-    await succeeds(line, machine);
+  for (const { line } of new Page("operations", "docs").commands("Adding a node")) await succeeds(line);
+  await succeeds("quorate server --config n4/quorate.yaml", "n4");
+  for (const { line } of new Page("expired-certificate").commands("Fix")) {
+    // These nodes run by hand.
+    await succeeds(line.replace("root@10.0.0.$i:/etc/quorate/", "10.0.0.$i:n$i/"));
   }
   expect(installed().serialNumber).not.toBe(before.serialNumber);
   await eventually(async () => {
@@ -127,6 +122,31 @@ it("a client keeps its lock while a fourth node joins and a certificate is renew
   await eventually(async () => (await shop.members()).filter(({ learner }) => !learner).length === 4);
   expect(lock.signal.aborted).toBe(false);
   await shop.put("/orders/2", "paid", { fence: lock });
+});
+
+it("a balancer's name is added without a restart, and a node reports an address that its certificate has lost", async () => {
+  for (const { line } of new Page("security", "docs").commands("Adding a name")) await succeeds(line);
+  const install = () => succeeds("scp cluster/n1/peer-*.pem cluster/n1/client-*.pem 10.0.0.1:n1/");
+  await install();
+  const stat = "quorate stat --endpoints 10.0.0.1:7400";
+  await eventuallyPasses(() => succeeds(`${stat} --timeout 2s --tls-server-name quorate.example.com`));
+  await succeeds(stat);
+  expect(site.log).not.toContain("is not valid for");
+
+  await succeeds(
+    "quorate cert node n1 --dir cluster/admin --machine cluster/n1 --force --drop-host 10.0.0.1",
+  );
+  await succeeds("scp cluster/n1/peer-*.pem 10.0.0.1:n1/");
+  await eventually(() => site.log.includes("--peer-tls-cert is not valid for"));
+  const findings = async () =>
+    JSON.parse((await site.run("admin", "quorate doctor --output json")).stdout).findings;
+  const ofNames = async () => (await findings()).filter(({ check }) => check === "certificate names");
+  expect(await ofNames()).toMatchObject([
+    { node: "n1", advice: expect.stringContaining("quorate init --update") },
+  ]);
+  await succeeds("quorate init --update");
+  await install();
+  await eventuallyPasses(async () => expect(await ofNames()).toEqual([]));
 });
 
 it("credentials can be issued again, but never change an account or a folder", async () => {

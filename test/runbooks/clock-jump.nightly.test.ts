@@ -5,8 +5,6 @@ import { Machines } from "./machines.js";
 import { FAKETIME, skipUnless } from "./needed-tool.js";
 import { Page } from "./page.js";
 
-const NINETY_DAYS_MS = 90 * 24 * 60 * 60 * 1_000;
-
 it("a clock that jumps: the node refuses tokens until the clock is set", async (context) => {
   skipUnless(existsSync(FAKETIME), context, "faketime, which sets a clock, is not installed");
   await using machines = await Machines.start();
@@ -22,12 +20,8 @@ it("a clock that jumps: the node refuses tokens until the clock is set", async (
   };
   await machine.end("SIGTERM");
   machine.start();
-  {
-    await using anybody = await machines.connect();
-    machines.token = (await anybody.auth.enable()).token;
-    await using root = await machines.connect();
-    machines.token = (await root.auth.createToken("root", { ttlMs: NINETY_DAYS_MS })).secret;
-  }
+  await machines.type("admin", "quorate token create root --ttl 90d > token");
+  await machines.type("admin", "export QUORATE_TOKEN_FILE=token");
   await machines.expectHealthy();
   writeFileSync(clock, "+400d");
   const page = new Page("clock-jump");

@@ -16,7 +16,7 @@ it("a corrupt data directory: the node is replaced by a new member that replicat
   const page = new Page("damaged-data-directory");
   await machines.expectSymptoms(page);
   await machines.follow(page, "Check");
-  await machines.expectStop(page, "Fix", { "quorate member replace": "false" });
+  await machines.expectStop(page, "Fix", { "quorate member check": "false" });
   await machines.type("n3", "test -e /var/lib/quorate/identity.json");
   await machines.follow(page, "Fix");
   await machines.expectHealthy();

@@ -1,78 +1,49 @@
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import { expect, it } from "vitest";
+import { daysAgo } from "./earlier-clock.js";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
-const names = ["n1", "n2", "n3"];
-/**
- * Sets a Node.js command's clock back two years, so that the one-year certificates it issues have expired.
- */
-const twoYearsAgo =
-  "NODE_OPTIONS='--import=data:text/javascript,const{now}=Date;Date.now=()=>now()-730*864e5;'";
-
-const options = {
-  "client-tls-cert": "/etc/quorate/NAME.crt",
-  "client-tls-key": "/etc/quorate/NAME.key",
-  "client-tls-ca": "/etc/quorate/ca.crt",
-  "peer-tls-cert": "/etc/quorate/NAME-peer.crt",
-  "peer-tls-key": "/etc/quorate/NAME-peer.key",
-  "peer-tls-ca": "/etc/quorate/peer-ca.crt",
-};
-
-/**
- * Issues certificates for each node, and one shared by all clients. The CAs are kept on a separate machine.
- */
-async function issueAll(machines: Machines, when = ""): Promise<void> {
-  await machines.type("ca", `${when} quorate cert init --force --days 365`);
-  await machines.type("ca", `${when} quorate cert client root --force`);
-  for (const name of names) await certify(machines, name, when);
-  const certs = join(machines.machine("ca").root, "certs");
-  machines.ca = join(certs, "ca.crt");
-  machines.certificate = { cert: join(certs, "client-root.crt"), key: join(certs, "client-root.key") };
-}
-
-async function certify(machines: Machines, name: string, when: string): Promise<void> {
-  await machines.type("ca", `${when} quorate cert node ${name} --force`);
-  await machines.type(
-    "ca",
-    `scp certs/{ca,peer-ca}.crt certs/${name}{,-peer}.{crt,key} root@${name}:/etc/quorate/`,
-  );
-}
+const page = new Page("expired-certificate");
 
 it("an expired certificate: the node is rejected until the certificate is renewed, which needs no restart", async () => {
-  await using machines = await Machines.start(options, issueAll);
+  await using machines = await Machines.start();
   const machine = machines.machine("n3");
   await machine.end("SIGTERM");
-  await certify(machines, "n3", twoYearsAgo);
+  await machines.type(
+    "admin",
+    `${daysAgo(730)} quorate cert node n3 --dir cluster/admin --machine cluster/n3 --force`,
+  );
+  await machines.type("admin", "scp cluster/n3/*.pem root@10.0.0.3:/etc/quorate/");
   machine.start();
-  const page = new Page("expired-certificate");
   await machines.expectSymptoms(page);
   const { pid } = machine;
   const [shown] = await machines.follow(page, "Check");
-  expect(shown).toMatch(/n3-peer\.crt until .*expired/);
+  expect(shown).toMatch(/peer-cert\.pem until .*expired/);
   await machines.follow(page, "Fix");
   await machines.expectHealthy();
   expect(machine.pid).toBe(pid);
 });
 
-it("expired CAs: connections fail until the CAs are replaced, which needs no restart", async () => {
-  await using machines = await Machines.start(options, issueAll);
-  const all = names.map((name) => machines.machine(name));
-  await Promise.all(all.map((machine) => machine.end("SIGTERM")));
-  await issueAll(machines, twoYearsAgo);
-  for (const machine of all) machine.start();
-  const page = new Page("expired-certificate");
-  await machines.expectSymptoms(page);
-  const pids = all.map(({ pid }) => pid);
-  const [shown] = await machines.follow(page, "Check");
-  expect(shown).toMatch(/\/ca\.crt until .*expired/);
-  await machines.follow(page, "New CAs");
+it("nodes that require client certificates accept root's once it is renewed, and reject a revoked one", async () => {
+  await using machines = await Machines.start();
+  await machines.type("admin", `${daysAgo(730)} quorate cert client root --dir cluster/admin`);
+  await machines.type("admin", "quorate cert client ann --dir cluster/admin");
+  // The checklist's two edits.
+  const settings = new Page("production", "docs").quoted("Checklist", /^"tls-/).join(", ");
+  await machines.type("admin", `sed -i 's|"tls-ca"|${settings}, &|' cluster/admin/contexts.json`);
+  await machines.type("admin", "sed -i 's/^#client-tls/client-tls/' cluster/n?/quorate.yaml");
+  await machines.follow(new Page("operations", "docs"), "Updating the nodes' files");
+  for (const name of ["n1", "n2", "n3"]) await machines.type(name, "systemctl restart quorate");
+  await machines.type("admin", "! quorate stat --timeout 2s");
+  await machines.follow(page, "Client certificates");
   await machines.follow(page, "Fix");
-  await machines.expectHealthy();
-  expect(all.map(({ pid }) => pid)).toEqual(pids);
-  for (const { name, root } of all) {
-    const keys = readdirSync(join(root, "etc/quorate")).filter((file) => file.endsWith(".key"));
-    expect(keys.sort()).toEqual([`${name}-peer.key`, `${name}.key`]);
-  }
+
+  const asAnn =
+    "quorate auth whoami --timeout 2s --tls-cert cluster/admin/client-ann.crt --tls-key cluster/admin/client-ann.key";
+  await machines.type("admin", `until ${asAnn}; do sleep 1; done`);
+  await machines.follow(new Page("security", "docs"), "Revoking a certificate");
+  await machines.follow(page, "Fix");
+  expect(await machines.type("admin", `while ${asAnn}; do sleep 1; done; quorate get /kept`)).toContain(
+    "value",
+  );
 });

@@ -10,8 +10,10 @@ it("a lost administrator token: an operator with machine access creates a new on
   await using machines = await Machines.start({ "audit-log": "/var/lib/quorate/audit.log" });
   const page = new Page("lost-administrator");
   {
-    await using anybody = await machines.connect();
-    await anybody.auth.enable("anna");
+    await using root = await machines.connect();
+    await root.auth.setUser("anna", ["administrator"]);
+    await using anna = await machines.connect({ token: (await root.auth.createToken("anna")).secret });
+    await anna.auth.deleteUser("root");
   }
   await machines.expectSymptoms(page, "quorate user list");
   await machines.follow(page, "Check");
@@ -21,8 +23,7 @@ it("a lost administrator token: an operator with machine access creates a new on
     copied["quorate_…"] = /quorate_[0-9a-f]+/.exec(output)?.[0] ?? copied["quorate_…"];
   });
   const token = copied["quorate_…"];
-  machines.token = token;
-  await machines.follow(page, "Afterwards", copied);
+  await machines.follow(page, "Afterwards");
   await machines.expectHealthy();
   await using root = await machines.connect();
   expect(await root.auth.whoAmI()).toMatchObject({ enabled: true, user: "root", administrator: true });

@@ -1,153 +1,107 @@
 import { spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { parseEnv } from "node:util";
+import { variableNameOf } from "@quorate/common/variables";
 import { type ConnectOptions, connect, type Quorate } from "@quorate/sdk";
 import { expect } from "vitest";
 import { installCommand } from "../cli/cli-run.js";
 import { freePorts } from "../cluster/free-ports.js";
-import { ServerRun } from "../cluster/server-run.js";
-import { eventually } from "../eventually.js";
-import type { Page } from "./page.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
+import { Machine } from "./machine.js";
+import { Page, type PageCommand } from "./page.js";
+import { installStandIns } from "./stand-ins.js";
 
-/** The ports used in the runbooks: for clients, peers and HTTP. */
-const PORTS = [7400, 7401, 7402];
-const COUNT = 3;
+const FOUNDERS = ["n1", "n2", "n3"];
+/** The machine nN has the address 10.0.0.N. Those besides the founders' start out empty. */
+const MACHINES = [...FOUNDERS, "n4", "n9", "admin"];
+const PEER_PORT = 7401;
+
+const production = new Page("production", "docs");
+
+/** Server options by name, or the replacements for a command's placeholders. */
+type Texts = Readonly<Record<string, string>>;
+
+/** Formats options as the lines of an environment file. */
+function variableLines(options: Texts): string {
+  return Object.entries(options)
+    .map(([option, value]) => `${variableNameOf(option)}=${value}\n`)
+    .join("");
+}
+
+/** The host of a machine, as the manual prints it. */
+function hostOf(machine: string): string {
+  return `10.0.0.${machine.slice(1)}`;
+}
 
 /** Substitutes values for the placeholders in a runbook command. */
-function filledIn(line: string, instead: Readonly<Record<string, string>>): string {
+function filledIn(line: string, instead: Texts): string {
   return Object.entries(instead).reduce((text, [printed, here]) => text.replaceAll(printed, here), line);
 }
 
-/** Simulates a runbook machine, with a folder for its files and a `quorate` service. */
-export class Machine {
-  readonly name: string;
-  readonly root: string;
-  /** Additional environment variables for the machine's service and commands. */
-  env: NodeJS.ProcessEnv = {};
-  log = "";
-  /** Corrects the machine's clock. */
-  setClock: (() => void) | undefined;
-  #service: ServerRun | undefined;
-
-  constructor(name: string, dir: string) {
-    this.name = name;
-    this.root = join(dir, name);
-    for (const folder of ["etc/quorate", "var/lib/quorate", "mnt/fast"]) {
-      mkdirSync(join(this.root, folder), { recursive: true });
-    }
-  }
-
-  get dataDir(): string {
-    return join(this.root, "var/lib/quorate");
-  }
-
-  /** Path of the environment file that holds the service's options. */
-  get optionsFile(): string {
-    return join(this.root, "etc/quorate/quorate.env");
-  }
-
-  get pid(): number | undefined {
-    return this.#service?.pid;
-  }
-
-  /**
-   * Emulates a systemd command and returns its output. Returns undefined for commands that the runbooks do
-   * not use.
-   */
-  async serve(command: string): Promise<string | undefined> {
-    switch (command) {
-      case "systemctl start quorate":
-      case "systemctl enable --now quorate":
-        this.start();
-        return "";
-      case "systemctl stop quorate":
-        await this.end("SIGTERM");
-        return "";
-      case "systemctl restart quorate":
-        await this.end("SIGTERM");
-        this.start();
-        return "";
-      case "systemctl kill --signal=KILL quorate":
-        await this.end("SIGKILL");
-        return "";
-      case "systemctl daemon-reload":
-      case "systemctl set-property quorate CPUWeight=1000":
-        return "";
-      case "systemctl restart systemd-timesyncd":
-        this.setClock?.();
-        return "";
-      case "journalctl --unit quorate --lines 20":
-        return this.log.split("\n").slice(-20).join("\n");
-      case "journalctl --unit quorate --since -7d":
-        return this.log;
-      default:
-        return undefined;
-    }
-  }
-
-  /** Starts the service if it is not running. */
-  start(): void {
-    if (this.pid !== undefined) return;
-    const env = { ...process.env, ...parseEnv(readFileSync(this.optionsFile, "utf8")), ...this.env };
-    const onStderr = (text: string): void => {
-      this.log += text;
-    };
-    this.#service = new ServerRun([], { env, onStderr });
-  }
-
-  async end(signal: NodeJS.Signals): Promise<void> {
-    await this.#service?.end(signal);
-  }
-}
-
 /**
- * Simulates the runbooks' three-machine cluster on free local ports. Disposal removes all processes and
- * files.
+ * Simulates the manual's machines on loopback addresses. Disposal removes all processes and files.
  */
 export class Machines implements AsyncDisposable {
   readonly #dir = mkdtempSync(join(tmpdir(), "quorate-runbook-"));
-  readonly #ports: readonly number[];
-  readonly #machines: readonly Machine[];
-  /** The machine that holds the CA keys. It runs no node. */
-  readonly #ca = new Machine("ca", this.#dir);
+  /** A network of its own keeps the ports next to the peer port free. */
+  readonly #network = `127.${randomInt(1, 255)}.${randomInt(255)}`;
+  readonly #peerPort: number;
+  readonly #isFromInit: boolean;
+  readonly #machines = MACHINES.map((name) => new Machine(name, this.#dir));
   /** Handles the `systemctl` and `journalctl` commands of all machines. */
   readonly #services = createServer((request, response) => {
     void this.#serve(request).then(([status, output]) => response.writeHead(status).end(output));
   });
-  /** The client token, if the cluster requires one. */
-  token: string | undefined;
-  /** The CA certificates that clients trust, if the cluster uses TLS. */
-  ca: string | undefined;
-  /** The client certificate and key files, if the cluster requires them. */
-  certificate: { readonly cert: string; readonly key: string } | undefined;
 
-  private constructor(ports: readonly number[]) {
-    this.#ports = ports;
-    this.#machines = Array.from({ length: COUNT }, (_, at) => new Machine(`n${at + 1}`, this.#dir));
-    mkdirSync(join(this.#dir, "bin"));
-    installCommand(join(this.#dir, "bin"));
+  private constructor(peerPort: number, isFromInit: boolean) {
+    this.#peerPort = peerPort;
+    this.#isFromInit = isFromInit;
   }
 
   /**
-   * Starts a cluster that contains the key /kept. `options` are added to each node's options, with NAME
-   * replaced by the node's name. `prepare` is called before the first start.
+   * Starts a cluster from `quorate init` under systemd, with the manual's commands. It contains the key
+   * /kept. `options` are added to each node's.
    */
-  static async start(
-    options: Readonly<Record<string, string>> = {},
-    prepare: (machines: Machines) => Promise<void> = async () => undefined,
+  static start(options: Texts = {}): Promise<Machines> {
+    return Machines.#started(true, async (machines) => {
+      for (const command of production.commands("Start the cluster").slice(0, 2))
+        await machines.#obey(command);
+      await machines.follow(new Page("troubleshooting", "docs"), "How to read a runbook");
+      for (const name of FOUNDERS) {
+        appendFileSync(join(machines.machine(name).root, name, "quorate.env"), variableLines(options));
+      }
+      await Promise.all(FOUNDERS.map((name) => machines.install(name)));
+    });
+  }
+
+  /** Starts a cluster without TLS and authentication, whose options are all in `quorate.env`. */
+  static startHandMade(): Promise<Machines> {
+    return Machines.#started(false, async (machines) => {
+      const endpoints = FOUNDERS.map((name) => `${hostOf(name)}:7400`).join();
+      for (const machine of machines.#machines) machine.exports.push(`export QUORATE_ENDPOINTS=${endpoints}`);
+      const founders = FOUNDERS.map((name) => `${name}=${hostOf(name)}:7401`).join();
+      for (const name of FOUNDERS) {
+        machines.configure(name, { "initial-cluster": founders });
+        machines.machine(name).start();
+      }
+    });
+  }
+
+  static async #started(
+    isFromInit: boolean,
+    setUp: (machines: Machines) => Promise<void>,
   ): Promise<Machines> {
-    const machines = new Machines(await freePorts(COUNT * PORTS.length));
-    await machines.#installServices();
-    for (const machine of machines.#machines) machines.#configure(machine, options);
+    const [peerPort = 0] = await freePorts(1);
+    const machines = new Machines(peerPort, isFromInit);
     try {
-      await prepare(machines);
-      for (const machine of machines.#machines) machine.start();
+      await machines.#installPrograms();
+      await setUp(machines);
       // Use a session, so that the put is retried if the first leader fails.
       await using client = await machines.connect({ session: true });
       await client.put("/kept", "value", { timeoutMs: 30_000 });
@@ -162,22 +116,24 @@ export class Machines implements AsyncDisposable {
     return machines;
   }
 
-  #configure({ name, root, optionsFile }: Machine, options: Readonly<Record<string, string>>): void {
-    const address = `10.0.0.${name.slice(1)}`;
-    const lines = {
+  /** Installs and starts the folder of a node, which has been copied to its machine. */
+  async install(node: string, machine = node): Promise<void> {
+    for (const { line, code } of production.commands("Under systemd")) {
+      await this.#obey({ machine, line: line.replaceAll("n1", node), code });
+    }
+  }
+
+  /** Writes the options of a hand-made node: its name, its addresses and `options`. */
+  configure(name: string, options: Texts): void {
+    const lines = variableLines({
       name,
-      "initial-cluster": "n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401",
       "data-dir": "/var/lib/quorate",
-      "client-listen": `${address}:7400`,
-      "peer-listen": `${address}:7401`,
-      "http-listen": `${address}:7402`,
+      "client-listen": `${hostOf(name)}:7400`,
+      "peer-listen": `${hostOf(name)}:7401`,
+      "http-listen": `${hostOf(name)}:7402`,
       ...options,
-    };
-    const text = Object.entries(lines).map(
-      ([option, value]) =>
-        `QUORATE_${option.toUpperCase().replaceAll("-", "_")}=${value.replaceAll("NAME", name)}\n`,
-    );
-    writeFileSync(optionsFile, this.#here(text.join(""), root));
+    });
+    writeFileSync(this.machine(name).optionsFile, this.localized(lines));
   }
 
   async #serve(request: IncomingMessage): Promise<[number, string]> {
@@ -186,38 +142,38 @@ export class Machines implements AsyncDisposable {
     return output === undefined ? [404, `no runbook has this command: ${command}\n`] : [200, output];
   }
 
-  async #installServices(): Promise<void> {
+  async #installPrograms(): Promise<void> {
     this.#services.listen(0, "127.0.0.1");
     await once(this.#services, "listening");
     const { port } = this.#services.address() as AddressInfo;
-    for (const name of ["systemctl", "journalctl"]) {
-      const script = `#!/bin/sh\nexec curl -s --fail-with-body --data-binary "${name} $*" "http://127.0.0.1:${port}/$MACHINE"\n`;
-      writeFileSync(join(this.#dir, "bin", name), script, { mode: 0o755 });
-    }
-    // A fake scp that maps `root@n1:/etc/quorate/` to a path inside the folder of machine n1.
-    const scp = `#!/bin/bash\nto=\${!#}\nto=\${to#root@}\nexec cp "\${@:1:$#-1}" "${this.#dir}/\${to/:/}"\n`;
-    writeFileSync(join(this.#dir, "bin", "scp"), scp, { mode: 0o755 });
+    const bin = join(this.#dir, "bin");
+    mkdirSync(bin);
+    installCommand(bin);
+    installStandIns(bin, this.#dir, `http://127.0.0.1:${port}`);
   }
 
-  /** Replaces the addresses and folders of the runbooks by the actual ones. */
-  #here(text: string, root: string): string {
+  /** Replaces the manual's addresses by the actual ones. `NAME=HOST` stands for a peer address. */
+  localized(text: string): string {
     return text
-      .replace(/10\.0\.0\.(\d):(740\d)/g, (_, machine: string, port: string) => {
-        return `127.0.0.1:${this.#ports[(Number(machine) - 1) * PORTS.length + PORTS.indexOf(Number(port))]}`;
-      })
-      .replace(/10\.0\.0\.\d/g, "127.0.0.1")
-      .replace(/(?<=^|[\s'"=])\/(?=(?:etc|var\/lib|mnt)\/)/gm, `${root}/`);
+      .replace(/=10\.0\.0\.\d(?!:)/g, `$&:${PEER_PORT}`)
+      .replace(/(?<=10\.0\.0\.\d:)740\d/g, (port) => String(this.#peerPort + Number(port) - PEER_PORT))
+      .replaceAll("10.0.0.", `${this.#network}.`);
   }
 
   machine(name: string): Machine {
-    const found = [...this.#machines, this.#ca].find((machine) => machine.name === name);
+    const found = this.#machines.find((machine) => machine.name === name);
     if (found === undefined) throw new Error(`there is no machine ${name}`);
     return found;
   }
 
-  /** Connects a client with the endpoints of all nodes. */
-  async connect(options: Parameters<typeof connect>[1] = {}): Promise<Quorate> {
-    const endpoints = this.#here("10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400", "").split(",");
+  /** Reads a file in the administrator's working directory. */
+  read(path: string): string {
+    return readFileSync(join(this.machine("admin").root, path), "utf8");
+  }
+
+  /** Connects as the administrator, with the endpoints of these machines. */
+  async connect(options: Parameters<typeof connect>[1] = {}, machines = FOUNDERS): Promise<Quorate> {
+    const endpoints = machines.map((name) => this.localized(`${hostOf(name)}:7400`));
     return await connect(endpoints, {
       session: false,
       connectTimeoutMs: 30_000,
@@ -226,18 +182,15 @@ export class Machines implements AsyncDisposable {
     });
   }
 
-  /** Connects a client to a single node. */
-  async connectTo(name: string): Promise<Quorate> {
-    const endpoint = this.#here(`10.0.0.${name.slice(1)}:7400`, "");
-    const options = { session: false, connectTimeoutMs: 30_000, followLeader: false } as const;
-    return await connect(endpoint, { ...options, ...this.#identity() });
+  /** Connects a client to the node on a single machine. */
+  connectTo(name: string): Promise<Quorate> {
+    return this.connect({ followLeader: false }, [name]);
   }
 
   #identity(): Pick<ConnectOptions, "token" | "tls"> {
-    const { token, ca, certificate } = this;
-    if (ca === undefined) return { token };
-    const own = certificate && { cert: readFileSync(certificate.cert), key: readFileSync(certificate.key) };
-    return { token, tls: { ca: readFileSync(ca), ...own } };
+    if (!this.#isFromInit) return {};
+    const { token } = JSON.parse(this.read("cluster/admin/contexts.json")).contexts.admin;
+    return { token, tls: { ca: this.read("cluster/admin/ca.crt") } };
   }
 
   /**
@@ -248,39 +201,39 @@ export class Machines implements AsyncDisposable {
   async follow(
     page: Page,
     heading: string,
-    instead: Readonly<Record<string, string>> = {},
+    instead: Texts = {},
     told: (output: string) => void = () => undefined,
   ): Promise<string[]> {
     const commands = page.commands(heading);
     expect(commands).not.toEqual([]);
     const outputs: string[] = [];
-    for (const { machine: name, line, code } of commands) {
-      const command = filledIn(line, instead);
-      const machine = this.machine(name);
-      const end = await this.#run(machine, command);
-      expect(end.code, `${command}\n${end.output}`).toBe(code);
-      outputs.push(end.output);
-      told(end.output);
+    for (const command of commands) {
+      const output = await this.#obey({ ...command, line: filledIn(command.line, instead) });
+      outputs.push(output);
+      told(output);
     }
     return outputs;
   }
 
   /** Runs the last command under a heading in an unsafe situation, and expects it to fail. */
-  async expectStop(
-    page: Page,
-    heading: string,
-    instead: Readonly<Record<string, string>> = {},
-  ): Promise<void> {
+  async expectStop(page: Page, heading: string, instead: Texts = {}): Promise<void> {
     const last = page.commands(heading).at(-1);
     if (last === undefined) throw new Error(`there is no command under "${heading}"`);
     const { code, output } = await this.#run(this.machine(last.machine), filledIn(last.line, instead));
     expect(code, `${last.line}\n${output}`).not.toBe(0);
   }
 
-  /** Runs a command on a machine, and expects it to succeed. */
-  async type(name: string, line: string): Promise<void> {
-    const { code, output } = await this.#run(this.machine(name), line);
-    expect(code, `${line}\n${output}`).toBe(0);
+  /** Runs a command on a machine, expects it to succeed, and returns its output. */
+  type(machine: string, line: string): Promise<string> {
+    return this.#obey({ machine, line, code: 0 });
+  }
+
+  async #obey({ machine: name, line, code }: PageCommand): Promise<string> {
+    const machine = this.machine(name);
+    const end = await this.#run(machine, line);
+    expect(end.code, `${line}\n${end.output}`).toBe(code);
+    if (line.startsWith("export ")) machine.exports.push(line);
+    return end.output;
   }
 
   async #run(
@@ -291,17 +244,10 @@ export class Machines implements AsyncDisposable {
       ...process.env,
       MACHINE: machine.name,
       PATH: [join(this.#dir, "bin"), process.env.PATH].join(delimiter),
-      QUORATE_ENDPOINTS: this.#here("10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400", ""),
-      ...(this.token === undefined ? {} : { QUORATE_TOKEN: this.token }),
-      ...(this.ca === undefined ? {} : { QUORATE_TLS_CA: this.ca }),
-      ...(this.certificate && {
-        QUORATE_TLS_CERT: this.certificate.cert,
-        QUORATE_TLS_KEY: this.certificate.key,
-      }),
       QUORATE_CONTEXTS: join(this.#dir, "no-contexts.json"),
       ...machine.env,
     };
-    const script = this.#here(line, machine.root);
+    const script = machine.rooted(this.localized([...machine.exports, line].join("\n")));
     const child = spawn("timeout", ["60", "bash", "--norc", "-uo", "pipefail", "-c", script], {
       cwd: machine.root,
       env,
@@ -319,15 +265,15 @@ export class Machines implements AsyncDisposable {
 
   /**
    * Checks that the runbook's symptoms appear during the fault in the logs, the metrics and the output of
-   * `command`, which runs on n1.
+   * `command`, which runs on admin.
    */
   async expectSymptoms(page: Page, command = "quorate status"): Promise<void> {
     const symptoms = page.symptoms();
     expect(symptoms).not.toEqual([]);
     let missing = symptoms;
     const look = async (): Promise<boolean> => {
-      const { output } = await this.#run(this.machine("n1"), command);
-      const metrics = await Promise.all(this.#machines.map(({ name }) => this.#metrics(name)));
+      const { output } = await this.#run(this.machine("admin"), command);
+      const metrics = await Promise.all(FOUNDERS.map((name) => this.#metrics(name)));
       const told = [output, ...metrics, ...this.#machines.map(({ log }) => log)].join("\n");
       missing = missing.filter((symptom) => !symptom.test(told));
       return missing.length === 0;
@@ -337,27 +283,30 @@ export class Machines implements AsyncDisposable {
     });
   }
 
-  /** Returns a node's metrics, or "" if it does not respond. */
+  /** Returns a node's metrics, or the reason why it does not respond. */
   async #metrics(name: string): Promise<string> {
-    const url = `http://${this.#here(`10.0.0.${name.slice(1)}:7402`, "")}/metrics`;
-    try {
-      return await (await fetch(url, { signal: AbortSignal.timeout(1_000) })).text();
-    } catch {
-      return "";
-    }
+    const at = this.#isFromInit ? "--cacert /etc/quorate/client-ca.pem https" : "http";
+    return (await this.#run(this.machine(name), `curl -sS --max-time 1 ${at}://${hostOf(name)}:7402/metrics`))
+      .output;
   }
 
-  /** Checks that the cluster is healthy: every node serves, and still has its data. */
-  async expectHealthy(names: readonly string[] = ["n1", "n2", "n3"]): Promise<void> {
-    await using client = await this.connect({ session: true, requestTimeoutMs: 20_000 });
+  /**
+   * Checks that the cluster is healthy: the nodes on these machines serve, still have their data, and are or
+   * become its only voters. A cluster from `init` must still have authentication.
+   */
+  async expectHealthy(machines = FOUNDERS, names = machines): Promise<void> {
+    await using client = await this.connect({ session: true, requestTimeoutMs: 20_000 }, machines);
     await client.put("/after", "value");
-    expect((await client.members()).map(({ name, learner }) => [name, learner]).sort()).toEqual(
-      names.map((name) => [name, false]),
+    await eventuallyPasses(async () =>
+      expect((await client.members()).map(({ name, learner }) => [name, learner]).sort()).toEqual(
+        names.map((name) => [name, false]),
+      ),
     );
-    for (const name of names) {
+    for (const name of machines) {
       await using own = await this.connectTo(name);
       expect((await own.get("/kept", { timeoutMs: 20_000 }))?.text()).toBe("value");
     }
+    expect((await client.auth.whoAmI()).enabled).toBe(this.#isFromInit);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

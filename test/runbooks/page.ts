@@ -13,17 +13,17 @@ export interface PageCommand {
   readonly code: number;
 }
 
-/** One page of docs/runbooks. */
+/** One page of docs/runbooks, or of another `folder` with procedures. */
 export class Page {
   readonly #text: string;
 
-  constructor(name: string) {
-    this.#text = readFileSync(join(root, "docs/runbooks", `${name}.md`), "utf8");
+  constructor(name: string, folder = "docs/runbooks") {
+    this.#text = readFileSync(join(root, folder, `${name}.md`), "utf8");
   }
 
-  /** Returns the text under a heading. */
+  /** Returns the text under a heading, without its subsections. */
   #section(heading: string): string {
-    const found = this.#text.split(/^## /m).find((section) => section.startsWith(`${heading}\n`));
+    const found = this.#text.split(/^#{2,} /m).find((section) => section.startsWith(`${heading}\n`));
     if (found === undefined) throw new Error(`the page has no section "${heading}"`);
     return found;
   }
@@ -34,6 +34,12 @@ export class Page {
     return [...lines].map(
       ([, text = ""]) => new RegExp(text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replaceAll("…", "[^]*?")),
     );
+  }
+
+  /** Returns the inline code under a heading that matches a pattern. */
+  quoted(heading: string, pattern: RegExp): string[] {
+    const spans = [...this.#section(heading).matchAll(/`([^`]+)`/g)].map(([, text = ""]) => text);
+    return spans.filter((text) => pattern.test(text));
   }
 
   /** Returns the commands under a heading in order, repeated for each machine that they must run on. */

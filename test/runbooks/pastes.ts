@@ -7,12 +7,12 @@ export interface Paste {
 }
 
 /**
- * Splits a shell block into pastes. A line `# on n1, n2` names the machines for the lines below it; `# on ca`
- * is the machine with the CA keys.
+ * Splits a shell block into pastes. A line `# on n1, n2` names the machines for the lines below it;
+ * `# on admin` is the administrator's own.
  */
 export function pastes(code: string): Paste[] {
-  return code.split(/^(?=# on (?:n\d|ca$))/m).map((part) => {
-    const machines = /^# on (ca$|n\d(?:, n\d)*)/m.exec(part)?.[1]?.split(", ");
+  return code.split(/^(?=# on (?:n\d|admin$))/m).map((part) => {
+    const machines = /^# on (admin$|n\d(?:, n\d)*)/m.exec(part)?.[1]?.split(", ");
     return { machines, commands: commandsOf(part) };
   });
 }
