@@ -8,16 +8,20 @@ import { httpUrlOf } from "./node-addresses.js";
 const TIMEOUT_MS = 2_000;
 /** The status of `/metrics` until a node opens its client port. */
 const STARTING = 503;
+/** What a closed port causes, directly or behind a proxy. A silent host would just time out again. */
+const TURNED_AWAY = /refused|closed|lost|reset/i;
 
 /**
  * Finds the nodes that run but have not opened their client port, as while they wait for their cluster. It
- * asks the usual HTTP port of each endpoint that did not respond, and returns the results by endpoint.
+ * asks the usual HTTP port of each closed endpoint, and returns the results by endpoint.
  */
 export async function startingNodes(
   view: { readonly nodes: readonly Probed[] } & Pick<ClusterView, "strangers">,
   tls: TlsOptions | undefined,
 ): Promise<Map<string, StartingNode>> {
-  const silent = view.nodes.filter(({ role }) => role === "unreachable").map(({ endpoint }) => endpoint);
+  const silent = view.nodes
+    .filter(({ problem }) => TURNED_AWAY.test(problem ?? ""))
+    .map(({ endpoint }) => endpoint);
   const found = [...silent, ...view.strangers].map(async (endpoint) => {
     const node = await startingNodeAt(endpoint, tls).catch(() => undefined);
     return node === undefined ? [] : [[endpoint, node] as const];
@@ -25,7 +29,7 @@ export async function startingNodes(
   return new Map((await Promise.all(found)).flat());
 }
 
-type Probed = Pick<ClusterView["nodes"][number], "endpoint" | "role">;
+type Probed = Pick<ClusterView["nodes"][number], "endpoint" | "problem">;
 
 /** With other ports than the usual ones, the response may come from a node that has long been serving. */
 async function startingNodeAt(
