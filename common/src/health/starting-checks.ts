@@ -47,6 +47,6 @@ function absent(node: NodeSurvey): Finding {
     node: nameOf(node),
     problem: `no node responds at this address${node.problem === null ? "" : `: ${node.problem}`}`,
     advice:
-      "If its node has not been started, start it; if it has stopped, read the end of its log. If it runs, a firewall blocks it or this host is mistyped. For a new cluster with a mistyped host, run `quorate init` again with another --dir, and replace the folders of all nodes.",
+      "If its node has not been started, start it; if it has stopped, read the end of its log. If it runs, a firewall blocks it or this host is mistyped. To correct a host, run `quorate init NAME=HOST --update`, copy the folders again, and restart all nodes.",
   };
 }

@@ -142,6 +142,7 @@ export const exampleRuns = ({
   "quorate config watch /config/shop -- ./reload.sh": { until: /reload\.sh ran/ },
   // The new member is never started, and only a running one can become a voter.
   "quorate member promote n4": { code: 1, prints: /not caught up/ },
+  "quorate member update n2 --peer-address 10.0.0.9:7401": { prints: /quorate init n2=\S+ --update$/m },
   "quorate member scale quorate 5": { code: 2, prints: /no member is named like quorate-0/ },
   // Expected to fail: the other examples need all voters running.
   "quorate member replace n2": { code: 1, prints: /is running/ },

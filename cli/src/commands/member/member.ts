@@ -1,4 +1,5 @@
 import { decisiveZone } from "@quorate/common/health/membership";
+import { shellWord } from "@quorate/common/shell-word";
 import type { Quorate } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
@@ -85,7 +86,10 @@ const memberUpdate = defineCommand({
       { member: memberJson(member) },
       () =>
         `${member.name} (${member.memberId}) now has the peer address ${member.peerAddress}. Restart its node at that address, ` +
-        "with its data directory and the same flags, except for --peer-listen\n",
+        "with its data directory and the same flags, except for --peer-listen\n" +
+        (context.options.tls === undefined
+          ? ""
+          : `Its certificates need the new host. If its folder from \`quorate init\` has the old address, first run: quorate init ${shellWord(`${member.name}=${member.peerAddress}`)} --update\n`),
     );
   },
 });
