@@ -161,6 +161,20 @@ it("adds a certificate to the revocation list only once, and keeps earlier revoc
   expect(/0603551d23041830168014(.{40})/.exec(hexOf(two))?.[1]).toBe(key);
 });
 
+it("revokes a node's earlier certificates too, as far as the current CAs signed them", async () => {
+  const own = ["--dir", join(dir, "earlier")];
+  const serials: string[] = [];
+  for (const words of ["init", "node n1", "init --force", "node n1 --force", "node n1 --force"]) {
+    await cli(["cert", ...words.split(" "), ...own]);
+    if (words !== "node n1 --force") continue;
+    for (const name of ["n1.crt", "n1-peer.crt"]) {
+      serials.push(new X509Certificate(readFileSync(file(`earlier/${name}`))).serialNumber);
+    }
+  }
+  const { revoked } = JSON.parse((await cli(["cert", "revoke", "n1", "-o", "json", ...own])).stdout);
+  expect(revoked.map(({ serial }) => serial).sort()).toEqual(serials.sort());
+});
+
 it("says which certificate it cannot revoke, and why", async () => {
   expect(await cert("revoke", "bob")).toMatchObject({
     code: 2,

@@ -123,6 +123,8 @@ it("a removed node is revoked and forgotten, and its name can be added again", a
   await init("n1=a n2=b");
   await init("n3=typo --add");
   const certificates = ["n1", "n2", "n3"].map(certificateOf);
+  // A machine that is lost or stolen keeps the certificates from before an update.
+  await init("--update");
   await init("n2 n3 --remove");
   await init("--update");
   const lists = new RevocationLists(read("n1/peer-crl.pem"), []);

@@ -54,7 +54,7 @@ export function writeIssued(
 ): { readonly cert: string; readonly key: string } {
   const paths = { cert: join(dir, `${name}.crt`), key: join(dir, `${name}.key`) };
   const made = new X509Certificate(cert);
-  const owner = ownerOf(paths.cert);
+  const owner = certificateIn(paths.cert)?.subject;
   if (!made.ca && owner !== undefined && owner !== made.subject) {
     throw new CommandFailure(
       exitCode.usage,
@@ -78,13 +78,18 @@ export function writeIssued(
   return paths;
 }
 
-/** The subject of the certificate in a file; undefined if the file has no certificate. */
-function ownerOf(file: string): string | undefined {
+/** The certificate in a file; undefined if the file has none. */
+function certificateIn(file: string): X509Certificate | undefined {
   try {
-    return readCertificate(file).subject;
+    return readCertificate(file);
   } catch {
     return undefined;
   }
+}
+
+/** Reads those of the files that have a certificate of this node or client. */
+export function certificatesFor(name: string, files: readonly string[]): X509Certificate[] {
+  return files.flatMap((file) => certificateIn(file) ?? []).filter(({ subject }) => subject === `CN=${name}`);
 }
 
 /** Reads a CA created by `cert init`. @throws CommandFailure (usage). */

@@ -4,9 +4,10 @@ import { ignoreSecret } from "../../files/git-ignore.js";
 import type { Terminal } from "../../terminal.js";
 import { issue } from "./authority.js";
 import { copyTo } from "./copying.js";
-import { authorities, readAuthority, warnIfOutlived, writeIssued } from "./files.js";
+import { authorities, certificatesFor, readAuthority, warnIfOutlived, writeIssued } from "./files.js";
 import { type HostChanges, hostsToCertify } from "./kept-hosts.js";
 import { warnIfReadable } from "./kept-modes.js";
+import { recordReplaced } from "./replaced-certificates.js";
 import { revocationListPath } from "./revocation-list.js";
 
 /** The default validity of a node's certificates, in days. */
@@ -50,7 +51,9 @@ export function certificateFiles(node: string, dir: string, machine?: string): s
  */
 export async function issueForNode(request: NodeRequest, terminal: Terminal): Promise<NodeCertificates> {
   const { name, days, dir, machine, force } = request;
-  const { hosts, warnings } = hostsToCertify(request, certificateFiles(name, dir, machine));
+  const replaced = certificateFiles(name, dir, machine);
+  const { hosts, warnings } = hostsToCertify(request, replaced);
+  if (force && existsSync(dir)) await recordReplaced(dir, name, certificatesFor(name, replaced));
   const uses = ["serverAuth", "clientAuth"] as const;
   const files = new Map<string, string>();
   const copies = new Map<string, string>();

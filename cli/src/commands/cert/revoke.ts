@@ -6,6 +6,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { authorityFolder, authorityFolderOption } from "./authority-folder.js";
 import { authorities, readAuthority, readCertificate } from "./files.js";
+import { replacedCertificates, replacedPath } from "./replaced-certificates.js";
 import { revoke } from "./revocation-list.js";
 
 /** `quorate cert revoke NAME`: revokes certificates. */
@@ -13,7 +14,7 @@ export const certRevoke = defineCommand({
   name: "cert revoke",
   summary: "Revoke the certificates of a node or client",
   details:
-    "Adds the named certificates to the revocation lists ca.crl and peer-ca.crl. Copy the lists to every node (--client-tls-crl, --peer-tls-crl), which then rejects the certificates and closes their connections immediately. To rotate the certificate of a node that stays in the cluster, keep a copy of the old certificate, create a new one with `cert node --force`, and revoke the copy.",
+    "Adds the named certificates to the revocation lists ca.crl and peer-ca.crl; for a node, also those that renewals have replaced. Copy the lists to every node (--client-tls-crl, --peer-tls-crl), which then rejects the certificates and closes their connections immediately. To rotate the certificate of a node that stays in the cluster, keep a copy of the old certificate, create a new one with `cert node --force`, and revoke the copy.",
   local: "prints",
   positionals: {
     name: {
@@ -34,8 +35,16 @@ export const certRevoke = defineCommand({
         `${ofAuthority} is a CA certificate: revoking it would lock out every node and client whose certificate it signed. To replace a CA, see \`quorate runbook replace-ca\``,
       );
     }
-    const revoked = await revokeFiles(dir, files);
-    if (revoked.length < files.length) {
+    const fileOf = new Map(files.map((file) => [readCertificate(file), file]));
+    const earlier = files.includes(join(dir, `${name}.crt`)) ? replacedCertificates(dir, name) : [];
+    const revoked = (await revokeSigned(dir, [...fileOf.keys(), ...earlier])).map(
+      ({ certificate, list }) => ({
+        file: fileOf.get(certificate) ?? replacedPath(dir, name),
+        serial: certificate.serialNumber,
+        list,
+      }),
+    );
+    if (!files.every((file) => revoked.some((each) => each.file === file))) {
       throw new CommandFailure(
         exitCode.usage,
         `${name}: no CA in ${dir} signed it, so it cannot be revoked there; use --dir to choose another directory`,
@@ -49,23 +58,22 @@ export const certRevoke = defineCommand({
 
 /** A certificate, and the revocation list that now has it. */
 export interface Revoked {
-  readonly file: string;
-  readonly serial: string;
+  readonly certificate: X509Certificate;
   readonly list: string;
 }
 
 /** Revokes those of the certificates that a CA in `dir` has signed. @throws CommandFailure (usage). */
-export async function revokeFiles(dir: string, files: readonly string[]): Promise<Revoked[]> {
-  const found = files.map((file) => ({ file, certificate: readCertificate(file) }));
+export async function revokeSigned(
+  dir: string,
+  certificates: readonly X509Certificate[],
+): Promise<Revoked[]> {
   const revoked: Revoked[] = [];
   for (const authority of Object.values(authorities)) {
     const issuer = readCertificate(join(dir, `${authority}.crt`));
-    const signed = found.filter(({ certificate }) => isSignedBy(certificate, issuer));
+    const signed = certificates.filter((certificate) => isSignedBy(certificate, issuer));
     if (signed.length === 0) continue;
-    const certificates = signed.map(({ certificate }) => certificate);
-    const list = await revoke(dir, authority, readAuthority(dir, authority), certificates);
-    for (const { file, certificate } of signed)
-      revoked.push({ file, serial: certificate.serialNumber, list });
+    const list = await revoke(dir, authority, readAuthority(dir, authority), signed);
+    revoked.push(...signed.map((certificate) => ({ certificate, list })));
   }
   return revoked;
 }

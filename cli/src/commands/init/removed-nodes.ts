@@ -1,9 +1,10 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Terminal } from "../../terminal.js";
-import { checkAuthorities, readCertificate } from "../cert/files.js";
+import { certificatesFor, checkAuthorities } from "../cert/files.js";
 import { certificateFiles, certificateNames } from "../cert/node-certificates.js";
-import { revokeFiles } from "../cert/revoke.js";
+import { replacedCertificates, replacedPath } from "../cert/replaced-certificates.js";
+import { revokeSigned } from "../cert/revoke.js";
 import { AdminContext } from "./admin-context.js";
 import { readPlan, withoutNodes, writePlan } from "./cluster-plan.js";
 import { ADMIN_FOLDER } from "./layout.js";
@@ -22,10 +23,11 @@ export async function removeNodes(dir: string, names: readonly string[], termina
   const context = new AdminContext(admin);
   for (const name of names) {
     const folder = join(dir, name);
-    await revokeFiles(
-      admin,
-      certificateFiles(name, admin, folder).filter((file) => isCertificateOf(name, file)),
-    );
+    // A file that was copied to the wrong folder must not get another node revoked.
+    const current = certificatesFor(name, certificateFiles(name, admin, folder));
+    const all = [...current, ...replacedCertificates(admin, name)];
+    await revokeSigned(admin, all);
+    rmSync(replacedPath(admin, name), { force: true });
     for (const file of Object.values(certificateNames(name))) {
       for (const ending of ["crt", "key"]) rmSync(join(admin, `${file}.${ending}`), { force: true });
     }
@@ -33,11 +35,6 @@ export async function removeNodes(dir: string, names: readonly string[], termina
   }
   await context.follow(before, plan);
   await writePlan(admin, plan);
-}
-
-/** A file that was copied to the wrong folder must not get another node revoked. */
-function isCertificateOf(name: string, file: string): boolean {
-  return existsSync(file) && readCertificate(file).subject === `CN=${name}`;
 }
 
 function removeFolder(folder: string, terminal: Terminal): void {
