@@ -564,7 +564,7 @@ const values = {
   logSegmentBytes: 16_777_216,
   /** Milliseconds between two checks of the free disk space: one system call each. */
   diskSpaceIntervalMs: 1_000,
-  /** Milliseconds between two checks that the log and the state file exist: a few system calls each. */
+  /** Milliseconds between two checks of the data directory: a few system calls for each file. */
   dataFilesIntervalMs: 1_000,
   /**
    * Interval in milliseconds at which a leader that is low on disk space or memory retries transferring

@@ -284,6 +284,7 @@ class Server implements RunningServer {
       isAuthOn,
       hasRoot: () => operations.state.auth.person(ROOT)?.isAdministrator === true,
       presented: { certificateOf: (port) => ports.certificateOf(port), peerAddress: () => node.peerAddress },
+      fileWarnings: () => node.fileWarnings,
       directoryProblem: this.#parts.directoryProblem,
       readableSecrets: this.#parts.readableSecrets,
     });

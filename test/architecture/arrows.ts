@@ -47,7 +47,7 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
   ["raft", []],
   ["state-machine", []],
   ["codec", ["raft", "state-machine", "bounds"]],
-  ["storage", ["raft", "state-machine", "codec", "bounds"]],
+  ["storage", ["raft", "state-machine", "codec", "bounds", "version"]],
   ["transport", ["raft", "codec", "bounds"]],
   ["ports", ["transport", "options", "bounds"]],
   ["node", ["raft", "state-machine", "codec", "storage", "transport", "options", "bounds"]],

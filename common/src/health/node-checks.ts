@@ -55,7 +55,8 @@ export const exposedConsole: NodeFinding = {
 export const lostFiles: NodeFinding = {
   severity: "wrong",
   check: "disk",
-  problem: "files of its data directory were deleted, moved or replaced, so it acknowledges no writes",
+  problem:
+    "files of its data directory were deleted, moved, replaced or truncated, so it acknowledges no writes",
   advice:
     "Run `quorate backup create FILE` before you stop it, since it may have the only copy. Then see `quorate runbook damaged-data-directory`.",
 };

@@ -6,7 +6,7 @@ import type { Node } from "../node/node.js";
 import { RequestError } from "../operations/errors.js";
 import { StateReader, type StateView } from "../operations/state-reader.js";
 import { removeDatabase } from "../storage/database-files.js";
-import { NotEnoughSpace } from "../storage/errors.js";
+import { CopyUnavailable, NotEnoughSpace } from "../storage/errors.js";
 import { piecesOf } from "../storage/file-pieces.js";
 
 const INSTEAD = "use `quorate backup create`";
@@ -66,6 +66,8 @@ export class PhysicalBackups {
       await this.#state.afterApply((view) => this.#checkPermission(user, view));
       await this.#sendCopy(revision, receiver);
     } catch (error) {
+      if (error instanceof CopyUnavailable)
+        throw new RequestError("UNAVAILABLE", `${this.#parts.node.name}: ${error.message}`);
       if (!(error instanceof NotEnoughSpace)) throw error;
       throw new RequestError(
         "UNAVAILABLE",
@@ -107,8 +109,7 @@ export class PhysicalBackups {
 
   #checkOnDisk(): void {
     const { node, directory } = this.#parts;
-    if (node.stateCopies.lostFile() !== undefined)
-      throw new RequestError("UNAVAILABLE", `${node.name} has lost its state file: ${INSTEAD}`);
+    node.stateCopies.checkCopy();
     if (existsSync(join(directory, "state.db"))) return;
     throw new RequestError(
       "INVALID_ARGUMENT",

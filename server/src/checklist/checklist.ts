@@ -16,6 +16,8 @@ export interface ChecklistParts {
   readonly isAuthOn: () => boolean;
   readonly hasRoot: () => boolean;
   readonly presented: Presented;
+  /** The warnings about files of the data directory, which the node logs itself. */
+  readonly fileWarnings?: () => readonly ConfigurationWarning[];
   /** Returns why a directory cannot be written. Undefined for a node without a real file system. */
   readonly directoryProblem: ((directory: string) => Promise<string | undefined>) | undefined;
   /** Undefined for a node without a real file system. */
@@ -37,6 +39,10 @@ export class Checklist {
   }
 
   get warnings(): ConfigurationWarning[] {
+    return [...this.#configurationWarnings, ...(this.#parts.fileWarnings?.() ?? [])];
+  }
+
+  get #configurationWarnings(): ConfigurationWarning[] {
     const { options, isAuthOn, hasRoot, presented } = this.#parts;
     return [
       ...configurationWarnings(options, {
@@ -90,7 +96,7 @@ export class Checklist {
 
   /** Logs the warnings that were not there at the last call. */
   logNewWarnings(): void {
-    const lines = this.warnings.map(({ problem, advice }) => `${problem}: ${advice}`);
+    const lines = this.#configurationWarnings.map(({ problem, advice }) => `${problem}: ${advice}`);
     for (const line of lines) {
       if (!this.#logged.includes(line)) this.#parts.logger.warn(line);
     }

@@ -9,6 +9,7 @@ import type { NodeStorage } from "../storage/node-storage.js";
 import { isMarkMistaken } from "./bootstrap/mistaken-mark.js";
 import { DataFiles } from "./durability/data-files.js";
 import { DiskStall } from "./durability/disk-stall.js";
+import { FileRepairs } from "./durability/file-repairs.js";
 import { LogQueue } from "./durability/log-queue.js";
 import { StateProgress } from "./durability/state-progress.js";
 import { orderOf, type Parts } from "./event-order.js";
@@ -132,17 +133,27 @@ export function assemble(setting: NodeInputs): NodeAssembly {
   // Read only now that the directory is locked: until then, another process may have written to the file.
   const knownPeers = new KnownPeers(directory.peersFile);
   log.belongTo(identity.incarnation, identity.standing === "formed");
+  // Replaced below: a node that has lost files outlives the failures that follow.
+  let isExplained = (_error: unknown): boolean => false;
   const state = new StateKeeper({
     directory,
     storage,
     heap: options.heap,
     reserveBytes: options.diskSpaceMinBytes,
-    onDamage: (error) => turns.fail(error),
+    onDamage: (error) => {
+      if (!isExplained(error)) turns.fail(error);
+    },
     onIdle: () => turns.schedule(),
     report: (message) => logger.info(message),
   });
   checkLevel(state.machine, options.commandFormat);
+  const missingUpTo = log.missingUpTo();
   alignLog(log, state.machine);
+  if (missingUpTo !== undefined)
+    logger.warn(
+      { index: missingUpTo },
+      "a segment of the log was deleted or truncated: the state has its entries",
+    );
   if (directory.identityFile.read().standing === "disowned") {
     if (!isMarkMistaken(identity, log, state.machine)) throw disownedError(directory.path, identity);
     logger.warn(
@@ -153,7 +164,9 @@ export function assemble(setting: NodeInputs): NodeAssembly {
   const raft = new Raft(raftConfigOf(options, memberList.applied), log, state.machine.appliedIndex);
   const disk = new DiskSpace({ directory: directory.path, minBytes: options.diskSpaceMinBytes, logger });
   const memory = new MemorySpace({ heap: options.heap, state, logger });
-  const files = new DataFiles({ stores: storage.isVolatile ? [] : [log, state], raft, logger });
+  const isVolatile = storage.isVolatile === true;
+  const files = new DataFiles({ isVolatile, log, state, raft, logger });
+  isExplained = (error) => files.explains(error);
   // A node without its files has no space for entries. So it hands leadership over, and is not given it back.
   const capacity = {
     get hasLostFiles() {
@@ -176,6 +189,8 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     tracing,
     send: (messages) => outbox.send(messages),
   });
+  const restorable = [directory.identityFile.kept, knownPeers.kept, ...(log.lock ? [log.lock] : [])];
+  const repairs = new FileRepairs({ isVolatile, log, logQueue, state, restorable, logger });
   const stateProgress = new StateProgress({ raft, state, logger, tickMs, electionTimeoutMs });
   const diskStall = new DiskStall({
     raft,
@@ -306,6 +321,7 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     logQueue,
     state,
     sender,
+    repairs,
     memory,
     heldHistory,
     stopsGrowth: (already) => lowSpace.stopsGrowth(already),
@@ -332,6 +348,7 @@ export function assemble(setting: NodeInputs): NodeAssembly {
     publisher,
     readiness,
     reads,
+    repairs,
     revisionWaits,
     lowSpace,
     lowSpaceHandOver,

@@ -24,6 +24,7 @@ const names = Object.keys({
   publisher: 0,
   readiness: 0,
   reads: 0,
+  repairs: 0,
   revisionWaits: 0,
   lowSpace: 0,
   lowSpaceHandOver: 0,

@@ -1,5 +1,6 @@
 import type { DataFiles } from "./durability/data-files.js";
 import type { DiskStall } from "./durability/disk-stall.js";
+import type { FileRepairs } from "./durability/file-repairs.js";
 import type { Lessor } from "./leases/lessor.js";
 import type { DiskSpace } from "./maintenance/disk-space.js";
 import type { LowSpaceControl } from "./maintenance/low-space-control.js";
@@ -45,6 +46,7 @@ export interface Parts {
   readonly publisher: MemberPublisher;
   readonly readiness: Readiness;
   readonly reads: Reads;
+  readonly repairs: FileRepairs;
   readonly revisionWaits: RevisionWaits;
   readonly lowSpace: LowSpaceControl;
   readonly lowSpaceHandOver: LowSpaceHandOver;
@@ -68,7 +70,7 @@ type Listeners<Event extends keyof PartEvents> = {
 /** Notifies the parts that handle an event, in the order written here. */
 export function orderOf(parts: Parts): PartEvents {
   const { administration, agreement, autopilot, leaderlessWatches, decommission } = parts;
-  const { disk, files, leadership, leases, maintenance } = parts;
+  const { disk, files, leadership, leases, maintenance, repairs } = parts;
   const { membership, memory, preference, proposals, publisher, readiness, reads, revisionWaits } = parts;
   const { diskStall, lowSpace, lowSpaceHandOver, survey, badLinkWarning, watches, applyBarrier } = parts;
 
@@ -130,6 +132,7 @@ export function orderOf(parts: Parts): PartEvents {
     watches,
     disk,
     memory,
+    repairs,
     files,
     diskStall,
     // Must precede `preference`: a leadership transfer for low space is urgent, while one to a

@@ -64,7 +64,7 @@ export class Node {
   /** The history that is kept because somebody is still reading it. */
   readonly heldHistory: Pick<HeldHistory, "hold" | "holdForPaging">;
   /** Copies of the state, for physical backups. */
-  readonly stateCopies: Pick<NodeAssembly["state"], "copyTo" | "lostFile" | "checkReserve">;
+  readonly stateCopies: Pick<NodeAssembly["state"], "copyTo" | "checkCopy" | "checkReserve">;
   /** How long entries wait to be applied, and to become durable in the state. */
   readonly stateProgress: Pick<NodeAssembly["stateProgress"], "applyPendingMs" | "checkpointPendingMs">;
   /** The free space on the disk of the data directory. */
@@ -358,6 +358,7 @@ export class Node {
     for (const listener of this.#stopListeners) listener();
     this.#parts.outbox.close();
     await this.#parts.log.committing;
+    this.#parts.repairs.finish();
     await this.#parts.state.close();
     this.#parts.log.close();
   }
@@ -510,7 +511,12 @@ export class Node {
     return this.#raft.rollback?.kind === "conflict";
   }
 
-  /** Whether the log or the state file was deleted, moved or replaced while this node was running. */
+  /** The files that the next start needs, and that this node has not repaired yet. */
+  get fileWarnings(): NodeAssembly["repairs"]["warnings"] {
+    return this.#parts.repairs.warnings;
+  }
+
+  /** Whether this node acknowledges no writes, because it has lost its state file or a part of its log. */
   get hasLostFiles(): boolean {
     return this.#parts.files.isLost;
   }

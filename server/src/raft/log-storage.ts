@@ -18,6 +18,8 @@ export interface LogStorage {
    * `bytesMax`, but has at least one entry.
    */
   entries(low: number, high: number, bytesMax: number): LogEntry[];
+  /** Like `entries`, but returns undefined if a file with some of them was lost. */
+  survivingEntries?(low: number, high: number, bytesMax: number): LogEntry[] | undefined;
   /** Returns all configuration entries, in order. Called once, when Raft starts. */
   configurations(): LogEntry[];
 }

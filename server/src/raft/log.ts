@@ -109,6 +109,13 @@ export class RaftLog {
     return this.#cache.slice(from, to);
   }
 
+  /** Like `entries` up to the last one, but returns undefined if the storage has lost them. */
+  survivingEntries(low: number, bytesMax: number): LogEntry[] | undefined {
+    return low < this.#cacheStart && this.#storage.survivingEntries !== undefined
+      ? this.#storage.survivingEntries(low, this.#cacheStart - 1, bytesMax)
+      : this.entries(low, this.lastIndex, bytesMax);
+  }
+
   /** Returns the total data size of the entries from `low` to `high`, whether cached or in storage. */
   bytes(low: number, high: number): number {
     let bytes = 0;

@@ -10,7 +10,7 @@ test("a lagging follower is sent entries in bounded bursts, continued on each re
     lastIndex: 100,
     committed: 0,
     term: () => 1,
-    entries: (index: number) => [{ index, term: 1, kind: "commands", data: new Uint8Array(1) }],
+    survivingEntries: (index: number) => [{ index, term: 1, kind: "commands", data: new Uint8Array(1) }],
   };
   const send = (_to: number, { previousIndex }: { previousIndex: number }) => sent.push(previousIndex + 1);
   const raft = { log, send, term: 1, config: { appendBytesMax: 1 } } as unknown as RaftCore;
@@ -24,6 +24,15 @@ test("a lagging follower is sent entries in bounded bursts, continued on each re
     sendEntries(raft, 2, progress);
   }
   expect(sent).toEqual(Array.from({ length: 100 }, (_, at) => at + 1));
+});
+
+test("a follower that needs entries which the storage has lost is sent a snapshot", () => {
+  const log = { lastIndex: 100, term: () => 1, survivingEntries: () => undefined };
+  const config = { appendBytesMax: 1 };
+  const raft = { log, config, snapshotsTo: [], isActive: () => true } as unknown as RaftCore;
+  const progress = new Progress(1, { inflightMessagesMax: 256, inflightBytesMax: 1_000, electionTicks: 10 });
+  sendEntries(raft, 2, progress);
+  expect([raft.snapshotsTo, progress.state]).toEqual([[2], "snapshot"]);
 });
 
 test("heartbeats add no entries to a full window, and replication resumes if the window was lost", () => {

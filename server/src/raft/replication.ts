@@ -34,7 +34,9 @@ function sendAppend(raft: RaftCore, to: number, progress: Progress, isEmpty = fa
   const { log } = raft;
   const previousIndex = progress.nextIndex - 1;
   const previousTerm = log.term(previousIndex);
-  if (previousTerm === undefined) {
+  const isRead = previousTerm !== undefined && !isEmpty;
+  const entries = isRead ? log.survivingEntries(progress.nextIndex, raft.config.appendBytesMax) : [];
+  if (previousTerm === undefined || entries === undefined) {
     // The log no longer holds the entries that the follower needs, so it needs a snapshot. A follower that is
     // silent or leaving gets none.
     if (!raft.isActive(progress) || progress.standing === "leaving") return false;
@@ -42,7 +44,6 @@ function sendAppend(raft: RaftCore, to: number, progress: Progress, isEmpty = fa
     raft.snapshotsTo.push(to);
     return false;
   }
-  const entries = isEmpty ? [] : log.entries(progress.nextIndex, log.lastIndex, raft.config.appendBytesMax);
   raft.send(to, {
     kind: "appendEntries",
     term: raft.term,

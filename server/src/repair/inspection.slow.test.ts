@@ -1,10 +1,11 @@
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { expect, it } from "vitest";
 import { lockDirectory } from "../storage/directory-lock.js";
 import { sqliteDriver } from "../storage/sqlite-driver.js";
 import { inspect } from "./inspection.js";
+import { entriesAfter } from "./log-tail.js";
 import type { Inspection } from "./report.js";
 import { HISTORY, identity, put, Survivor, TERM } from "./survivor.test-support.js";
 
@@ -88,6 +89,8 @@ it("inspection names the corrupt or missing log segment, and the segments after 
   const conditions = (): string[] =>
     inspected(survivor).log?.segments.map(({ condition }) => condition) ?? [];
   const sound = conditions();
+  // Without a state, the node needs every segment.
+  rmSync(survivor.file("state.db"));
   expect(sound.length).toBeGreaterThan(3);
   const rest = sound.slice(2);
   copyFileSync(survivor.file(SECOND), survivor.file("kept"));
@@ -98,6 +101,15 @@ it("inspection names the corrupt or missing log segment, and the segments after 
   // With no earlier segment left, only the log's start position shows that this one is missing.
   rmSync(survivor.file(SECOND));
   expect(inspected(survivor).problems).toEqual([expect.stringMatching(/the log should begin after entry 0/)]);
+});
+
+it.each([rmSync, truncateSync])("a segment that the state covers is not needed after %o", async (lose) => {
+  using survivor = await survivorOf(8_192);
+  lose(survivor.file(FIRST));
+  const { problems, log } = inspected(survivor);
+  expect(problems).toEqual([]);
+  expect(log?.firstIndex).toBeGreaterThan(1);
+  expect(entriesAfter(survivor.file("log"), { index: 12, term: TERM })).toHaveLength(10);
 });
 
 it("inspection reports a corrupt state, and still describes the log", async () => {

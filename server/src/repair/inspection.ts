@@ -56,8 +56,11 @@ export function inspectLocked(path: string, inUse: boolean): Inspection {
       `${path} has a log of data format 2: start its node once to migrate it, which works without the other nodes; then stop the node and inspect it again`,
     );
   }
-  const log = existsSync(folder) ? inspectLog(folder, identity?.standing === "fresh") : undefined;
   const state = inspectState(join(path, "state.db"));
+  const appliedIndex = state.found?.report.appliedIndex ?? 0;
+  const log = existsSync(folder)
+    ? inspectLog(folder, identity?.standing === "fresh", appliedIndex)
+    : undefined;
   return {
     ...base,
     last: lastOf(log, state.found),

@@ -20,11 +20,11 @@ export interface InspectedLog {
 
 /**
  * Reads a log as a starting node would, but writes nothing and does no cleanup. The log of a member that
- * `isFresh` may have no file yet.
+ * `isFresh` may have no file yet. `appliedIndex` is that of the state.
  */
-export function inspectLog(path: string, isFresh: boolean): InspectedLog {
+export function inspectLog(path: string, isFresh: boolean, appliedIndex: number): InspectedLog {
   const folder = new SegmentFolder(path);
-  const walk = new LogWalk(folder.segments);
+  const walk = new LogWalk(folder.segments(appliedIndex));
   let scanned: Scanned | undefined;
   let damage: string | undefined;
   try {
@@ -87,14 +87,14 @@ function reportOf(
   scanned: Scanned | undefined,
   damage: string | undefined,
 ): LogReport {
-  const { hardState, start, last, entries } = scanned?.image ?? walk.image;
+  const { hardState, start, last, entries, missingUpTo } = scanned?.image ?? walk.image;
   const { numbers } = folder;
   const isMissing = walk.current > 0 && !numbers.includes(walk.current);
   const torn = scanned === undefined ? 0 : scanned.dirtyTo - scanned.offset;
   return {
     term: hardState.term,
     votedFor: hardState.vote === 0 ? null : idText(hardState.vote),
-    firstIndex: start.index + 1,
+    firstIndex: (missingUpTo ?? start.index) + 1,
     lastIndex: last,
     lastTerm: last > entries.base && last <= entries.last ? entries.term(last) : start.term,
     bytes: entries.dataBytes,

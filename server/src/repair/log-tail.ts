@@ -12,7 +12,7 @@ import { SegmentFolder } from "../storage/log/segment-file.js";
 export function entriesAfter(path: string, { index, term }: LogPosition): readonly LogEntry[] {
   const image = new LogImage();
   const read = new Map<number, LogEntry>();
-  const { segments } = new SegmentFolder(path);
+  const segments = new SegmentFolder(path).segments(index);
   if (segments.numbers.length === 0) return [];
   try {
     scanLog(segments, (record) => {
@@ -22,9 +22,13 @@ export function entriesAfter(path: string, { index, term }: LogPosition): readon
   } catch (error) {
     if (!(error instanceof CorruptData)) throw error;
   }
-  const { start, last, entries } = image;
-  if (index < start.index || index > last) return [];
-  if ((index === start.index ? start.term : entries.term(index)) !== term) return [];
+  const { start, last, entries, missingUpTo, announced } = image;
+  if (index < (missingUpTo ?? start.index) || index > last) return [];
+  const follows =
+    index === missingUpTo
+      ? announced?.index !== index
+      : (index === start.index ? start.term : entries.term(index)) === term;
+  if (!follows) return [];
   const following = Array.from({ length: last - index }, (_, at) => read.get(index + 1 + at));
   return following.filter((entry) => entry !== undefined);
 }

@@ -85,7 +85,9 @@ function checkTogether(
     lastIndex: () => image.last,
     term: (index: number) => image.entries.term(index),
     announcedInstall: () => image.announced,
-    // A real start would reset the log here, but an inspection must not write.
+    missingUpTo: () => image.missingUpTo,
+    // A real start would change the log here, but an inspection must not write.
+    cut: () => undefined,
     reset: () => undefined,
   };
   alignLog(reaching, state?.machine ?? { appliedIndex: 0, appliedTerm: 0 });

@@ -13,10 +13,13 @@ export interface StateStorage extends HistoryReader {
   readonly copyBytes?: number;
 
   /**
-   * Returns the path of the state's file if it was deleted, moved or replaced since it was opened.
+   * Returns the path of the state's file if it was deleted, moved, replaced or truncated while it was open.
    * @throws Error if the file system cannot tell.
    */
   lostFile?(): string | undefined;
+
+  /** Throws if `backup` cannot work now, for a reason other than disk space. */
+  checkCopy?(): void;
 
   /**
    * Opens the file for writing, which otherwise happens at the first write. Once this has resolved, writes

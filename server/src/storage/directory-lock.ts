@@ -1,10 +1,13 @@
 import { dirname } from "node:path";
+import type { Database } from "better-sqlite3";
 import { createPrivately } from "./durable-file.js";
 import { UnusableDataDirectory } from "./errors.js";
+import { FilePresence } from "./file-presence.js";
+import type { Restorable } from "./kept-file.js";
 import { isSqliteBusy, openSqlite } from "./sqlite-driver.js";
 
 /** Keeps other processes from using a data directory. */
-export interface DirectoryLock {
+export interface DirectoryLock extends Restorable {
   release(): void;
 }
 
@@ -15,10 +18,27 @@ export interface DirectoryLock {
  * @throws UnusableDataDirectory if another process holds the lock.
  */
 export function lockDirectory(file: string): DirectoryLock {
+  let held = acquire(file);
+  return {
+    path: file,
+    // Another process would create a new file, and lock that.
+    restore: () => {
+      if (held.presence.check() === "intact") return false;
+      const former = held;
+      held = acquire(file);
+      former.db.close();
+      return true;
+    },
+    release: () => held.db.close(),
+  };
+}
+
+function acquire(file: string): { readonly db: Database; readonly presence: FilePresence } {
   createPrivately(file);
   const db = openSqlite(file, { timeout: 0 });
   try {
     db.exec("BEGIN EXCLUSIVE");
+    return { db, presence: new FilePresence(file) };
   } catch (cause) {
     db.close();
     if (isSqliteBusy(cause)) {
@@ -29,5 +49,4 @@ export function lockDirectory(file: string): DirectoryLock {
     }
     throw cause;
   }
-  return { release: () => db.close() };
 }

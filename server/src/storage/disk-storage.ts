@@ -8,6 +8,6 @@ import { ThreadedState } from "./state/threaded-state.js";
 export const diskStorage: NodeStorage = {
   requireSupport: requireDiskSupport,
   openLog,
-  openState: (file) => ThreadedState.open(file),
+  openState: (file, report) => ThreadedState.open(file, report),
   upgradeState: rebuildIfOld,
 };

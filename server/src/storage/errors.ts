@@ -19,3 +19,8 @@ export class UnsupportedPlatform extends Error {
 export class NotEnoughSpace extends Error {
   override readonly name = "NotEnoughSpace";
 }
+
+/** The state cannot be copied now, for a reason that the message gives. Its data is intact. */
+export class CopyUnavailable extends Error {
+  override readonly name = "CopyUnavailable";
+}

@@ -5,27 +5,44 @@ export function isMissingPath(error: unknown): boolean {
   return error instanceof Error && "code" in error && (error.code === "ENOENT" || error.code === "ENOTDIR");
 }
 
+/**
+ * Returns the inode number and the size of a file, or undefined if it is missing.
+ * @throws Error if the file system cannot tell.
+ */
+export function statusOf(path: string): { readonly ino: number; readonly size: number } | undefined {
+  try {
+    return statSync(path);
+  } catch (error) {
+    if (isMissingPath(error)) return undefined;
+    throw error;
+  }
+}
+
 /** Remembers which file a path names. Writes to an open file succeed even after it was deleted. */
 export class FilePresence {
-  readonly #path: string;
+  readonly path: string;
+  /** The size below which the file counts as truncated. */
+  bytesMin: number;
   readonly #inode: number;
 
-  /** The caller must keep the file open, so that its inode number stays the same and is not reused. */
-  constructor(path: string) {
-    this.#path = path;
-    this.#inode = statSync(path).ino;
+  /**
+   * The caller must keep the file open, so that its inode number stays the same and is not reused. A file
+   * that must never shrink has the `bytesMin` "all".
+   */
+  constructor(path: string, bytesMin: number | "all" = 0) {
+    const { ino, size } = statSync(path);
+    this.path = path;
+    this.#inode = ino;
+    this.bytesMin = bytesMin === "all" ? size : bytesMin;
   }
 
   /**
-   * Returns the path if the file was deleted, moved or replaced.
+   * `gone` means deleted, moved or replaced.
    * @throws Error if the file system cannot tell.
    */
-  lostFile(): string | undefined {
-    try {
-      return statSync(this.#path).ino === this.#inode ? undefined : this.#path;
-    } catch (error) {
-      if (isMissingPath(error)) return this.#path;
-      throw error;
-    }
+  check(): "intact" | "gone" | "truncated" {
+    const found = statusOf(this.path);
+    if (found === undefined || found.ino !== this.#inode) return "gone";
+    return found.size < this.bytesMin ? "truncated" : "intact";
   }
 }

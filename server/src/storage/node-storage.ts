@@ -17,10 +17,10 @@ export interface NodeStorage {
   openLog(directory: DataDirectory): LogStore;
 
   /**
-   * Opens the state in a file, or an empty one when there is none.
+   * Opens the state in a file, or an empty one when there is none. `report` is told of repairs.
    * @throws UnusableDataDirectory when it was written in another format, CorruptData when it is damaged.
    */
-  openState(file: string): StateStorage;
+  openState(file: string, report?: (message: string) => void): StateStorage;
 
   /** Converts the state that an older version left, before a starting node opens it. */
   upgradeState?(directory: DataDirectory, report: (message: string) => void): void;

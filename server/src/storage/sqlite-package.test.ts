@@ -28,12 +28,12 @@ it.each([
   [10, "better-sqlite3-13"],
 ])("with Node-API %d, the server loads %s", (nodeApi, name) => {
   const load = projectWith({ "better-sqlite3": "works", "better-sqlite3-13": "works" });
-  expect(loadSqlitePackage(nodeApi, load).name).toBe(name);
+  expect(loadSqlitePackage(nodeApi, load).Database.name).toBe(name);
 });
 
 it("version 12 serves where the binary of version 13 does not load", () => {
   const load = projectWith({ "better-sqlite3": "works", "better-sqlite3-13": "GLIBC_2.34 not found" });
-  expect(loadSqlitePackage(10, load).name).toBe("better-sqlite3");
+  expect(loadSqlitePackage(10, load).Database.name).toBe("better-sqlite3");
 });
 
 it("after a skipped install script, the error is one line with the command that builds the package", () => {
@@ -59,5 +59,5 @@ it("follows a linked package, as pnpm installs it, right after the process has e
   symlinkSync(store, join(modules, "better-sqlite3"));
   execFileSync("mkfifo", [join(modules, "pipe")]);
   statSync(join(modules, "pipe"));
-  expect(loadSqlitePackage(9, load).name).toBe("bindings");
+  expect(loadSqlitePackage(9, load).Database.name).toBe("bindings");
 });

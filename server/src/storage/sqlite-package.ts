@@ -5,6 +5,12 @@ import { shellWord } from "@quorate/common/shell-word";
 import type Driver from "better-sqlite3";
 import { SqliteMissing } from "./errors.js";
 
+/** A package of better-sqlite3 whose binary is loaded. */
+export interface LoadedSqlite {
+  readonly Database: typeof Driver;
+  readonly folder: string;
+}
+
 /** A version of better-sqlite3, as the server's optional dependencies list it. */
 interface SqlitePackage {
   readonly name: string;
@@ -41,26 +47,38 @@ const NODE_API_MIN = 10;
 export function loadSqlitePackage(
   nodeApi = Number(process.versions.napi),
   load = createRequire(import.meta.url),
-): typeof Driver {
-  // While the last `stat` was of a pipe or socket, such as stderr, Node.js resolves no symbolic links of
-  // modules. A package that pnpm has linked would not find its dependencies.
-  statSync("/");
+): LoadedSqlite {
+  forgetLastStat();
   const candidates = nodeApi >= NODE_API_MIN ? [VERSION_13, VERSION_12] : [VERSION_12];
   let failure: SqliteMissing | undefined;
   for (const candidate of candidates) {
     let folder: string | undefined;
     try {
       folder = dirname(load.resolve(`${candidate.name}/package.json`));
-      const Database: typeof Driver = load(candidate.name);
-      // The binary is loaded with the first database.
-      new Database(":memory:").close();
-      return Database;
+      return loadSqliteIn(folder, load);
     } catch (cause) {
       const problem = folder === undefined ? notInstalled(candidate) : notLoadable(folder, cause);
       failure ??= new SqliteMissing(`${problem}. \`quorate dev --memory\` needs no SQLite`, { cause });
     }
   }
   throw failure;
+}
+
+/** Loads the package in a folder, and no other. */
+export function loadSqliteIn(folder: string, load = createRequire(import.meta.url)): LoadedSqlite {
+  forgetLastStat();
+  const Database: typeof Driver = load(folder);
+  // The binary is loaded with the first database.
+  new Database(":memory:").close();
+  return { Database, folder };
+}
+
+/**
+ * While the last `stat` was of a pipe or socket, such as stderr, Node.js resolves no symbolic links of
+ * modules. A package that pnpm has linked would not find its dependencies.
+ */
+function forgetLastStat(): void {
+  statSync("/");
 }
 
 function notInstalled(missing: SqlitePackage): string {

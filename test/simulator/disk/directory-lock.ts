@@ -14,6 +14,8 @@ export function lockDirectory(file: string): DirectoryLock {
   }
   disk.locks.add(path);
   return {
+    path,
+    restore: () => false,
     release: () => {
       if (disk.bootNumber === boot) disk.locks.delete(path);
     },

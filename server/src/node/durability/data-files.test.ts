@@ -1,4 +1,15 @@
-import { cpSync, mkdtempSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  linkSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  utimesSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
@@ -11,6 +22,8 @@ let folder: string;
 let log: LogStore;
 let files: DataFiles;
 let nowMs = 0;
+let flusher: { durableIndex: number };
+let status: { lastIndex: number; commitIndex: number };
 
 const entry = (index: number, kind = "commands") => ({ index, term: 1, kind, data: new Uint8Array(5_000) });
 
@@ -21,7 +34,10 @@ beforeEach(async () => {
   for (let index = 1; index <= 7; index++) log.write(undefined, [entry(index)]);
   await log.idle;
   const logger = { error: vi.fn(), info: vi.fn() };
-  files = new DataFiles({ stores: [log], raft: { status: () => ({ lastIndex: 7 }) }, logger });
+  flusher = { durableIndex: 0 };
+  status = { lastIndex: 7, commitIndex: 7 };
+  const state = { lostFile: () => undefined, flusher };
+  files = new DataFiles({ isVolatile: false, log, state, raft: { status: () => status }, logger });
 });
 
 afterEach(async () => {
@@ -44,6 +60,7 @@ const moveBack = () => renameSync(join(root, "moved"), folder);
 it.each([
   ["was deleted", () => rmSync(folder, { recursive: true })],
   ["lacks an older segment", () => rmSync(join(folder, readdirSync(folder).sort()[0]))],
+  ["has a truncated current segment", () => truncateSync(join(folder, "000000000003.log"), 8_192)],
   [
     "was replaced with a copy",
     () => {
@@ -57,6 +74,17 @@ it.each([
   expect(isLostAfter(2)).toBe(true);
 });
 
+it("an older segment stops writes only while its entries are committed and not in the state", () => {
+  rmSync(join(folder, "000000000001.log"));
+  status.commitIndex = 2;
+  expect(isLostAfter(2)).toBe(false);
+  status.commitIndex = 3;
+  flusher.durableIndex = 2;
+  expect(isLostAfter(2)).toBe(true);
+  flusher.durableIndex = 3;
+  expect(isLostAfter(1)).toBe(false);
+});
+
 it.each(["written", "opened"])("a log that was %s and then deleted stays readable", async (how) => {
   if (how === "opened") {
     log.close();
@@ -68,6 +96,15 @@ it.each(["written", "opened"])("a log that was %s and then deleted stays readabl
   expect(() => log.write(undefined, [entry(8), entry(9), entry(10), entry(11)])).toThrow("ENOENT");
   expect(log.entries(1, 7, Infinity)).toHaveLength(7);
   expect(() => log.write(undefined, [entry(8)])).toThrow("failed earlier");
+});
+
+it("a backup by hard links, and new modes or times, lose no file", () => {
+  for (const name of readdirSync(folder)) {
+    linkSync(join(folder, name), join(root, name));
+    chmodSync(join(folder, name), 0o640);
+    utimesSync(join(folder, name), 0, 0);
+  }
+  expect(log.loss()).toBeUndefined();
 });
 
 it("compaction and a snapshot lose no file", () => {
@@ -89,7 +126,7 @@ it("a file that is missing for one check is not lost, and one that returns is no
 it("another error of the file system is not a loss", () => {
   moveAway();
   symlinkSync(folder, folder);
-  expect(() => log.lostFile()).toThrow("ELOOP");
+  expect(() => log.loss()).toThrow("ELOOP");
   expect(isLostAfter(5)).toBe(false);
 });
 

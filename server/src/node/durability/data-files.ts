@@ -1,19 +1,23 @@
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
 import type { Message, Raft } from "../../raft/index.js";
+import type { LogStore } from "../../storage/log/log-store.js";
 import type { Part } from "../part.js";
 
 /** Dependencies of {@link DataFiles}. */
 export interface DataFilesParts {
-  /** The log and the state. `lostFile` throws if the file system cannot tell. */
-  readonly stores: readonly { lostFile(): string | undefined }[];
+  /** Set if the data is not meant to outlive the process. */
+  readonly isVolatile: boolean;
+  readonly log: Pick<LogStore, "loss">;
+  /** `lostFile` throws if the file system cannot tell. */
+  readonly state: { lostFile(): string | undefined; readonly flusher: { readonly durableIndex: number } };
   readonly raft: Pick<Raft, "status">;
   readonly logger: Pick<Logger, "error" | "info">;
 }
 
 /**
- * Notices that the log or the state file is no longer where the next start will look for it. The node keeps
- * running, because it may have the only copy of the data.
+ * Notices that the next start would not find every acknowledged write, because of a file that `FileRepairs`
+ * has not repaired. The node keeps running, because it may have the only copy of the data.
  *
  * Invariant: while `isLost`, this node neither proposes nor acknowledges a command, a configuration or a
  * snapshot. It still votes and confirms reads, so that a backup works even if all members lose their files.
@@ -28,8 +32,8 @@ export class DataFiles implements Part {
    * responding, or the leader would send it the same entries and snapshots forever.
    */
   #isSuperseded = false;
-  /** The error with which the log failed for lack of its files. */
-  #logFailure: { readonly error: unknown } | undefined;
+  /** The error with which the log or the state failed for lack of its files. */
+  #failure: { readonly error: unknown } | undefined;
 
   constructor(parts: DataFilesParts) {
     this.#parts = parts;
@@ -39,7 +43,7 @@ export class DataFiles implements Part {
     return this.#condition === "lost";
   }
 
-  /** @throws the error of a failed log once the files are back, because only a restart can reopen it. */
+  /** @throws the error of a failed store once the files are back, because only a restart can reopen it. */
   tick(nowMs: number): void {
     if (nowMs < this.#nextMs) return;
     this.#nextMs = nowMs + bounds.dataFilesIntervalMs;
@@ -50,11 +54,11 @@ export class DataFiles implements Part {
     else this.#lose(found.file);
   }
 
-  /** Whether lost files explain a failed write of the log, such as that of a new segment. */
+  /** Whether lost files explain a failure of the log or the state, such as that to make a segment. */
   explains(error: unknown): boolean {
     const found = this.#check();
     if (found === "unknown" || found === "present") return false;
-    this.#logFailure = { error };
+    this.#failure ??= { error };
     this.#lose(found.file);
     return true;
   }
@@ -79,7 +83,9 @@ export class DataFiles implements Part {
 
   #check(): "present" | "unknown" | { readonly file: string } {
     try {
-      const file = this.#parts.stores.map((store) => store.lostFile()).find((lost) => lost !== undefined);
+      const file = this.#parts.isVolatile
+        ? undefined
+        : (this.#parts.state.lostFile() ?? this.#neededSegment());
       return file === undefined ? "present" : { file };
     } catch {
       // An error is no evidence of a loss. If the disk has failed, the next write reports it.
@@ -87,17 +93,26 @@ export class DataFiles implements Part {
     }
   }
 
+  #neededSegment(): string | undefined {
+    const { log, state, raft } = this.#parts;
+    const loss = log.loss();
+    if (loss?.lastIndex === undefined) return loss?.file;
+    if (loss.lastIndex <= state.flusher.durableIndex) return undefined;
+    // Entries that are not committed reach the state, or are replaced, only if this node keeps taking part.
+    return loss.lastIndex <= raft.status().commitIndex ? loss.file : undefined;
+  }
+
   #lose(file: string): void {
     if (this.isLost) return;
     this.#condition = "lost";
     this.#parts.logger.error(
       { file },
-      "a file of the data directory was deleted, moved or replaced: this node acknowledges no writes. If it was moved, move it back. Otherwise run `quorate backup create FILE` before you stop this node, which may have the only copy. Then replace the member, or restore the backup: see `quorate runbook damaged-data-directory`",
+      "a file of the data directory was deleted, moved or replaced, or was truncated: this node acknowledges no writes. If it was moved, move it back. Otherwise run `quorate backup create FILE` before you stop this node, which may have the only copy. Then replace the member, or restore the backup: see `quorate runbook damaged-data-directory`",
     );
   }
 
   #resume(): void {
-    if (this.#logFailure !== undefined) throw this.#logFailure.error;
+    if (this.#failure !== undefined) throw this.#failure.error;
     if (this.isLost) this.#parts.logger.info("the data directory is complete again: writes are accepted");
     this.#condition = "present";
     this.#isSuperseded = false;

@@ -23,6 +23,7 @@ class Group {
   hardState: HardState | undefined;
   readonly entries: LogEntry[] = [];
   cut: LogPosition | undefined;
+  leavesLostSegment = false;
   /** The position of the last entry of each Raft write request (`Persist`) in this group, in order. */
   readonly ends: LogPosition[] = [];
   readonly messages: Outgoing[] = [];
@@ -89,6 +90,12 @@ export class LogQueue {
   /** Queues the removal of the entries up to `position`, which are applied. */
   cut(position: LogPosition): void {
     this.#openGroup().cut = position;
+    this.#startSync();
+  }
+
+  /** Queues an attempt to continue in a new segment, because the current one is lost. */
+  leaveLostSegment(): void {
+    this.#openGroup().leavesLostSegment = true;
     this.#startSync();
   }
 

@@ -19,6 +19,8 @@ export interface LogNeeds {
    * The index of a snapshot whose recipient still needs the entries after it, or Infinity if there is none.
    */
   readonly heldIndex: number;
+  /** The last entry of a lost segment. The log cannot be kept up to there, whoever needs it. */
+  readonly lostIndex?: number | undefined;
 }
 
 /** During a snapshot transfer, the log retains up to this multiple of `logEntriesKept`. */
@@ -33,7 +35,7 @@ const HELD_LOGS_MAX = 10;
  */
 export function cutIndex(
   log: { startKeeping(bytesMax: number): number },
-  { durableIndex, heldIndex }: LogNeeds,
+  { durableIndex, heldIndex, lostIndex = 0 }: LogNeeds,
   { logEntriesKept, logBytesKept }: LogRetention,
 ): number {
   // At least `logEntriesHeldMin`: a small retention does not shorten the transfer, which would restart
@@ -41,5 +43,5 @@ export function cutIndex(
   const heldEntriesMax = Math.max(HELD_LOGS_MAX * logEntriesKept, bounds.logEntriesHeldMin);
   const held = Math.max(heldIndex, durableIndex - heldEntriesMax);
   const byEntries = Math.min(durableIndex - logEntriesKept, held);
-  return Math.min(durableIndex, Math.max(byEntries, log.startKeeping(logBytesKept)));
+  return Math.min(durableIndex, Math.max(byEntries, log.startKeeping(logBytesKept), lostIndex));
 }

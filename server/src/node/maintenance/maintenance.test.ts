@@ -48,6 +48,7 @@ function leader(parts: Partial<MaintenanceParts> = {}): Maintenance {
       },
       flusher,
     },
+    repairs: { lostIndex: 0 },
     memory: { isLow: false },
     heldHistory: new HeldHistory(),
     sender: { heldIndex: 0, logStartsAt: () => undefined, tick: () => undefined },

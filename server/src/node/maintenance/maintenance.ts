@@ -5,6 +5,7 @@ import type { Raft } from "../../raft/index.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES, type Limits } from "../../state-machine/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
 import { newHistoryId } from "../bootstrap/incarnation.js";
+import type { FileRepairs } from "../durability/file-repairs.js";
 import type { LogQueue } from "../durability/log-queue.js";
 import type { NodeOptions } from "../node-options.js";
 import type { Part } from "../part.js";
@@ -27,6 +28,7 @@ export interface MaintenanceParts {
     readonly flusher: Pick<StateKeeper["flusher"], "durableIndex" | "requestSync" | "separateValues">;
   };
   readonly sender: Pick<SnapshotSender, "heldIndex" | "logStartsAt" | "tick">;
+  readonly repairs: Pick<FileRepairs, "lostIndex">;
   readonly memory: Pick<MemorySpace, "isLow">;
   readonly heldHistory: Pick<HeldHistory, "oldest">;
   /** Whether puts must be rejected because the voters are low on space. `already` is the current decision. */
@@ -129,10 +131,10 @@ export class Maintenance implements Part {
   }
 
   #cutLog(): void {
-    const { state, log, logQueue, sender, options } = this.#parts;
+    const { state, log, logQueue, sender, repairs, options } = this.#parts;
     const cut = cutIndex(
       log,
-      { durableIndex: state.flusher.durableIndex, heldIndex: sender.heldIndex },
+      { durableIndex: state.flusher.durableIndex, heldIndex: sender.heldIndex, lostIndex: repairs.lostIndex },
       options,
     );
     const start = Math.max(this.#cutIndex, log.start().index);

@@ -18,7 +18,10 @@ export interface SnapshotInstallationParts {
    * `state.machine` must not be read before the installation, because a live reference would keep the old
    * state in memory while the new one is built.
    */
-  readonly state: Pick<StateKeeper, "appliedIndex" | "historyId" | "machine" | "verify" | "prepareInstall">;
+  readonly state: Pick<
+    StateKeeper,
+    "appliedIndex" | "historyId" | "machine" | "checkCopy" | "verify" | "prepareInstall"
+  >;
   /** Notifies the parts of the node. */
   readonly events: Pick<PartEvents, "installed">;
   readonly turns: Turns;
@@ -60,7 +63,9 @@ export class SnapshotInstallation {
    * needed.
    */
   receive(from: number, piece: SendSnapshotRequest): Promise<SnapshotProgress> {
-    const { receiver, raft, logger } = this.#parts;
+    const { receiver, raft, state, logger } = this.#parts;
+    // A node that cannot copy its state cannot install one either, and need not be sent all of it first.
+    state.checkCopy();
     // Every attempt begins with a request that has no data.
     if (piece.data.length === 0)
       logger.info({ peer: from, bytes: Number(piece.snapshot?.size) }, "receiving a snapshot");

@@ -13,6 +13,7 @@ function logOf(start: Position, last: number, announced: Position | undefined) {
     start: () => start,
     lastIndex: () => last,
     term: () => 1,
+    missingUpTo: () => undefined,
     announcedInstall: () => announced,
     reset: (position) => resets.push(position),
   };

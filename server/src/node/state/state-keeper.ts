@@ -47,7 +47,7 @@ export interface StateKeeperParts {
   readonly onDamage: (error: unknown) => void;
   /** Called when a write has ended, so that more can be applied. */
   readonly onIdle?: () => void;
-  /** Receives progress messages about slow startup work. */
+  /** Receives progress messages about slow startup work and repairs. */
   readonly report?: (message: string) => void;
 }
 
@@ -82,7 +82,7 @@ export class StateKeeper implements HistoryReader {
     this.#onIdle = onIdle ?? (() => undefined);
     for (const file of [directory.incomingFile, directory.outgoingFile]) removeDatabase(file);
     storage.upgradeState?.(directory, report ?? (() => undefined));
-    this.#store = storage.openState(directory.stateFile);
+    this.#store = storage.openState(directory.stateFile, report);
     try {
       this.#current = StateMachine.open(this.#store.load(), this);
     } catch (error) {
@@ -122,6 +122,11 @@ export class StateKeeper implements HistoryReader {
   /** See {@link StateStorage.lostFile}. */
   lostFile(): string | undefined {
     return this.#store.lostFile?.();
+  }
+
+  /** See {@link StateStorage.checkCopy}. */
+  checkCopy(): void {
+    this.#store.checkCopy?.();
   }
 
   get inlineValueBytesMax(): number | undefined {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { writeDurably } from "../durable-file.js";
 import { UnusableDataDirectory } from "../errors.js";
+import { KeptFile } from "../kept-file.js";
 import { findOsError } from "../os-error.js";
 import { replaceAdvice } from "./member-advice.js";
 
@@ -60,12 +60,15 @@ export interface Identity {
 
 /** The file `identity.json` of a data directory. */
 export class IdentityFile {
+  /** Remembers what this process wrote last. */
+  readonly kept: KeptFile;
   readonly #file: string;
   readonly #directory: string;
 
   constructor(directory: string) {
     this.#directory = directory;
     this.#file = join(directory, "identity.json");
+    this.kept = new KeptFile(this.#file);
   }
 
   get exists(): boolean {
@@ -114,7 +117,7 @@ export class IdentityFile {
 
   /** Writes the identity durably. */
   write(identity: Identity): void {
-    writeDurably(this.#file, `${JSON.stringify({ format: DATA_FORMAT, ...identity }, undefined, 2)}\n`);
+    this.kept.write(`${JSON.stringify({ format: DATA_FORMAT, ...identity }, undefined, 2)}\n`);
   }
 
   /**

@@ -1,7 +1,7 @@
-import { existsSync, readFileSync } from "node:fs";
-import { writeDurably } from "../durable-file.js";
+import { existsSync } from "node:fs";
 import { UnusableDataDirectory } from "../errors.js";
 import { isMissingPath } from "../file-presence.js";
+import { KeptFile } from "../kept-file.js";
 import { findOsError } from "../os-error.js";
 import { replaceAdvice } from "./member-advice.js";
 
@@ -16,7 +16,7 @@ const FORMAT = 1;
  * voted.
  */
 export class KnownPeers {
-  readonly #file: string;
+  readonly kept: KeptFile;
   readonly #incarnations = new Map<number, string>();
   readonly #lives = new Map<number, string>();
   readonly #ips = new Map<number, string>();
@@ -26,10 +26,10 @@ export class KnownPeers {
    * @throws UnusableDataDirectory if the file is unreadable, because ignoring its contents would be unsafe.
    */
   constructor(file: string) {
-    this.#file = file;
+    this.kept = new KeptFile(file);
     if (!existsSync(file)) return;
     try {
-      const found = JSON.parse(readFileSync(file, "utf8")) as unknown;
+      const found = JSON.parse(this.kept.read()) as unknown;
       const { peers, lives, ips, formerIps } = recordsOf(found);
       for (const [id, ip] of ips) this.#ips.set(id, ip);
       for (const [id, ip] of formerIps) this.#formerIps.set(id, ip);
@@ -116,7 +116,7 @@ export class KnownPeers {
       ...(this.#ips.size === 0 ? {} : { ips: Object.fromEntries(this.#ips) }),
       ...(this.#formerIps.size === 0 ? {} : { formerIps: Object.fromEntries(this.#formerIps) }),
     };
-    writeDurably(this.#file, `${JSON.stringify(value, undefined, 2)}\n`);
+    this.kept.write(`${JSON.stringify(value, undefined, 2)}\n`);
   }
 }
 

@@ -112,6 +112,17 @@ export class EntryIndex {
     return this.#column(this.#segments, index);
   }
 
+  /** The index of the last entry in this segment or an earlier one; `base` if there is none. */
+  lastUpTo(segment: number): number {
+    let [low, high] = [this.#base, this.last];
+    while (low < high) {
+      const middle = Math.ceil((low + high) / 2);
+      if (this.segment(middle) <= segment) low = middle;
+      else high = middle - 1;
+    }
+    return low;
+  }
+
   dataBytesOf(index: number): number {
     return this.#column(this.#bytes, index) - ENTRY_HEADER_BYTES;
   }

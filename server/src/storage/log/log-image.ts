@@ -75,16 +75,16 @@ export class LogImage {
   }
 
   /**
-   * Checks that the log has no gaps. A gap would look like a shorter log, losing acknowledged entries.
-   * @throws CorruptData if an entry after the start is missing.
+   * The index up to which entries after the start are missing, because their segments are; undefined if none
+   * are. Only the state can tell whether they are needed: see `alignLog`.
    */
+  get missingUpTo(): number | undefined {
+    return this.entries.base > this.start.index ? this.entries.base : undefined;
+  }
+
+  /** @throws CorruptData if the log ends before its start. */
   check(): void {
     const { start, entries } = this;
-    if (entries.base > start.index) {
-      throw new CorruptData(
-        `the log should begin after entry ${start.index} but its oldest segment begins after ${entries.base}`,
-      );
-    }
     if (entries.last < start.index) {
       throw new CorruptData(`the log begins after entry ${start.index} but ends at ${entries.last}`);
     }

@@ -96,17 +96,16 @@ describe.each(["killed", "closed"] as const)("a log that was %s", async (end) =>
     }
   });
 
-  it("rejects a log with a truncated, extended or missing segment", () => {
+  it("notices a truncated, extended or missing segment", () => {
     for (const [number, bytes] of files) {
       for (let length = 0; length < bytes.length; length += 1) {
         const found = foundIn(new Map([...files, [number, bytes.subarray(0, length)]]));
         if (found !== undefined) throw new Error(`${number} was taken with ${length} bytes`);
       }
       expect(after(files, (copy) => copy.set(number, Buffer.concat([bytes, bytes])))).toBeUndefined();
-      expect(
-        after(files, (copy) => copy.delete(number)),
-        `without ${number}`,
-      ).toBeUndefined();
+      const without = after(files, (copy) => copy.delete(number));
+      if (number === newest) expect(without).toBeUndefined();
+      else expect(without?.scanned.image.missingUpTo, `without ${number}`).toBeGreaterThan(whole.start.index);
     }
   });
 

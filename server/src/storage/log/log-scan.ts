@@ -205,8 +205,8 @@ class LogScan {
 }
 
 /**
- * The first segment of the contiguous run that ends with the last segment. Segments before a gap were
- * deleted, and reappeared after a crash.
+ * The first segment of the contiguous run that ends with the last segment. Segments before a gap are
+ * not read: they were dropped and reappeared after a crash, or the one after them was lost.
  */
 function firstOf(numbers: readonly number[]): number {
   let first = numbers[numbers.length - 1] ?? 0;

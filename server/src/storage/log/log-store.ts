@@ -2,6 +2,7 @@ import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { bounds } from "../../bounds.js";
 import type { HardState, LogEntry, LogPosition, LogStorage } from "../../raft/index.js";
+import type { DirectoryLock } from "../directory-lock.js";
 import { syncDirectory } from "../durable-file.js";
 import { CorruptData } from "../errors.js";
 import { isMissingPath } from "../file-presence.js";
@@ -11,7 +12,7 @@ import type { LogImage } from "./log-image.js";
 import { readEntry } from "./log-record.js";
 import { applyMask } from "./mask.js";
 import { SegmentFolder } from "./segment-file.js";
-import { type LogChange, SegmentWriter } from "./segment-writer.js";
+import { type LogChange, type LogLoss, SegmentWriter } from "./segment-writer.js";
 
 /** How a log is opened. */
 export interface LogStoreOptions {
@@ -22,8 +23,8 @@ export interface LogStoreOptions {
    * sync.
    */
   readonly blocks?: boolean;
-  /** Called when the log is closed. */
-  readonly onClose?: () => void;
+  /** The lock of the data directory, which is released when the log is closed. */
+  readonly lock?: DirectoryLock;
 }
 
 /**
@@ -36,10 +37,10 @@ export interface LogStoreOptions {
  * can find out what the disk holds. Only a missing path, which puts no data in doubt, leaves it readable.
  */
 export class LogStore implements LogStorage {
+  readonly lock: DirectoryLock | undefined;
   readonly #folder: SegmentFolder;
   readonly #writer: SegmentWriter;
   readonly #image: LogImage;
-  readonly #onClose: () => void;
   readonly #blocks: boolean;
   /** Resolves when the commit in progress has ended; undefined when there is none. */
   #committing: Promise<void> | undefined;
@@ -51,13 +52,13 @@ export class LogStore implements LogStorage {
    * @throws CorruptData if the log is corrupt.
    */
   constructor(path: string, options: LogStoreOptions = {}) {
-    const { segmentBytes = bounds.logSegmentBytes, onClose = () => undefined } = options;
+    const { segmentBytes = bounds.logSegmentBytes, lock } = options;
     mkdirSync(path, { recursive: true, mode: 0o700 });
     syncDirectory(dirname(path));
     this.#folder = new SegmentFolder(path);
     this.#writer = SegmentWriter.open(this.#folder, segmentBytes);
     this.#image = this.#writer.image;
-    this.#onClose = onClose;
+    this.lock = lock;
     this.#blocks = options.blocks === true;
   }
 
@@ -93,6 +94,14 @@ export class LogStore implements LogStorage {
     return this.#image.start;
   }
 
+  /**
+   * The index up to which entries are missing, because old segments were lost while the log was closed.
+   * Nothing may be read until the log is cut there. Undefined if it is complete.
+   */
+  missingUpTo(): number | undefined {
+    return this.#image.missingUpTo;
+  }
+
   lastIndex(): number {
     return this.#image.last;
   }
@@ -115,10 +124,19 @@ export class LogStore implements LogStorage {
     return entries;
   }
 
+  survivingEntries(low: number, high: number, bytesMax: number): LogEntry[] | undefined {
+    try {
+      return this.entries(low, high, bytesMax);
+    } catch (error) {
+      if (error instanceof CorruptData && this.loss() !== undefined) return undefined;
+      throw error;
+    }
+  }
+
   #read(index: number): LogEntry {
     const { entries } = this.#image;
     const { segment, offset, bytes, mask } = entries.place(index);
-    const stored = this.#writer.reader.read(segment, offset, bytes);
+    const stored = this.#writer.segments.get(segment).read(offset, bytes);
     applyMask(mask, stored, offset);
     const problem = (what: string): string =>
       `log entry ${index} in ${this.#folder.file(segment)} at offset ${offset} ${what}`;
@@ -179,16 +197,29 @@ export class LogStore implements LogStorage {
   }
 
   *#writing(change: LogChange): DiskWork {
+    if (change.leavesLostSegment === true) {
+      yield* this.#writer.leavingLostSegment("background");
+      if (change.hardState === undefined && change.cut === undefined && change.entries.length === 0) return;
+    }
     yield* this.#writer.writing(change);
     if (change.cut !== undefined) this.#writer.drop();
   }
 
   /**
-   * Returns the path of a segment that the next start would need, and would not find.
+   * Checks that the segments in use are where the next start will look for them, and have their length.
    * @throws Error if the file system cannot tell.
    */
-  lostFile(): string | undefined {
-    return this.#writer.lostFile();
+  loss(): LogLoss | undefined {
+    return this.#writer.loss();
+  }
+
+  /** Before closing: continues in a new segment if the current one is lost, and if that is possible. */
+  leaveLostSegment(): void {
+    try {
+      this.#change(this.#writer.leavingLostSegment("blocking"));
+    } catch {
+      // The next start reports the lost segment.
+    }
   }
 
   /** Total data size of all entries in the log, in bytes. */
@@ -215,8 +246,13 @@ export class LogStore implements LogStorage {
     const to = Math.min(index, last);
     if (to <= start.index) return start;
     const position = { index: to, term: entries.term(to) };
-    this.#change(this.#writing({ entries: [], cut: position }));
+    this.cut(position);
     return position;
+  }
+
+  /** Trims the entries up to a position in the log. */
+  cut(position: LogPosition): void {
+    this.#change(this.#writing({ entries: [], cut: position }));
   }
 
   /** Drops every entry: the log starts over after a snapshot at this position. */
@@ -237,7 +273,7 @@ export class LogStore implements LogStorage {
     } finally {
       this.#open = false;
       this.#writer.close();
-      this.#onClose();
+      this.lock?.release();
     }
   }
 

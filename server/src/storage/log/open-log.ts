@@ -11,7 +11,7 @@ export function openLog(directory: DataDirectory, lockFile = lockDirectory): Log
   const lock = lockFile(directory.lockFile);
   try {
     convertLog(directory);
-    return new LogStore(directory.logFolder, { onClose: () => lock.release() });
+    return new LogStore(directory.logFolder, { lock });
   } catch (error) {
     lock.release();
     throw error;

@@ -16,7 +16,11 @@ import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { freeingInBackground } from "../background-freeing.js";
 import { canSyncDirectories, syncDirectory } from "../durable-file.js";
+import { FilePresence } from "../file-presence.js";
 import type { DiskWork } from "./disk-work.js";
+import { lookAt } from "./group.js";
+import { SECTOR_BYTES } from "./group-header.js";
+import { type Checkpoint, readRecords } from "./log-record.js";
 import type { Segments } from "./log-scan.js";
 
 /** Chunk size for zero-filling a segment. Small enough to let other writes proceed in between. */
@@ -57,13 +61,39 @@ export class SegmentFolder {
       .sort((one, other) => one - other);
   }
 
-  /** The segments, for a scan. */
-  get segments(): Segments {
+  /**
+   * The segments, for a scan. A truncated one counts as deleted if the log continues in a later one, and the
+   * state has the entries up to there. A starting node checks that later, in `alignLog`.
+   */
+  segments(appliedIndex = Number.POSITIVE_INFINITY): Segments {
+    const numbers: number[] = [];
+    let isCovered = false;
+    for (const number of this.numbers.reverse()) {
+      const head = this.#headOf(number);
+      if (head !== "truncated" || !isCovered) numbers.unshift(number);
+      if (typeof head === "object") isCovered = head.last <= appliedIndex;
+    }
     return {
-      numbers: this.numbers,
+      numbers,
       name: (number) => this.file(number),
       read: (number, spare) => this.#read(number, spare),
     };
+  }
+
+  /** Returns the checkpoint of a whole segment. Writing to an emptied file leaves zeros in its place. */
+  #headOf(number: number): Checkpoint | "truncated" | "unknown" {
+    const file = new SegmentFile(this, number, "r");
+    try {
+      const head = file.read(0, SECTOR_BYTES);
+      if (head.length < SECTOR_BYTES) return "truncated";
+      const found = lookAt(head, 0);
+      if (found.kind !== "group") return found.kind === "blank" ? "truncated" : "unknown";
+      const [record] = readRecords(found.body);
+      if (record?.kind !== "checkpoint") return "unknown";
+      return file.presence.bytesMin < record.segmentBytes ? "truncated" : record.checkpoint;
+    } finally {
+      file.close();
+    }
   }
 
   #read(number: number, spare: Buffer | undefined): Buffer {
@@ -160,11 +190,19 @@ async function fillLater(file: string, bytes: number, need: () => Need): Promise
 /** An open segment. */
 export class SegmentFile {
   readonly number: number;
+  readonly presence: FilePresence;
   readonly #descriptor: number;
 
   constructor(folder: SegmentFolder, number: number, mode: "r" | "r+") {
     this.number = number;
     this.#descriptor = openSync(folder.file(number), mode);
+    try {
+      // Only now: opening a file for writing can change its inode number on an overlay file system.
+      this.presence = new FilePresence(folder.file(number), "all");
+    } catch (error) {
+      this.close();
+      throw error;
+    }
   }
 
   /** Writes to the page cache, and waits until the bytes are durable. */

@@ -1,4 +1,6 @@
 import { randomBytes } from "node:crypto";
+import { statusOf } from "../file-presence.js";
+import { freeBytesOf } from "../free-space.js";
 import type { DiskWork } from "./disk-work.js";
 import type { Need, SegmentFolder } from "./segment-file.js";
 
@@ -45,12 +47,8 @@ export class SegmentSupply {
   /** Makes sure that a segment of at least `bytesMin` bytes exists durably. Returns its size. */
   *taking(number: number, bytesMin: number): DiskWork<number> {
     const fits = bytesMin <= this.#segmentBytes;
-    if (fits && this.#making === number) {
-      this.#isAwaited = true;
-      // A synchronous caller cannot wait for the background work, so it creates the segment itself.
-      yield { block: () => undefined, start: (done) => void this.idle.then(() => done(null)) };
-    }
-    const isReady = fits && this.#ready === number;
+    if (fits) yield* this.#awaiting(number);
+    const isReady = fits && this.#isReady(number);
     this.stop();
     const bytes = Math.max(this.#segmentBytes, bytesMin);
     if (isReady) return bytes;
@@ -61,6 +59,32 @@ export class SegmentSupply {
         void folder.makeLater(number, bytes, unique(), () => "now").then(() => done(null), done),
     };
     return bytes;
+  }
+
+  /**
+   * Tries to get a segment ready for `taking`, and returns whether it is. Unlike `taking`, this does not
+   * fail, and leaves the last space of a disk to other files. It must run in the background.
+   */
+  *preparing(number: number): DiskWork<boolean> {
+    yield* this.#awaiting(number);
+    if (this.#isReady(number)) return true;
+    if ((freeBytesOf(this.#folder.path) ?? 0) < 2 * this.#segmentBytes) return false;
+    this.stop();
+    this.prepare(number);
+    yield* this.#awaiting(number);
+    return this.#isReady(number);
+  }
+
+  *#awaiting(number: number): DiskWork {
+    if (this.#making !== number) return;
+    this.#isAwaited = true;
+    // A synchronous caller cannot wait for the background work, so it creates the segment itself.
+    yield { block: () => undefined, start: (done) => void this.idle.then(() => done(null)) };
+  }
+
+  /** The file may have waited for months, and looks like one that nobody needs. */
+  #isReady(number: number): boolean {
+    return this.#ready === number && statusOf(this.#folder.file(number))?.size === this.#segmentBytes;
   }
 
   /** Stops making segments; one in progress is dropped. */

@@ -1,15 +1,14 @@
 import { randomBytes } from "node:crypto";
 import type { HardState, LogEntry, LogPosition } from "../../raft/index.js";
 import { syncDirectory } from "../durable-file.js";
-import { FilePresence } from "../file-presence.js";
 import { type DiskWork, runBlocking } from "./disk-work.js";
 import { GroupWriter } from "./group.js";
 import { SALT_BYTES, SECTOR_BYTES } from "./group-header.js";
 import { LogImage } from "./log-image.js";
 import { type Checkpoint, ENTRY_HEADER_BYTES, type MetaRecord } from "./log-record.js";
 import { type StoredGroup, scanLog } from "./log-scan.js";
+import { OpenSegments } from "./open-segments.js";
 import { SegmentFile, type SegmentFolder } from "./segment-file.js";
-import { SegmentReader } from "./segment-reader.js";
 import { SegmentSupply, unique } from "./segment-supply.js";
 
 /** Space reserved at the end of each segment for the record that points to the next segment. */
@@ -24,6 +23,15 @@ export interface LogChange {
   readonly entries: readonly LogEntry[];
   /** The new start of the log: an entry that is durable already. */
   readonly cut?: LogPosition | undefined;
+  /** Whether to continue in a new segment first, if the current one is lost and a new one can be made. */
+  readonly leavesLostSegment?: boolean;
+}
+
+/** The newest segment that was deleted, moved, replaced or truncated while the log was open. */
+export interface LogLoss {
+  readonly file: string;
+  /** The last entry in it or before it; undefined while the log is still written to this segment. */
+  readonly lastIndex: number | undefined;
 }
 
 /** Where a log ends. */
@@ -48,7 +56,7 @@ interface End {
 export class SegmentWriter {
   readonly image: LogImage;
   /** Has every segment open, from its first use until it is dropped. */
-  readonly reader: SegmentReader;
+  readonly segments = new OpenSegments();
   readonly #folder: SegmentFolder;
   readonly #supply: SegmentSupply;
   readonly #group = new GroupWriter();
@@ -57,7 +65,6 @@ export class SegmentWriter {
   readonly #salt: string;
   #sequence: number;
   #file: SegmentFile;
-  #presence: FilePresence;
   /** The size of the current segment, and the offset of its next group. */
   #bytes: number;
   #offset: number;
@@ -86,12 +93,12 @@ export class SegmentWriter {
     this.#salt = end.salt;
     this.#sequence = end.sequence;
     this.#file = end.file;
-    this.#presence = new FilePresence(folder.file(end.file.number));
     this.#bytes = end.bytes;
     this.#offset = end.offset;
     this.#first = end.first;
-    this.reader = new SegmentReader(folder);
-    for (let number = this.needed; number <= end.file.number; number += 1) this.reader.open(number);
+    for (let number = this.needed; number < end.file.number; number += 1)
+      this.segments.add(new SegmentFile(folder, number, "r"));
+    this.segments.add(end.file);
   }
 
   /**
@@ -101,7 +108,10 @@ export class SegmentWriter {
    * held the torn data, which would reappear after a later group following a power failure.
    */
   *#tidying(isDirty: boolean): DiskWork {
-    for (const number of this.#folder.numbers) {
+    const { numbers } = this.#folder;
+    // If the state lacks the missing entries, the segments before them are needed again once those return.
+    if (this.image.missingUpTo !== undefined) this.#first = numbers[0] ?? this.#first;
+    for (const number of numbers) {
       if (number < this.#first || number > this.#file.number) this.#folder.remove(number);
     }
     if (this.#offset === 0) yield* this.#beginning(this.image.checkpoint, false);
@@ -159,6 +169,14 @@ export class SegmentWriter {
     yield* this.#switchingSegment(0, checkpoint, true);
   }
 
+  /** Continues in a new segment if the current one is lost. A background caller survives a failure. */
+  *leavingLostSegment(mode: "background" | "blocking"): DiskWork {
+    if (this.#file.presence.check() === "intact") return;
+    if (mode === "background" && !(yield* this.#supply.preparing(this.#file.number + 1))) return;
+    yield* this.#switchingSegment(0, this.image.checkpoint, false);
+    this.drop();
+  }
+
   #follow(record: MetaRecord): void {
     this.image.follow(record, () => {
       throw new Error("a remark is not an entry");
@@ -175,12 +193,12 @@ export class SegmentWriter {
   *#switchingSegment(extent: number, checkpoint: Checkpoint, isReset: boolean): DiskWork {
     const number = this.#file.number + 1;
     const nextBytes = yield* this.#supply.taking(number, CHECKPOINT_BYTES + extent + END_BYTES);
-    yield* this.#puttingSmall({ kind: "end", nextBytes });
-    this.reader.open(number);
+    // Opened first: a record that points to a missing file would make the log unreadable.
     const next = new SegmentFile(this.#folder, number, "r+");
-    this.#file.close();
+    this.segments.add(next);
+    // The record could give a truncated segment its full length again, and so hide the loss.
+    if (this.#file.presence.check() !== "truncated") yield* this.#puttingSmall({ kind: "end", nextBytes });
     this.#file = next;
-    this.#presence = new FilePresence(this.#folder.file(number));
     this.#bytes = nextBytes;
     this.#offset = 0;
     yield* this.#beginning(checkpoint, isReset);
@@ -212,24 +230,22 @@ export class SegmentWriter {
    * has all log metadata, such as the term and vote.
    */
   get needed(): number {
-    const { start, entries } = this.image;
-    return entries.last > start.index ? entries.segment(start.index + 1) : this.#file.number;
+    const { entries } = this.image;
+    return entries.last > entries.base ? entries.segment(entries.base + 1) : this.#file.number;
   }
 
-  /** See `LogStore.lostFile`. */
-  lostFile(): string | undefined {
-    const newest = this.#presence.lostFile();
-    if (newest !== undefined || this.needed === this.#file.number) return newest;
-    const present = new Set(this.#folder.numbers);
-    for (let number = this.needed; number < this.#file.number; number += 1) {
-      if (!present.has(number)) return this.#folder.file(number);
-    }
-    return undefined;
+  /** See `LogStore.loss`. */
+  loss(): LogLoss | undefined {
+    const lost = this.segments.newestLost();
+    if (lost === undefined) return undefined;
+    const lastIndex = lost.number < this.#file.number ? this.image.entries.lastUpTo(lost.number) : undefined;
+    return { file: lost.presence.path, lastIndex };
   }
 
   /** Removes the segments that are not needed. */
   drop(): void {
-    this.reader.forget(this.needed);
+    if (this.image.missingUpTo !== undefined) return;
+    this.segments.forget(this.needed);
     for (const { needed } = this; this.#first < needed; this.#first += 1) this.#folder.remove(this.#first);
   }
 
@@ -240,8 +256,7 @@ export class SegmentWriter {
 
   close(): void {
     this.#supply.stop();
-    this.#file.close();
-    this.reader.forget(Number.POSITIVE_INFINITY);
+    this.segments.forget(Number.POSITIVE_INFINITY);
   }
 }
 
@@ -262,7 +277,7 @@ function newSalt(): string {
 
 function findEnd(folder: SegmentFolder): End {
   const { image, salt, sequence, first, segment, segmentBytes, offset, dirtyTo, lastGroup } = scanLog(
-    folder.segments,
+    folder.segments(),
   );
   const file = new SegmentFile(folder, segment, "r+");
   try {

@@ -9,6 +9,7 @@ import { leaseRows } from "./lease-rows.js";
 import { MetaTable } from "./meta-table.js";
 import { readSettings } from "./settings-tables.js";
 import { decodeLease } from "./state-records.js";
+import { connectWriter } from "./state-tables.js";
 import { StateWriter } from "./state-writer.js";
 
 /**
@@ -21,9 +22,9 @@ import { StateWriter } from "./state-writer.js";
  */
 export class StateReader implements HistoryReader {
   readonly inlineValueBytesMax = bounds.inlineValueBytesMax;
-  protected readonly db: Database;
+  protected db: Database;
   protected readonly file: string;
-  readonly #meta: MetaTable;
+  #meta: MetaTable;
   #changes: ChangeTable;
   /**
    * The sequence number of the last change known to be written. Reads stop there, because later rows may use
@@ -44,6 +45,14 @@ export class StateReader implements HistoryReader {
       db.close();
       throw damageOf(file, error);
     }
+  }
+
+  /** Closes the connection, and continues with a new one to the same file. */
+  protected reconnect(): void {
+    this.db.close();
+    this.db = connectWriter(this.file);
+    this.#meta = new MetaTable(this.db, this.file);
+    this.#changes = new ChangeTable(this.db, this.file);
   }
 
   /** Must be called after each delta is committed. */

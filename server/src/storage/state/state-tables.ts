@@ -57,7 +57,7 @@ export function openStateDatabase(file: string): Database {
   }
 }
 
-/** Opens an additional connection to a state file that this process already has open. */
+/** Opens another connection to a state file that this process has opened before. */
 export function connectWriter(file: string): Database {
   return connect(file, { fileMustExist: true }).exec(SETTINGS);
 }

@@ -1,6 +1,8 @@
 import { Worker } from "node:worker_threads";
 import type { StateMeta } from "../../state-machine/state-image.js";
+import { VERSION } from "../../version.js";
 import { CorruptData, NotEnoughSpace } from "../errors.js";
+import { sqliteFolder } from "../sqlite-driver.js";
 import type { DeltaPart } from "./state-writer.js";
 
 /** Milliseconds that a node waits for the thread before it closes or replaces the file: a disk may stall. */
@@ -19,6 +21,10 @@ export interface ThreadData {
   readonly phase: Int32Array;
   /** 1 while the thread runs a call. */
   readonly busy: Int32Array;
+  /** The version that the process runs. Every version must keep this field. */
+  readonly version: string;
+  /** The package of SQLite that the process has loaded. */
+  readonly sqliteFolder: string;
 }
 
 /** The calls that `state-worker.ts` implements. */
@@ -26,6 +32,8 @@ export interface StateCalls {
   open: { argument: undefined; result: undefined };
   write: { argument: readonly DeltaPart[]; result: undefined };
   sync: { argument: undefined; result: boolean };
+  /** Closes the file after a complete checkpoint, until the next call. False if a reader prevents that. */
+  disconnect: { argument: undefined; result: boolean };
   maintain: { argument: undefined; result: undefined };
   separateValues: { argument: undefined; result: undefined };
   verify: { argument: undefined; result: number };
@@ -69,6 +77,8 @@ const sharedNumber = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
  * while one is pending.
  */
 export class StateThread {
+  /** The code of the error with which a call has failed, if any. */
+  failureCode: string | undefined;
   readonly #file: string;
   readonly #phase = sharedNumber();
   #closed: Promise<void> | undefined;
@@ -80,7 +90,13 @@ export class StateThread {
 
   constructor(file: string) {
     this.#file = file;
-    const workerData: ThreadData = { file, phase: this.#phase, busy: sharedNumber() };
+    const workerData: ThreadData = {
+      file,
+      phase: this.#phase,
+      busy: sharedNumber(),
+      version: VERSION,
+      sqliteFolder: sqliteFolder(),
+    };
     this.#worker = new Worker(PROGRAM, {
       workerData,
       execArgv: [],
@@ -121,6 +137,7 @@ export class StateThread {
       }));
     if ("result" in response) return response.result as StateCalls[Name]["result"];
     const { message, code } = response;
+    this.failureCode ??= code;
     if (response.name === "CorruptData") throw new CorruptData(message);
     if (response.name === "NotEnoughSpace") throw new NotEnoughSpace(message);
     throw Object.assign(new Error(message), { code });

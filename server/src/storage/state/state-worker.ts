@@ -6,6 +6,7 @@ import type { Database } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
 import { checkFreeSpace } from "../free-space.js";
 import { damageOf } from "../sqlite.js";
+import { isSqliteError, useSqliteIn } from "../sqlite-driver.js";
 import { copyState } from "./state-copy.js";
 import { connectWriter } from "./state-tables.js";
 import {
@@ -19,9 +20,14 @@ import {
 import { StateUpkeep } from "./state-upkeep.js";
 import { Interrupted, verifyState } from "./state-verification.js";
 import { StateWriter } from "./state-writer.js";
+import { requireSameVersion } from "./thread-version.js";
+import { TruncationGuard } from "./truncation-guard.js";
 
-const { file, phase, busy }: ThreadData = workerData;
-let opened: { db: Database; writer: StateWriter; upkeep: StateUpkeep } | undefined;
+const { file, phase, busy, version, sqliteFolder }: ThreadData = workerData;
+requireSameVersion(version);
+useSqliteIn(sqliteFolder);
+
+let opened: { db: Database; writer: StateWriter; upkeep: StateUpkeep; guard: TruncationGuard } | undefined;
 /** After an error, every later request fails too: a delta must not be written if an earlier one was lost. */
 let failure: StateResponse | undefined;
 
@@ -29,8 +35,20 @@ function open(): NonNullable<typeof opened> {
   if (opened !== undefined) return opened;
   const db = connectWriter(file);
   const writer = new StateWriter(db, file);
-  opened = { db, writer, upkeep: new StateUpkeep(db, writer) };
+  const guard = new TruncationGuard(db);
+  writer.guard = guard;
+  opened = { db, writer, upkeep: new StateUpkeep(db, writer), guard };
   return opened;
+}
+
+function disconnect(): void {
+  opened?.guard.close();
+  opened?.db.close();
+  opened = undefined;
+}
+
+function checkFiles(): void {
+  if (opened?.db.inTransaction === false) opened.guard.check();
 }
 
 function checkWanted(): void {
@@ -46,6 +64,11 @@ const calls: {
     if (parts.at(-1)?.kind === "commit") open().writer.deletePending();
   },
   sync: () => open().writer.sync(),
+  disconnect: () => {
+    if (!open().writer.sync()) return false;
+    disconnect();
+    return true;
+  },
   maintain: () => void open().upkeep.round(performance.now()),
   separateValues: () => {
     open().writer.separateValues();
@@ -70,9 +93,20 @@ const calls: {
   },
 };
 
-function respond<Name extends keyof StateCalls>({ name, argument }: StateRequest<Name>): StateResponse {
+function run<Name extends keyof StateCalls>({ name, argument }: StateRequest<Name>): unknown {
+  checkFiles();
   try {
-    return failure ?? { result: calls[name](argument) };
+    return calls[name](argument);
+  } catch (error) {
+    // A truncation during the call is the better explanation.
+    if (isSqliteError(error)) checkFiles();
+    throw error;
+  }
+}
+
+function respond(request: StateRequest<keyof StateCalls>): StateResponse {
+  try {
+    return failure ?? { result: run(request) };
   } catch (thrown) {
     const error = damageOf(file, thrown);
     const message = error instanceof Error ? error.message : String(error);
@@ -84,7 +118,7 @@ function respond<Name extends keyof StateCalls>({ name, argument }: StateRequest
 
 function handle(request: StateRequest<keyof StateCalls>): void {
   const response = respond(request);
-  if (request.name === "close") opened?.db.close();
+  if (request.name === "close") disconnect();
   parentPort?.postMessage(response);
   if (request.name === "close") parentPort?.close();
 }

@@ -60,6 +60,8 @@ export type DeltaPart =
 export class StateWriter {
   /** Called with the seqs of compacted changes when their rows are deleted. */
   onDeleted: ((seqs: readonly number[]) => void) | undefined;
+  /** Checks the files before each checkpoint. */
+  guard: { check(): void; checkpointed(): void } | undefined;
   readonly #pending: PendingDeletions;
   readonly #db: Database;
   readonly #file: string;
@@ -105,9 +107,11 @@ export class StateWriter {
    * kept it from completing.
    */
   sync(): boolean {
+    this.guard?.check();
     const row = this.#db
       .prepare<[], { busy: number; log: number; checkpointed: number }>("PRAGMA wal_checkpoint(PASSIVE)")
       .get();
+    this.guard?.checkpointed();
     return row?.busy === 0 && row.log === row.checkpointed;
   }
 

@@ -1,4 +1,5 @@
-import { existsSync, rmSync, statSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, rmSync, statSync, truncateSync } from "node:fs";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { del, put, type TestMachine } from "../../state-machine/machine.test-support.js";
 import { finish } from "../../state-machine/steps.js";
@@ -52,6 +53,59 @@ it("the writer does not create an empty file in place of a deleted one", async (
   rmSync(file);
   await expect(store.openWriter()).rejects.toMatchObject({ code: "SQLITE_CANTOPEN" });
   expect(existsSync(file)).toBe(false);
+});
+
+it.each(["-wal", "-shm"])("a deleted state.db%s is made again, and copies then work", async (suffix) => {
+  const t = withLargeValues(2);
+  await write(t);
+  rmSync(file + suffix);
+  await expect(store.backup(copy)).rejects.toThrow("is being made again");
+  await store.maintain();
+  expect(existsSync(file + suffix)).toBe(true);
+  t.run(put("/after", largeValue(0)));
+  await write(t);
+  expect(store.changesFrom(1, 100)).toEqual(t.machine.changeLog.from(1, 100));
+  await store.backup(copy);
+  expect(contentIn(copy)).toEqual(contentOf(t.machine));
+});
+
+it.each([0, 16_384])("a state file that was cut to %d bytes is lost, and is not extended", async (bytes) => {
+  const t = withLargeValues(20);
+  await write(t);
+  await store.sync();
+  t.run(put("/after", largeValue(0)));
+  await write(t);
+  truncateSync(file, bytes);
+  await expect(store.sync()).rejects.toThrow("state.db was truncated");
+  expect([store.lostFile(), statSync(file).size]).toEqual([file, bytes]);
+});
+
+it("a state file that was emptied during a checkpoint, which extends it again, is lost", async () => {
+  const t = withLargeValues(20);
+  await write(t);
+  await store.sync();
+  t.run(put("/after", largeValue(0)));
+  await write(t);
+  const { size } = statSync(file);
+  truncateSync(file);
+  truncateSync(file, size);
+  await expect(store.sync()).rejects.toThrow("state.db was truncated");
+  expect(store.lostFile()).toBe(file);
+});
+
+it.each(["short", "zeros"])("a write-ahead log that is %s never reaches the state file", async (result) => {
+  const t = withLargeValues(20);
+  await write(t);
+  await store.sync();
+  const durable = contentOf(t.machine);
+  t.run(put("/after", largeValue(0)));
+  await write(t);
+  const { size } = statSync(`${file}-wal`);
+  truncateSync(`${file}-wal`);
+  if (result === "zeros") truncateSync(`${file}-wal`, size);
+  await expect(store.sync()).rejects.toThrow("start the node again");
+  execFileSync("cp", [file, copy]);
+  expect(contentIn(copy)).toEqual(durable);
 });
 
 it("a copy made during writes is consistent, and in the format that older members read", async () => {
