@@ -3,6 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { type Snapshot, SnapshotSchema } from "@quorate/proto";
 import { removeDatabase } from "../../storage/database-files.js";
 import { piecesOf } from "../../storage/file-pieces.js";
+import { statusOf } from "../../storage/file-presence.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 
 /** A copy of the state in a separate file, for sending as a snapshot. */
@@ -44,6 +45,11 @@ export class SnapshotCopy {
       removeDatabase(file);
       throw error;
     }
+  }
+
+  /** Whether the file was deleted or truncated. */
+  get isLost(): boolean {
+    return statusOf(this.#file)?.size !== this.size;
   }
 
   /**

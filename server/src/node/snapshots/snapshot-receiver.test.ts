@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
@@ -72,6 +72,15 @@ test("a snapshot is installed once, when its last piece is there and the whole i
   expect(await receive(piece(snapshot, 3, 6))).toEqual({ nextOffset: 6, installed: true });
   expect(installed).toEqual([{ snapshot: { term: 2, lastIndex: 10, lastTerm: 1 }, content: "abcdef" }]);
   expect(existsSync(receiver.file)).toBe(false);
+});
+
+test.each([rmSync, truncateSync])("a transfer starts over after %o of its file", async (lose) => {
+  await receive(piece(snapshot));
+  await receive(piece(snapshot, 0, 2));
+  lose(receiver.file);
+  expect(await receive(piece(snapshot))).toEqual({ nextOffset: 0, installed: false });
+  await receive(piece(snapshot, 0, 6));
+  expect(contents()).toEqual(["abcdef"]);
 });
 
 test("an interrupted snapshot transfer resumes at its offset, even in another term", async () => {

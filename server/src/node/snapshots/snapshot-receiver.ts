@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { crc32 } from "node:zlib";
 import type { SendSnapshotRequest } from "@quorate/proto";
 import { removeDatabase } from "../../storage/database-files.js";
+import { statusOf } from "../../storage/file-presence.js";
 import { checkFreeSpace } from "../../storage/free-space.js";
 import { findOsError } from "../../storage/os-error.js";
 import { DamagedSnapshot, type SnapshotProgress } from "../../transport/snapshot-service.js";
@@ -109,8 +110,10 @@ export class SnapshotReceiver {
   /** Resumes the transfer, or begins it unless the one under way is newer. */
   async #begin(announced: Announced, term: number): Promise<Transfer> {
     const current = this.#transfer;
-    if (current?.announced.id === announced.id) return current;
-    if (current !== undefined && !isNewer(announced, term, current)) {
+    const isSame = current?.announced.id === announced.id;
+    // The transfer starts over if its file was deleted or truncated.
+    if (isSame && (statusOf(this.file)?.size ?? -1) >= current.offset) return current;
+    if (current !== undefined && !isSame && !isNewer(announced, term, current)) {
       throw new Error(
         `received a snapshot at index ${announced.lastIndex} in term ${term}, while one at index ${current.announced.lastIndex} in term ${current.term} is being received`,
       );

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client, credentials, Server, ServerCredentials } from "@grpc/grpc-js";
@@ -159,6 +159,15 @@ test("sends a snapshot to an older version, one piece for each call, and resumes
   expect(await sender.send(older.link, 3)).toBe(40);
   expect(older.calls.slice(0, 2)).toEqual(["ask", 65_536]);
   expect(older.committed).toBe(40);
+});
+
+test.each([rmSync, truncateSync])("makes a new copy after %o of the one that it kept", async (lose) => {
+  const behind = await follower(2);
+  behind.disturb = refuse;
+  await expect(sender.send(behind.link, 3)).rejects.toThrow("the link is broken");
+  lose(outgoing);
+  behind.disturb = () => undefined;
+  expect(await sender.send(behind.link, 3)).toBe(40);
 });
 
 test("sends several pieces before the first is acknowledged", async () => {

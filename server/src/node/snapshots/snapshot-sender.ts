@@ -191,7 +191,7 @@ export class SnapshotSender {
   }
 
   async #usableCopy(): Promise<SnapshotCopy> {
-    if (this.#copyIsStale) this.#dropCopy();
+    if (this.#copyIsStale || this.#copy?.isLost) this.#dropCopy();
     if (this.#copy === undefined) {
       this.#copyIndex = this.#parts.state.machine.appliedIndex;
       try {
