@@ -1,4 +1,4 @@
-import { renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli/cli-run.js";
@@ -49,6 +49,28 @@ it("the only member survives needing a new log segment before it has noticed the
   await noticed(cluster, 0);
   expect(await backedUpKeys(cluster)).toBe(15);
   expect(await cluster.shutDown(0)).toBe(0);
+});
+
+it("a file that cannot be written again is reported, and a stopping node makes its last repairs", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  const identity = join(cluster.node(0).dataDir, "identity.json");
+  {
+    await using client = await cluster.connect({ session: false });
+    mkdirSync(`${identity}.new`);
+    rmSync(identity);
+    await eventually(() => cluster.log(0).includes("identity.json cannot be checked or written again"));
+    const { code, stdout } = await cli(["doctor", `--endpoints=${cluster.endpoints}`, "--output", "json"]);
+    expect(code).not.toBe(0);
+    expect(stdout).toContain("identity.json cannot be checked or written again");
+    await client.put("/kept", "1");
+  }
+  rmSync(`${identity}.new`, { recursive: true });
+  remove(cluster, 0, "log/000000000001.log");
+  expect(await cluster.shutDown(0)).toBe(0);
+  expect(existsSync(identity)).toBe(true);
+  cluster.launch(0);
+  await using client = await cluster.connect({ session: false });
+  expect((await client.get("/kept"))?.text()).toBe("1");
 });
 
 it("members without files leave the quorum for writes, but not the one for a backup", async () => {
