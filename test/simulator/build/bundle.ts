@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm } from "node:fs/promises";
 import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Plugin, rolldown } from "rolldown";
-import type { Mutation, Patch } from "../mutations/mutation.js";
+import type { Patch } from "../mutations/mutation.js";
 
 /** The checkout's root directory. Works from both this file and its compiled copy. */
 export const root = findRoot();
@@ -156,11 +156,15 @@ export async function withBundleFolder<Result>(work: (folder: string) => Promise
  * Bundles the simulation into one module in `folder`, with an optional mutation, and returns its path. The
  * bundle contains the real server and client code, with simulated time, randomness, network and disk.
  */
-export async function bundleSimulation(folder: string, mutation?: Mutation): Promise<string> {
+export async function bundleSimulation(
+  folder: string,
+  mutation?: Patch,
+  entry = "run/worker.ts",
+): Promise<string> {
   const bundle = await rolldown({
     // Makes the file paths in the bundle, and so its hash, independent of the build directory.
     cwd: root,
-    input: inSimulator("run/worker.ts"),
+    input: inSimulator(entry),
     platform: "node",
     plugins: [
       ...(mutation === undefined ? [] : [mutating(mutation)]),

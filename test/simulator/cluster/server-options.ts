@@ -31,10 +31,8 @@ export function serverOptions(
   const { heartbeatMs, electionTimeoutMs, logBytesKept } = options;
   const { historyRevisionsKept, historyKeptMs, spaceBytesMax } = options;
   // Other options have their production defaults.
-  const given = new Map([
-    ["name", { text: node.name }],
-    ["log-format", { text: "json" }],
-  ]);
+  const flags = { name: node.name, "log-format": "json", ...options.flags };
+  const given = new Map(Object.entries(flags).map(([name, text]) => [name, { text }]));
   return {
     ...optionValues((name) => given.get(name)),
     dataDir: DATA_ROOT,

@@ -1,4 +1,5 @@
 import { EventEmitter } from "node:events";
+import { spend } from "../world/cpu.js";
 import type { Dial, Handle } from "../world/footprint.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 import { currentNetwork } from "./ambient.js";
@@ -105,8 +106,10 @@ export class ClientSocket extends EventEmitter implements Handle {
     connection.send(client, "preface", () => {
       const answer = (): void => connection.send(currentProcess(), "settings", ready);
       const isProxy = currentProcess().host === client.host;
-      if (isProxy) answer();
-      else currentNetwork().handshakes.add(answer);
+      if (isProxy) {
+        spend("proxyHandshake");
+        answer();
+      } else currentNetwork().handshakes.add(answer);
     });
   }
 

@@ -1,3 +1,4 @@
+import { spend } from "../world/cpu.js";
 import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 
@@ -21,11 +22,13 @@ export class Handshakes {
     const queue = this.#queues.get(node) ?? [];
     this.#queues.set(node, queue);
     this.begun += 1;
-    const work = (): void =>
-      void currentWorld().after(this.#costMs, node, "handshake", () => {
+    const work = (): void => {
+      spend("handshake");
+      currentWorld().after(this.#costMs, node, "handshake", () => {
         queue.shift()?.();
         if (queue.length > 0) work();
       });
+    };
     if (queue.push(done) === 1) work();
   }
 }

@@ -1,4 +1,5 @@
 import { status as grpcStatus, Metadata } from "@grpc/grpc-js";
+import { spend } from "../world/cpu.js";
 import { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
 import { Connection } from "./connection.js";
@@ -25,8 +26,10 @@ export type Readiness = "ready" | "lagging" | "unready";
 
 /** The proxy of one client host. It runs on that host, so the host's network faults affect it too. */
 export class ClientProxy {
+  /** Whether it omits the `server` header, as ingress-nginx does. */
+  hidesName = false;
+  readonly process: Process;
   readonly #network: Network;
-  readonly #process: Process;
   /** Returns the client address of each node, and its current state. */
   readonly #readiness: () => ReadonlyMap<string, Readiness>;
   readonly #fall: number;
@@ -45,7 +48,7 @@ export class ClientProxy {
     this.#network = network;
     this.#readiness = readiness;
     this.#fall = random.pick(CHECKS.falls);
-    this.#process = new Process(host, random, network.world.nowMs, (error) => {
+    this.process = new Process(host, random, network.world.nowMs, (error) => {
       throw error;
     });
     this.#check();
@@ -73,7 +76,7 @@ export class ClientProxy {
     const isShared = SHARED_ADDRESSES.includes(address);
     const choose = (): string | undefined => (isShared ? this.#choose(client) : address);
     if (path === "proxyPorts" || (path === "proxy" && isShared)) {
-      const server = path === "proxyPorts" ? "nginx" : undefined;
+      const server = path === "proxyPorts" && !this.hidesName ? "nginx" : undefined;
       answer("connected", () => done(this.#terminate(client, choose, server), ""));
       return;
     }
@@ -88,7 +91,7 @@ export class ClientProxy {
   }
 
   #choose(client: Process): string | undefined {
-    const { random } = this.#process;
+    const { random } = this.process;
     const choices = this.#choices;
     if (choices.length === 0) return undefined;
     const readiness = this.#readiness();
@@ -116,9 +119,9 @@ export class ClientProxy {
 
   /** `server`: the name that the proxy adds to the headers of each response. */
   #terminate(client: Process, choose: () => string | undefined, server: string | undefined): Connection {
-    const connection = new Connection(this.#network, client, this.#process, undefined, undefined);
+    const connection = new Connection(this.#network, client, this.process, undefined, undefined);
     const streams = new Set<() => void>();
-    connection.handle(this.#process, {
+    connection.handle(this.process, {
       broken: () => {
         for (const end of streams) end();
       },
@@ -140,7 +143,7 @@ export class ClientProxy {
     streams: Set<() => void>,
     server: string | undefined,
   ): RemoteServerCall {
-    const proxy = this.#process;
+    const proxy = this.process;
     let upstream: Connection | undefined;
     let call: RemoteServerCall | undefined;
     let isOver = false;
@@ -181,7 +184,9 @@ export class ClientProxy {
         if (connection === undefined) return fail(problem);
         upstream = connection;
         connection.handle(proxy, { broken: fail });
+        spend("proxyHandshake");
         up(() => {
+          spend("handshake");
           call = acceptCall(connection, method, metadata, proxy.host, relayed);
         });
         for (const deliver of unsent.splice(0)) up(deliver);

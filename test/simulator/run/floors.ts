@@ -32,7 +32,7 @@ export function unjudgedOutages(summary: Summary): string[] {
 }
 
 /** The counters of all pairs of a path and an activity. */
-export const pairCounters = paths.flatMap((path) => activities.map((each) => pairCounter(path, each)));
+const pairCounters = paths.flatMap((path) => activities.map((each) => pairCounter(path, each)));
 
 /** Lists the pairs of a path and an activity that no outage has judged. */
 export function unjudgedPairs(summary: Summary): string[] {

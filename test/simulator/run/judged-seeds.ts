@@ -1,6 +1,6 @@
 import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
 import { findMutation } from "../mutations/registry.js";
-import { missedFloors, pairCounters, unjudgedOutages } from "./floors.js";
+import { missedFloors } from "./floors.js";
 import type { Overrides } from "./options.js";
 import { Pool, seedsFrom } from "./pool.js";
 import type { SeedResult } from "./result.js";
@@ -25,10 +25,6 @@ export interface Judgement {
   readonly violations: readonly string[];
   /** The coverage floors that the runs missed. */
   readonly missedFloors: readonly string[];
-  /** The kinds of outage whose recovery time no run judged. */
-  readonly unjudgedOutages: readonly string[];
-  /** The counters of the pairs of a path and an activity that some outage judged. */
-  readonly judgedPairs: readonly string[];
   /** How many seeds were run. */
   readonly runs: number;
   /** Trace hashes, by seed. */
@@ -36,26 +32,17 @@ export interface Judgement {
 }
 
 /** Runs `count` seeds starting at `first` and prints a summary. */
-export function judgeSeeds(
+export async function judgeSeeds(
   pool: Pool,
   first: number,
   count: number,
   overrides: Overrides = {},
 ): Promise<Judgement> {
-  return judgeEach(pool, seedsFrom(first, count), overrides);
-}
-
-/** Runs the given seeds and prints a summary. */
-export async function judgeEach(
-  pool: Pool,
-  seeds: Iterable<number>,
-  overrides: Overrides,
-): Promise<Judgement> {
   const summary = new Summary();
   const themes = new ThemeFloors();
   const violations: string[] = [];
   const traces = new Map<number, string>();
-  await pool.run(seeds, overrides, (result) => {
+  await pool.run(seedsFrom(first, count), overrides, (result) => {
     summary.add(result);
     themes.add(result);
     traces.set(result.seed, result.traceHash);
@@ -67,8 +54,6 @@ export async function judgeEach(
   return {
     violations,
     missedFloors: [...missedFloors(summary), ...themes.missedFloors()],
-    unjudgedOutages: unjudgedOutages(summary),
-    judgedPairs: pairCounters.filter((counter) => summary.count(counter) > 0),
     runs: summary.runs,
     traces,
   };

@@ -120,6 +120,8 @@ export interface SimulationOptions {
   readonly workloads: readonly WorkloadKind[];
   /** Periods without faults, in addition to `safetyMs`. */
   readonly calms: readonly Calm[];
+  /** Further options of every node, by the name of their flag. */
+  readonly flags?: Readonly<Record<string, string>>;
 }
 
 /** Options that the caller fixes, instead of deriving them from the seed. */

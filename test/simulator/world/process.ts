@@ -40,6 +40,8 @@ export class Process {
   turnDelayMs = 0;
   /** Earliest time of the next event-loop iteration. Iterations run in the order requested. */
   nextTurnMs = 0;
+  /** The share of a core that the process may use; see `spend` in `cpu.ts`. Unlimited work takes no time. */
+  cores = Number.POSITIVE_INFINITY;
   /** Number of events run so far. */
   steps = 0;
   /** Calls `run` when `steps` reaches `at`. Used to inject a crash between any two events. */

@@ -138,10 +138,18 @@ export class World {
     }
     if (!process.alive) return;
     if (process.blockedUntilMs > this.#nowMs) {
-      process.backlog.push({ lane: event.lane, run: () => this.#requeue(event) });
+      // Most events occupy a process with limited CPU time again, so its others keep their places.
+      const isLimited = process.cores < Number.POSITIVE_INFINITY;
+      const run = isLimited ? () => this.#execute(process, event) : () => this.#requeue(event);
+      process.backlog.push({ lane: event.lane, run });
       this.#runBacklog(process);
       return;
     }
+    this.#execute(process, event);
+  }
+
+  #execute(process: Process, event: WorldEvent): void {
+    if (event.cancelled || !process.alive) return;
     this.#events++;
     this.trace.note(this.#nowMs, process.host, event.label, event.detail);
     this.runIn(process, event.run);
@@ -163,8 +171,12 @@ export class World {
       const waiting = process.backlog.splice(0);
       const order = process.wasBlocked ? interleaved(waiting, process.orders) : waiting;
       process.wasBlocked = false;
-      for (const { run } of order) run();
-    } else if (process.blockedUntilMs < Number.POSITIVE_INFINITY && process.wake === undefined) {
+      let ran = 0;
+      while (ran < order.length && process.blockedUntilMs <= this.#nowMs) order[ran++]?.run();
+      if (ran === order.length) return;
+      process.backlog.unshift(...order.slice(ran));
+    }
+    if (process.blockedUntilMs < Number.POSITIVE_INFINITY && process.wake === undefined) {
       process.wake = this.at(process.blockedUntilMs, undefined, "wake", () => {
         process.wake = undefined;
         this.#runBacklog(process);
@@ -207,8 +219,17 @@ export class World {
 
   /** Blocks the process on disk I/O for `ms` milliseconds. */
   block(process: Process, ms: number): void {
-    process.busyUntilMs = Math.max(process.busyUntilMs, this.#nowMs + ms);
     if (ms >= STANDSTILL_MIN_MS) process.wasBlocked = true;
+    this.#busyUntil(process, this.#nowMs + ms);
+  }
+
+  /** Keeps the process computing for `ms` milliseconds, after the work that it has begun. */
+  occupy(process: Process, ms: number): void {
+    this.#busyUntil(process, Math.max(process.busyUntilMs, this.#nowMs) + ms);
+  }
+
+  #busyUntil(process: Process, untilMs: number): void {
+    process.busyUntilMs = Math.max(process.busyUntilMs, untilMs);
     if (process.blockedUntilMs === Number.POSITIVE_INFINITY) return;
     process.blockedUntilMs = Math.max(process.blockedUntilMs, process.busyUntilMs);
   }

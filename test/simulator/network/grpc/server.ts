@@ -2,10 +2,12 @@ import { EventEmitter } from "node:events";
 import { status as grpcStatus, Metadata } from "@grpc/grpc-js";
 import { EncodedMessage } from "../../../../server/src/api/grpc/encoded-message.js";
 import { bounds } from "../../../../server/src/bounds.js";
+import { spend } from "../../world/cpu.js";
 import type { Process } from "../../world/process.js";
 import { type Cancellable, currentProcess, currentWorld } from "../../world/world.js";
 import { currentNetwork } from "../ambient.js";
 import type { Connection } from "../connection.js";
+import { EXCHANGE } from "../frames/frame-stream.js";
 import type { Acceptor } from "../network.js";
 import {
   describe,
@@ -123,6 +125,7 @@ export class Server {
       return { message: () => undefined, halfClosed: () => undefined, reset: () => undefined };
     }
     const { method, handler } = registered;
+    if (path !== EXCHANGE) spend("stream");
     const call = new ServerCall(this.#process, connection, method, metadata, host, client, () => {
       this.#calls.delete(call);
       if (this.#calls.size === 0) this.#whenIdle?.();
@@ -325,6 +328,7 @@ class ServerCall extends EventEmitter implements RemoteServerCall {
 
   message(message: unknown): void {
     if (this.#over) return;
+    if (this.#method.path !== EXCHANGE) spend("request");
     const decoded = isEncoded(message) ? this.#method.requestDeserialize(message.encoded) : message;
     this.#receive(() => {
       currentNetwork().onRequest(this.#method.path, decoded, this, this.metadata);

@@ -1,0 +1,103 @@
+import { describe, expect, it } from "vitest";
+import { scenario } from "../simulator/scripts/scenario.js";
+
+// The promise in docs/guarantees.md.
+const PROMISED_MS = 2_000;
+
+/** Faults of one node, during which the others serve. */
+const partial = {
+  "is killed": (cluster, node) => cluster.kill(node),
+  "loses power": (cluster, node) => cluster.cutPower(node),
+  "is frozen": (cluster, node) => cluster.freeze(node),
+  "is cut off from the other nodes": (cluster, node) => cluster.cut(node),
+  "is cut off from the clients": (cluster, node) => cluster.cut(node, "clients"),
+  "is cut off from everything": (cluster, node) => [cluster.cut(node), cluster.cut(node, "clients")],
+};
+
+/** Faults during which nobody is served. Each returns what ends it. */
+const total = {
+  "all nodes restart": (cluster) => {
+    cluster.kill(cluster.names);
+    return () => cluster.start(cluster.names);
+  },
+  "the clients are cut off": (cluster) => cluster.cut(cluster.names, "clients"),
+  "the nodes lose their quorum": (cluster) => {
+    const heals = cluster.names.map((name) => cluster.cut(name));
+    return () => heals.map((heal) => heal());
+  },
+};
+
+/** Starts clients that use all nodes, with and without a session. Each has a watch, and those with one a lock. */
+async function fleet({ connect, advance }, path) {
+  const kinds = [{}, { followLeader: false }, { session: false }].flatMap((kind) => [kind, kind, kind]);
+  const members = [];
+  for (const [i, kind] of kinds.entries()) {
+    const client = await connect({ ...kind, path, sessionTtlMs: 30_000 });
+    const lock = kind.session === false ? undefined : await client.lock(`/locks/${i}`);
+    members.push({ client, lock, watch: client.observe("/watched"), key: `/keys/${i}` });
+  }
+  await advance(1_000);
+  return members;
+}
+
+/** Waits until every client has had a call completed and an event delivered, and returns the time of that. */
+async function served({ until, now }, members): Promise<number> {
+  const calls = members.map(({ client, lock, key }) =>
+    lock ? client.put(key, "", { fence: lock }) : client.get(key),
+  );
+  const [{ revision }] = await Promise.all([members[0].client.put("/watched", ""), ...calls]);
+  await until(() => members.every(({ watch }) => watch.revision === revision));
+  expect(members.filter(({ lock }) => lock?.signal.aborted)).toEqual([]);
+  return now();
+}
+
+/** Resolves to the time from which a majority has had a leader other than `failed`. */
+async function led({ cluster, until, now }, failed): Promise<number> {
+  await until(() => cluster.leader !== undefined && cluster.leader !== failed);
+  return now();
+}
+
+describe.each(["direct", "name", "proxyPorts"])(
+  "clients on the path %s are served in the promised time",
+  (path) => {
+    describe.each(["the leader", "a follower"])("when %s", (who) => {
+      it.each(Object.entries(partial))("%s", (fault, begin) =>
+        scenario(async (scene) => {
+          const { cluster } = scene;
+          const members = await fleet(scene, path);
+          const node = who === "the leader" ? cluster.leader : cluster.followers[0];
+          const staysLeader = fault === "is cut off from the clients";
+          begin(cluster, node);
+          const [ledMs, servedMs] = await Promise.all([
+            led(scene, staysLeader ? "" : node),
+            served(scene, members),
+          ]);
+          expect(servedMs - ledMs).toBeLessThan(PROMISED_MS);
+        }),
+      );
+    });
+
+    it.each([
+      ["a follower lags", (cluster) => cluster.lag(cluster.followers[0])],
+      ["a NAT forgets their connections", (cluster) => cluster.forget("clients", cluster.names)],
+    ])("when %s", (_, begin) =>
+      scenario(async (scene) => {
+        const members = await fleet(scene, path);
+        const faultMs = scene.now();
+        begin(scene.cluster);
+        expect((await served(scene, members)) - faultMs).toBeLessThan(PROMISED_MS);
+      }),
+    );
+
+    it.each(Object.entries(total))("after %s", (_, begin) =>
+      scenario(async (scene) => {
+        const members = await fleet(scene, path);
+        const end = begin(scene.cluster);
+        await scene.advance(6_000);
+        end();
+        const [ledMs, servedMs] = await Promise.all([led(scene, ""), served(scene, members)]);
+        expect(servedMs - ledMs).toBeLessThan(PROMISED_MS);
+      }),
+    );
+  },
+);

@@ -1,0 +1,30 @@
+import { expect, it } from "vitest";
+import { scenario } from "../simulator/scripts/scenario.js";
+
+it("a watch on a node without a quorum gets an error, and a patient watch resumes without a gap", () =>
+  scenario(async ({ cluster, connect, until }) => {
+    const [survivor] = cluster.followers;
+    const others = cluster.names.filter((name) => name !== survivor);
+    const client = await connect({ at: survivor, session: false });
+    const { revision } = await client.put("/watched", "before");
+    const patient = client.observe("/watched", { fromRevision: revision });
+    const impatient = client.observe("/watched", { fromRevision: revision, unservedTimeoutMs: 2_000 });
+    await until(() => patient.revision === revision && impatient.revision === revision);
+
+    cluster.kill(others);
+    await until(() => impatient.error, 8_000);
+    expect(impatient.error).toMatchObject({
+      code: "NO_QUORUM",
+      message: expect.stringContaining("no quorum"),
+    });
+    const late = client.observe("/watched", { initial: true, unservedTimeoutMs: 500 });
+    await until(() => late.error);
+    expect(late).toMatchObject({ events: [], error: { code: "NO_QUORUM" } });
+    expect((await cluster.status(survivor)).watchCount).toBe(0);
+    expect(patient.error).toBeUndefined();
+
+    cluster.start(others);
+    const after = await client.put("/watched", "after");
+    await until(() => patient.revision === after.revision, 2_000);
+    expect(patient.events.map((event) => event.revision)).toEqual([revision, after.revision]);
+  }));

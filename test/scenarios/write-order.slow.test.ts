@@ -1,0 +1,27 @@
+import { expect, it } from "vitest";
+import { scenario } from "../simulator/scripts/scenario.js";
+
+/** Issues puts without awaiting them, some of them invalid, and checks the revisions of the valid ones. */
+async function expectOrdered({ connect }, count: number, meanwhile = () => undefined): Promise<void> {
+  const client = await connect({ requestTimeoutMs: 120_000 });
+  const invalid = [];
+  const puts = Array.from({ length: count }, (_, n) => {
+    if (n % 100 === 0) invalid.push(expect(client.put("/a//b", "")).rejects.toThrow("/a//b"));
+    return client.put("/progress", String(n));
+  });
+  await puts[0];
+  meanwhile();
+  const revisions = (await Promise.all(puts)).map(({ revision }) => revision);
+  await Promise.all(invalid);
+  expect(revisions).toEqual(revisions.toSorted((a, b) => a - b));
+  expect((await client.get("/progress")).version).toBe(count);
+}
+
+it("pipelined writes keep their order under a rate limit", () =>
+  scenario((scene) => expectOrdered(scene, 800), {
+    nodes: 1,
+    flags: { "user-requests-per-second-max": "300" },
+  }));
+
+it("pipelined writes keep their order when the leader is killed", () =>
+  scenario((scene) => expectOrdered(scene, 10_000, () => scene.cluster.kill(scene.cluster.leader))));

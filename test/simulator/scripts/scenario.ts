@@ -1,0 +1,25 @@
+import { pathToFileURL } from "node:url";
+import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
+import type { Overrides } from "../run/options.js";
+import type * as ScriptRun from "./script-run.js";
+
+let bundle: Promise<typeof ScriptRun> | undefined;
+
+/** Bundles the server and the SDK for the simulator, with the bug that `npm run mutations` asks for, if any. */
+function load(): Promise<typeof ScriptRun> {
+  const edits = process.env.QUORATE_MUTATION;
+  const mutation = edits === undefined ? undefined : { name: "mutated", edits: JSON.parse(edits) };
+  return withBundleFolder(async (folder) => {
+    const file = await bundleSimulation(folder, mutation, "scripts/script-run.ts");
+    return await import(pathToFileURL(file).href);
+  });
+}
+
+/**
+ * Runs a script against a simulated cluster, and resolves to the hash of its trace, which depends only on the
+ * script and the options. The script must wait for nothing but its scene.
+ */
+export async function scenario(script: ScriptRun.Script, options: Overrides = {}): Promise<string> {
+  bundle ??= load();
+  return await (await bundle).runScript(options, script);
+}
