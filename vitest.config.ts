@@ -1,28 +1,5 @@
-import { join } from "node:path";
-import { defineConfig, type Plugin } from "vitest/config";
+import { defineConfig } from "vitest/config";
 import { filesToIsolate, testFolders } from "./test/ci/isolation.js";
-
-/**
- * `npm run mutations` runs the tests of the storage against a source with a known bug in it: QUORATE_MUTATION
- * holds the changes as JSON, each with the text to find and its replacement.
- */
-function mutating(): Plugin[] {
-  const given = process.env.QUORATE_MUTATION;
-  if (given === undefined) return [];
-  const edits = JSON.parse(given) as { file: string; find: string; replace: string }[];
-  return [
-    {
-      name: "quorate-mutation",
-      enforce: "pre",
-      transform(code, id) {
-        const mine = edits.filter(({ file }) => id === join(import.meta.dirname, file));
-        return mine.length === 0
-          ? undefined
-          : mine.reduce((text, edit) => text.replace(edit.find, () => edit.replace), code);
-      },
-    },
-  ];
-}
 
 /** The suffix of a test file selects its group, as docs/testing.md describes. A unit test has none. */
 const groupOf = (file: string): string => /\.(smoke|slow|ci|nightly)\.test\.ts$/.exec(file)?.[1] ?? "unit";
@@ -94,6 +71,6 @@ export default defineConfig({
     reporters: ["./test/ci/quiet-reporter.ts"],
     silent: "passed-only",
     globalSetup: ["scripts/sqlite.mjs", "test/ci/state-worker.setup.ts"],
-    projects: [...projects, exclusive].map((test) => ({ plugins: mutating(), test })),
+    projects: [...projects, exclusive].map((test) => ({ test })),
   },
 });

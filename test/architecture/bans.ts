@@ -39,9 +39,6 @@ const testFunctions = new Set(["it", "test", "describe", "suite", "bench"]);
 
 const otherWaits = new Set(["vi.waitFor", "vi.waitUntil", "expect.poll"]);
 
-/** Maximum line width, matching the formatter's. */
-const WIDTH_MAX = 110;
-
 /** Minimum length of a reason, in characters. */
 const REASON_LENGTH_MIN = 10;
 
@@ -51,7 +48,6 @@ export function banViolations(file: SourceFile): Violation[] {
   const code = tokens.filter((token) => token.kind !== "comment");
   return [
     ...nameProblems(file.path),
-    ...widthProblems(file.source),
     ...tokens.filter(({ kind }) => kind === "comment").flatMap(commentProblems),
     ...code.flatMap((token, at) => codeProblems(code, token, at)),
     ...(isPure(file.path) ? code.flatMap((token, at) => purityProblems(code, token, at)) : []),
@@ -83,15 +79,6 @@ function nameProblems(path: string): Problem[] {
   const empty = parts.slice(parts[0] === "common" ? 1 : 0).find((part) => emptyNames.test(part));
   if (empty === undefined) return [];
   return [{ line: 0, message: `is named "${empty}": name it after what is inside` }];
-}
-
-/** Checks line widths, since the formatter wraps only code. A long URL is exempt. */
-function widthProblems(source: string): Problem[] {
-  return source.split("\n").flatMap((text, at) => {
-    const isWide = text.length > WIDTH_MAX && /^\s*(?:\/\/|\/?\*)/.test(text) && /\s\S+\s.*\s/.test(text);
-    if (!isWide || /\S{60}/.test(text)) return [];
-    return [{ line: at + 1, message: `has a comment of more than ${WIDTH_MAX} columns: break it` }];
-  });
 }
 
 function commentProblems({ text, line }: Token): Problem[] {

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { applyEdits, root } from "../../simulator/build/bundle.js";
+import { root } from "../../simulator/build/bundle.js";
+import { applyEdits } from "../../simulator/mutations/edits.js";
 import { plantedBugs } from "./bugs.js";
 
 const read = (file: string): string => readFileSync(join(root, file), "utf8");

@@ -136,7 +136,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     workloads: ["subtree"],
     // Each of these three guards hides a partly applied entry from linearizable reads.
     edits: [
-      ...editsOf("part-of-an-entry-shown"),
+      edit("state-machine/state-machine.ts", "    this.#underWay?.finish();\n", ""),
       ...editsOf("reads-do-not-wait-for-the-end"),
       ...editsOf("read-index-answered-between-steps"),
     ],

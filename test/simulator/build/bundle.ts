@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, readFile, rm } from "node:fs/promises";
 import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Plugin, rolldown } from "rolldown";
+import { applyEdits } from "../mutations/edits.js";
 import type { Patch } from "../mutations/mutation.js";
 
 /** The checkout's root directory. Works from both this file and its compiled copy. */
@@ -119,22 +120,6 @@ function mutating(mutation: Patch): Plugin {
       }
     },
   };
-}
-
-/** @throws Error unless each edit's text occurs exactly once. */
-export function applyEdits(mutation: Patch, file: string, source: string): string {
-  let code = source;
-  for (const edit of mutation.edits) {
-    if (edit.file !== file) continue;
-    const parts = code.split(edit.find);
-    if (parts.length !== 2) {
-      throw new Error(
-        `mutation ${mutation.name}: the text to replace occurs ${parts.length - 1} times in ${file}, not once: ${edit.find}`,
-      );
-    }
-    code = parts.join(edit.replace);
-  }
-  return code;
 }
 
 /**

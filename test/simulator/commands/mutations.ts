@@ -5,7 +5,6 @@ import { type Caught, huntInSimulation } from "../mutations/hunt.js";
 import type { Mutation } from "../mutations/mutation.js";
 import { mutations } from "../mutations/registry.js";
 import { affectsServers, huntOnServers } from "../mutations/server-hunt.js";
-import { huntInTests } from "../mutations/unit-test-hunt.js";
 import { defaultWorkers, Pool } from "../run/pool.js";
 import { EXIT_CODES, fail, wholeNumbers } from "./arguments.js";
 
@@ -65,17 +64,16 @@ const chosen = mutations.filter(
  */
 const lanes = given.servers === undefined ? Math.min(given.workers, chosen.length) : 1;
 if (given.list) {
-  for (const { name, wrong, violates, caughtBy } of chosen)
-    console.log(`${name.padEnd(44)} ${caughtBy.padEnd(13)} ${violates.join(" ").padEnd(14)} ${wrong}`);
+  for (const { name, wrong, violates } of chosen)
+    console.log(`${name.padEnd(44)} ${violates.join(" ").padEnd(14)} ${wrong}`);
 } else process.exitCode = await withBundleFolder(hunt).catch((error: Error) => fail(undefined, error));
 
 /**
  * Notes when the violated invariant is not the expected one, which suggests a mistake in the mutation or a
  * checker.
  */
-function surprise({ violates, caughtBy }: Mutation, { by }: Caught): string {
-  if (given.servers !== undefined || caughtBy !== "simulator" || violates.some((trip) => trip === by))
-    return "";
+function surprise({ violates }: Mutation, { by }: Caught): string {
+  if (given.servers !== undefined || violates.some((trip) => trip === by)) return "";
   return `, expected ${violates.join(" or ")}`;
 }
 
@@ -83,7 +81,6 @@ async function huntOne(mutation: Mutation, folder: string): Promise<Caught | und
   if (given.servers !== undefined) {
     return huntOnServers(given.api === undefined ? mutation : { ...mutation, api: given.api }, given.servers);
   }
-  if (mutation.caughtBy !== "simulator") return huntInTests(mutation);
   const pool = new Pool(await bundleSimulation(folder, mutation), Math.floor(given.workers / lanes));
   return huntInSimulation(pool, given.first, given.seeds, mutation);
 }

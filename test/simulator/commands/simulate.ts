@@ -3,7 +3,6 @@ import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
 import { bundleSimulation, nameOfCode, root, withBundleFolder } from "../build/bundle.js";
 import { ReachedCode } from "../coverage/reached-code.js";
-import type { Mutation } from "../mutations/mutation.js";
 import { findMutation } from "../mutations/registry.js";
 import { missedFloors, SEEDS_MIN, unjudgedOutages, unjudgedPairs } from "../run/floors.js";
 import type { Overrides } from "../run/options.js";
@@ -126,14 +125,6 @@ function parseOptions(text: string | undefined): Overrides {
   throw new Error("--options takes an object in JSON, as a failure prints it");
 }
 
-/** @throws Error for a mutation that the simulator cannot detect. */
-function simulatedMutation(name: string | undefined): Mutation | undefined {
-  if (name === undefined) return undefined;
-  const mutation = findMutation(name);
-  if (mutation.caughtBy === "simulator") return mutation;
-  throw new Error(`${name} is caught by ${mutation.caughtBy}: npm run mutations -- ${name}`);
-}
-
 /**
  * Derives a seed below 2^31 from the clock, spaced so that runs started at different times use different seed
  * ranges.
@@ -151,7 +142,7 @@ function isProduct(file: string): boolean {
 async function simulate(folder: string): Promise<number> {
   // Create the file now, so that an invalid path fails before a long run.
   if (given.hashes !== undefined) writeFileSync(given.hashes, "");
-  const mutation = simulatedMutation(given.mutation);
+  const mutation = given.mutation === undefined ? undefined : findMutation(given.mutation);
   const bundle = await bundleSimulation(folder, mutation);
   // The report of unused code is meaningless with few runs or with fixed options.
   const isSwarm = count >= SEEDS_MIN && mutation === undefined && Object.keys(overrides).length === 0;

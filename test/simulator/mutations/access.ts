@@ -17,7 +17,7 @@ const heldWhereApplied = {
 
 /** A bug caught by simulated clients that authenticate while their permissions, roles and tokens change. */
 function shown(name: string, wrong: string, ...edits: readonly Edit[]): Mutation {
-  return { name, wrong, violates: ["AUTH"], caughtBy: "simulator", theme: "rights", edits };
+  return { name, wrong, violates: ["AUTH"], theme: "rights", edits };
 }
 
 /** Bugs that allow access without permission, or deny permitted access. */
@@ -121,19 +121,5 @@ export const accessMutations: readonly Mutation[] = [
       replace: 'if (understands(levelOf("users"))) return',
     }),
     violates: ["LIVE"],
-  },
-  {
-    ...shown(
-      "watch-on-a-refused-stream",
-      "a watch begins on a stream that ended since its token was taken back",
-      {
-        file: "sdk/src/watch/watch-connection.ts",
-        find: "    this.#disconnect();\n    for (const watcher of [...this.#wanted]) watcher.end(error);\n",
-        replace: "    for (const watcher of [...this.#wanted]) watcher.end(error);\n",
-      },
-    ),
-    violates: ["WATCH"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/watch/watch.slow.test.ts"],
   },
 ];

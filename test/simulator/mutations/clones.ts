@@ -6,7 +6,6 @@ export const cloneMutations: readonly Mutation[] = [
     name: "copy-replaces-running-member",
     wrong: "a member's new start is accepted while its recorded process is still connected",
     violates: ["ID"],
-    caughtBy: "simulator",
     theme: "clones",
     edits: [
       {
@@ -21,7 +20,6 @@ export const cloneMutations: readonly Mutation[] = [
     wrong: "a node without a scope dials a remembered IP address that its own DNS contradicts",
     options: { clusterScope: "" },
     violates: ["ID"],
-    caughtBy: "simulator",
     theme: "clones",
     edits: [
       {
@@ -35,7 +33,6 @@ export const cloneMutations: readonly Mutation[] = [
     name: "scope-not-compared",
     wrong: "a node accepts the calls of a copy that has another scope",
     violates: ["ID", "LIVE"],
-    caughtBy: "simulator",
     theme: "clones",
     options: { clusterScope: "production", faults: { clonedCluster: 1_000 } },
     edits: [
@@ -50,7 +47,6 @@ export const cloneMutations: readonly Mutation[] = [
     name: "lost-entries-unnoticed",
     wrong: "a follower does not notice that it lacks an entry that it has acknowledged",
     violates: ["ID"],
-    caughtBy: "simulator",
     theme: "clones",
     edits: [
       {
@@ -65,7 +61,6 @@ export const cloneMutations: readonly Mutation[] = [
     wrong: "a member that lost entries stops, but votes again after a restart",
     options: { nodes: 3 },
     violates: ["LC", "DUR", "SMS", "LM"],
-    caughtBy: "simulator",
     theme: "clones",
     edits: [
       {
@@ -79,41 +74,12 @@ export const cloneMutations: readonly Mutation[] = [
     name: "unacknowledged-entry-counts-as-lost",
     wrong: "a leader reports the entries that it has sent as acknowledged",
     violates: ["ID"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/raft/core.ts",
         find: "acknowledgedBy({ matchIndex: index }: Progress): LogPosition | undefined {",
         replace:
           "acknowledgedBy({ nextIndex }: Progress): LogPosition | undefined {\n    const index = nextIndex - 1;",
-      },
-    ],
-  },
-  {
-    name: "one-rejection-stops-working-member",
-    wrong: "a member of a working majority stops because one stale node rejects it",
-    violates: ["ID"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/members/rejections.test.ts"],
-    edits: [
-      {
-        file: "server/src/node/members/rejections.ts",
-        find: "2 * others.length <= voters.length ||",
-        replace: "others.length < voters.length ||",
-      },
-    ],
-  },
-  {
-    name: "leader-without-committed-entries-followed",
-    wrong: "a follower does not notice that the leader lacks its committed entries",
-    violates: ["LC"],
-    caughtBy: "unit tests",
-    tests: ["server/src/raft/rollback.test.ts"],
-    edits: [
-      {
-        file: "server/src/raft/rollback.ts",
-        find: "if (conflict !== undefined) return {",
-        replace: "if (conflict === 0) return {",
       },
     ],
   },

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { root } from "../build/bundle.js";
+import { applyEdits } from "./edits.js";
 import type { Mutation } from "./mutation.js";
 import { mutations } from "./registry.js";
 
@@ -19,10 +20,13 @@ interface Batch {
 /** Adds a mutation to a batch, unless another mutation in it has changed the text to be replaced. */
 function tryToAdd({ members, files }: Batch, mutation: Mutation): boolean {
   const edited = new Map<string, string>();
-  for (const { file, find, replace } of mutation.edits) {
-    const parts = (edited.get(file) ?? files.get(file) ?? readFileSync(join(root, file), "utf8")).split(find);
-    if (parts.length !== 2) return false;
-    edited.set(file, parts.join(replace));
+  for (const file of new Set(mutation.edits.map((edit) => edit.file))) {
+    const source = readFileSync(join(root, file), "utf8");
+    try {
+      edited.set(file, applyEdits(mutation, file, files.get(file) ?? source));
+    } catch {
+      return false;
+    }
   }
   for (const [file, text] of edited) files.set(file, text);
   members.push(mutation);

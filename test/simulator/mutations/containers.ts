@@ -6,7 +6,6 @@ export const containerMutations: readonly Mutation[] = [
     name: "twin-is-believed",
     wrong: "a node treats a caller from a twin installation as a member of its own cluster",
     violates: ["ID"],
-    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -20,7 +19,6 @@ export const containerMutations: readonly Mutation[] = [
     name: "name-resolved-once",
     wrong: "a link never resolves the name of its peer again",
     violates: ["LIVE", "PROGRESS", "LEASE"],
-    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -35,7 +33,6 @@ export const containerMutations: readonly Mutation[] = [
     wrong: "the leader replaces a member without finding the empty node at the member's address",
     options: { faults: { namesake: 8_000 } },
     violates: ["REPLACE"],
-    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -50,7 +47,6 @@ export const containerMutations: readonly Mutation[] = [
     wrong: "any empty node at the member's address vouches for the caller",
     options: { faults: { namesake: 3_000, lostVolume: 3_000 } },
     violates: ["REPLACE"],
-    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -64,7 +60,6 @@ export const containerMutations: readonly Mutation[] = [
     name: "replacement-without-silence",
     wrong: "the leader replaces a member that responded a moment ago",
     violates: ["DECISION"],
-    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -78,7 +73,6 @@ export const containerMutations: readonly Mutation[] = [
     name: "replacement-keeps-id",
     wrong: "an empty node gets the ID, and so the vote, of the old member",
     violates: ["REPLACE", "DUR", "MONO"],
-    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -92,69 +86,12 @@ export const containerMutations: readonly Mutation[] = [
     name: "empty-node-founds-beside-survivors",
     wrong: "an empty node starts as a founder although members of its cluster respond",
     violates: ["REPLACE", "DUR", "MONO"],
-    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
         file: "server/src/node/bootstrap/enrollment-step.ts",
         find: "if (survivors.length === 0) {",
         replace: "if (survivors.length >= 0) {",
-      },
-    ],
-  },
-  {
-    name: "empty-node-founds-without-responses",
-    wrong: "an empty node starts as a founder although other nodes have not responded",
-    violates: ["REPLACE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/bootstrap/enrollment-step.test.ts"],
-    edits: [
-      {
-        file: "server/src/node/bootstrap/enrollment-step.ts",
-        find: "problems.length === 0",
-        replace: "problems.length >= 0",
-      },
-    ],
-  },
-  {
-    name: "replacement-across-scopes",
-    wrong: "an empty node of a twin installation replaces the member whose address it has",
-    violates: ["REPLACE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/bootstrap/enrollment-gate.test.ts"],
-    edits: [
-      {
-        file: "server/src/node/bootstrap/installation.ts",
-        find: "found.scope !== own.scope",
-        replace: "found.scope !== found.scope",
-      },
-    ],
-  },
-  {
-    name: "foreign-data-deleted",
-    wrong: "a node is admitted, and so deletes its data, although another cluster removed it",
-    violates: ["REPLACE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/bootstrap/enrollment-gate.test.ts"],
-    edits: [
-      {
-        file: "server/src/node/bootstrap/enrollment-gate.ts",
-        find: "if (id === 0 ||",
-        replace: "if (id >= 0 ||",
-      },
-    ],
-  },
-  {
-    name: "live-member-replaced",
-    wrong: "the leader replaces a member that responds",
-    violates: ["REPLACE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/members/administrative-decision.test.ts"],
-    edits: [
-      {
-        file: "server/src/node/members/administrative-decision.ts",
-        find: "if (!raft.isSilent(id)) {",
-        replace: "if (id === 0) {",
       },
     ],
   },

@@ -6,7 +6,6 @@ export const copyMutations: readonly Mutation[] = [
     name: "cache-shows-half-a-transaction",
     wrong: "a cache shows the changes of a transaction one after the other",
     violates: ["COPY"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -20,7 +19,6 @@ export const copyMutations: readonly Mutation[] = [
     name: "cache-keeps-what-was-deleted",
     wrong: "a cache does not forget the keys that are deleted while it follows them",
     violates: ["COPY"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -34,7 +32,6 @@ export const copyMutations: readonly Mutation[] = [
     name: "unreadable-document-taken-for-missing",
     wrong: "a configuration shows the default of a document that somebody wrote and that is no JSON",
     violates: ["COPY"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -48,7 +45,6 @@ export const copyMutations: readonly Mutation[] = [
     name: "publication-replaces-the-unseen",
     wrong: "who publishes a configuration replaces one that they have not seen",
     violates: ["COPY"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -62,7 +58,6 @@ export const copyMutations: readonly Mutation[] = [
     name: "relisted-deletes-not-told",
     wrong: "listeners of a cache are not told what was deleted while it could not follow",
     violates: ["COPY"],
-    caughtBy: "simulator",
     theme: "watchers",
     options: { workloads: ["copies", "watches", "registers"] },
     edits: [
@@ -77,7 +72,6 @@ export const copyMutations: readonly Mutation[] = [
     name: "cache-told-to-have-arrived",
     wrong: "who waits until a cache has reached a revision is told so at its next change",
     violates: ["COPY"],
-    caughtBy: "simulator",
     theme: "watchers",
     options: { workloads: ["copies", "watches", "registers"] },
     edits: [
@@ -85,20 +79,6 @@ export const copyMutations: readonly Mutation[] = [
         file: "sdk/src/recipes/cache/cache.ts",
         find: "} else if (this.revision >= revision) resolve();",
         replace: "} else if (revision > 0) resolve();",
-      },
-    ],
-  },
-  {
-    name: "unreadable-state-kept",
-    wrong: "a state with a document that is no JSON is kept without it, as one to go back to",
-    violates: ["COPY"],
-    caughtBy: "unit tests",
-    tests: ["common/src/recipes/config-publication.test.ts"],
-    edits: [
-      {
-        file: "common/src/recipes/config-publication.ts",
-        find: "stored.documents.size > 0 && stored.issues.length === 0;",
-        replace: "stored.documents.size > 0;",
       },
     ],
   },

@@ -8,7 +8,6 @@ export const discoveryMutations: readonly Mutation[] = [
     name: "registration-on-no-session",
     wrong: "the key of an instance is put without a lease, and outlives its program",
     violates: ["DISCOVERY"],
-    caughtBy: "simulator",
     theme: "services",
     edits: [{ file: persistentKey, find: '        lease: "session",\n', replace: "" }],
   },
@@ -16,7 +15,6 @@ export const discoveryMutations: readonly Mutation[] = [
     name: "registration-ends-with-its-session",
     wrong: "an instance is not registered again when its session expired",
     violates: ["DISCOVERY"],
-    caughtBy: "simulator",
     theme: "services",
     edits: [
       {
@@ -30,7 +28,6 @@ export const discoveryMutations: readonly Mutation[] = [
     name: "left-and-still-found",
     wrong: "an instance is told to have left while callers still find it",
     violates: ["DISCOVERY"],
-    caughtBy: "simulator",
     theme: "services",
     edits: [
       {
@@ -44,7 +41,6 @@ export const discoveryMutations: readonly Mutation[] = [
     name: "given-up-registration-stays",
     wrong: "a registration that took too long for its caller is not taken back",
     violates: ["DISCOVERY"],
-    caughtBy: "simulator",
     theme: "services",
     edits: [
       {
@@ -53,13 +49,5 @@ export const discoveryMutations: readonly Mutation[] = [
         replace: "",
       },
     ],
-  },
-  {
-    name: "failed-retry-leaves-registration",
-    wrong: "a registration that replaces another one and then fails leaves the other's key on the session",
-    violates: ["DISCOVERY"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/discovery/registration.slow.test.ts"],
-    edits: [{ file: persistentKey, find: "    return this.#session;\n", replace: "    return undefined;\n" }],
   },
 ];

@@ -9,7 +9,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "append-acknowledged-before-fsync",
     wrong: "a follower acknowledges entries before they are on its disk",
     violates: ["DUR", "LC"],
-    caughtBy: "simulator",
     edits: [
       {
         file: core,
@@ -25,7 +24,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "term-not-durable-before-append",
     wrong: "answers to the leader of a new term leave before that term is on disk",
     violates: ["ES", "MONO", "DUR"],
-    caughtBy: "simulator",
     edits: [
       {
         file: core,
@@ -44,7 +42,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "fsync-error-ignored",
     wrong: "a node goes on after an error of the disk when its log was written",
     violates: ["DUR", "LC", "MONO"],
-    caughtBy: "simulator",
     nemesis: "failing-disk,power-loss",
     theme: "everything",
     options: { faults: { diskError: 1_000 }, workloads: ["registers"] },
@@ -60,7 +57,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "log-cut-before-state-durable",
     wrong: "the log is cut behind the applied index instead of the one the state on disk stands at",
     violates: ["DUR"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/maintenance/maintenance.ts",
@@ -73,7 +69,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "unsynced-state-taken-for-durable",
     wrong: "the log is cut behind a state that was written and not yet synced",
     violates: ["DUR"],
-    caughtBy: "simulator",
     // The bug shows only if the state is still being synced when the log is next truncated.
     options: { copyMs: 1_500, logEntriesKept: [5] },
     edits: [
@@ -88,7 +83,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "applied-index-not-atomic",
     wrong: "the state on disk says that it stands one entry before where it stands",
     violates: ["HASH", "EO"],
-    caughtBy: "simulator",
     edits: [
       {
         file: stateMachine,
@@ -101,7 +95,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "snapshot-without-sessions",
     wrong: "a state that is restored has forgotten its sessions, and with them what they did already",
     violates: ["EO", "HASH", "LEASE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: stateMachine,
@@ -117,24 +110,9 @@ export const durabilityMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "flush-drops-older-results",
-    wrong: "a flush drops the lowest of the results that a session still retains",
-    violates: ["EO"],
-    caughtBy: "storage tests",
-    tests: ["server/src/storage/state/storage-contract.test.ts"],
-    edits: [
-      {
-        file: "server/src/storage/state/delta-parts.ts",
-        find: "? session.lowestPending",
-        replace: "? session.lowestPending + 1",
-      },
-    ],
-  },
-  {
     name: "snapshot-without-leases",
     wrong: "a state that is restored has forgotten its leases",
     violates: ["LEASE", "HASH"],
-    caughtBy: "simulator",
     edits: [
       {
         file: stateMachine,
@@ -158,7 +136,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "snapshot-without-configuration",
     wrong: "a node that installs a snapshot keeps the configuration it had",
     violates: ["ES", "LC", "LIVE", "HASH"],
-    caughtBy: "simulator",
     nemesis: "membership,pause",
     edits: [
       {
@@ -172,7 +149,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "wiped-node-rejoins",
     wrong: "a node that lost its disk comes back under its old id and votes",
     violates: ["LC", "DUR", "ES", "MONO", "ID"],
-    caughtBy: "simulator",
     theme: "identities",
     edits: [
       {
@@ -200,62 +176,9 @@ export const durabilityMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "lost-founder-joins",
-    wrong:
-      "a first member that lost its disk before the log knows it comes back by joining, and nobody asks his notes",
-    violates: ["DUR", "ES", "LC", "MONO"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/members/member-list.test.ts", "server/src/node/members/first-members.test.ts"],
-    edits: [
-      {
-        file: "server/src/node/members/first-members.ts",
-        find: "return id === memberIdOf(clusterId, name);",
-        replace: "return id === 0 && memberIdOf(clusterId, name) === 0;",
-      },
-      {
-        file: "server/src/node/members/member-list.ts",
-        find: "const known = [this.#machine().member(id)?.incarnation, this.#peers.incarnationOf(id)];",
-        replace: "const known = [this.#machine().member(id)?.incarnation];",
-      },
-    ],
-  },
-  {
-    name: "noted-member-taken-for-a-stranger",
-    wrong:
-      "a node that has started again, and does not know the members yet, heeds a copy beside a member's next life",
-    violates: ["ID"],
-    // Too rare in the simulator: a process on a copied directory must connect just as the node learns the
-    // membership.
-    caughtBy: "unit tests",
-    tests: ["server/src/node/members/member-list.test.ts"],
-    edits: [
-      {
-        file: "server/src/node/members/member-list.ts",
-        find: "const isKept = stored !== undefined || this.find(id) !== undefined;",
-        replace: "const isKept = this.find(id) !== undefined;",
-      },
-    ],
-  },
-  {
-    name: "stranger-forgotten-at-a-restart",
-    wrong: "a node that does not know a member yet heeds a copy beside it once it has started again",
-    violates: ["ID"],
-    // The simulator catches this in only about one run in ten thousand.
-    caughtBy: "unit tests",
-    tests: ["server/src/node/members/member-list.test.ts"],
-    edits: [
-      {
-        file: "server/src/node/members/member-list.ts",
-        find: "if (isKept || this.#peers.lineageCount < UNKNOWN_PEERS_MAX) {",
-        replace: "if (isKept || (!this.includesSelf && this.#peers.lineageCount < UNKNOWN_PEERS_MAX)) {",
-      },
-    ],
-  },
-  {
     name: "copy-of-a-directory-heeded",
     wrong: "of two processes on copies of one directory, both are heeded where one is known already",
     violates: ["ID"],
-    caughtBy: "simulator",
     theme: "everything",
     options: { faults: { copy: 1_000 }, workloads: ["registers"] },
     edits: [
@@ -270,7 +193,6 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "restarted-copy-passes-for-newer",
     wrong: "a copy of a directory that was started more often than the original is taken for its next start",
     violates: ["ID"],
-    caughtBy: "simulator",
     theme: "everything",
     options: { faults: { copy: 1_000 }, workloads: ["registers"] },
     edits: [

@@ -12,7 +12,6 @@ export const electionMutations: readonly Mutation[] = [
     name: "vote-sent-before-durable",
     wrong: "an answer to a request for a vote leaves before term and vote are on disk",
     violates: ["ES", "MONO"],
-    caughtBy: "simulator",
     edits: [
       {
         file: core,
@@ -28,7 +27,6 @@ export const electionMutations: readonly Mutation[] = [
     name: "vote-never-durable",
     wrong: "term and vote are not written to disk at all",
     violates: ["ES", "MONO"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/durability/log-queue.ts",
@@ -41,7 +39,6 @@ export const electionMutations: readonly Mutation[] = [
     name: "vote-of-older-term-counted",
     wrong: "an answer to a request for a vote in an older term counts in the present one",
     violates: ["ES"],
-    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -61,7 +58,6 @@ export const electionMutations: readonly Mutation[] = [
     name: "vote-counted-twice",
     wrong: "the same answer, received twice, counts as two votes",
     violates: ["ES"],
-    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -82,7 +78,6 @@ export const electionMutations: readonly Mutation[] = [
     name: "up-to-date-check-missing",
     wrong: "a vote is given whatever the candidate's log holds",
     violates: ["LC", "SMS", "DUR"],
-    caughtBy: "simulator",
     edits: [
       {
         file: log,
@@ -95,7 +90,6 @@ export const electionMutations: readonly Mutation[] = [
     name: "up-to-date-by-index-only",
     wrong: "a candidate's log is compared by its length, not by the term of its last entry",
     violates: ["LC", "SMS", "DUR"],
-    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -109,7 +103,6 @@ export const electionMutations: readonly Mutation[] = [
     name: "leader-votes-in-own-term",
     wrong: "whoever has voted for itself also votes for another in the same term",
     violates: ["ES", "MONO"],
-    caughtBy: "simulator",
     edits: [
       {
         file: election,
@@ -128,7 +121,6 @@ export const electionMutations: readonly Mutation[] = [
     name: "vote-granted-without-own-evidence",
     wrong: "whoever asks is believed that the leader is gone, though this node hears it",
     violates: ["CALM"],
-    caughtBy: "simulator",
     edits: [
       {
         file: election,
@@ -141,14 +133,12 @@ export const electionMutations: readonly Mutation[] = [
     name: "early-campaigns-without-end",
     wrong: "a node whose connections with the leader were closed campaigns before its time again and again",
     violates: ["CALM"],
-    caughtBy: "simulator",
     edits: [{ file: earlyCampaigns, find: "if (this.#left > 0) this.#left--;", replace: "" }],
   },
   {
     name: "no-step-down-on-higher-term",
     wrong: "a reply of a higher term does not end a leadership",
     violates: ["MONO"],
-    caughtBy: "simulator",
     edits: [
       {
         file: step,
@@ -162,7 +152,6 @@ export const electionMutations: readonly Mutation[] = [
     name: "impatient-follower",
     wrong: "a follower stands for election after half the time for which it should wait for its leader",
     violates: ["DECISION"],
-    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {

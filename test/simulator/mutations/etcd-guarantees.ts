@@ -9,7 +9,7 @@ function bug(
   workloads: readonly WorkloadKind[],
   ...edits: readonly Edit[]
 ): Mutation {
-  return { name, wrong, violates, caughtBy: "simulator", theme: "etcd", options: { workloads }, edits };
+  return { name, wrong, violates, theme: "etcd", options: { workloads }, edits };
 }
 
 const acquisition = "server/src/api/etcd/concurrency/acquisition.ts";

@@ -11,7 +11,6 @@ export const frameMutations: readonly Mutation[] = [
     name: "bytes-after-joined-frame-dropped",
     wrong: "after a frame that spans chunks, the rest of the last chunk is dropped",
     violates: ["FRAMES"],
-    caughtBy: "simulator",
     options,
     edits: [
       {
@@ -26,7 +25,6 @@ export const frameMutations: readonly Mutation[] = [
     name: "frame-length-forgotten",
     wrong: "the length of a frame is forgotten while its payload is incomplete",
     violates: ["FRAMES"],
-    caughtBy: "simulator",
     options,
     edits: [
       {
@@ -40,7 +38,6 @@ export const frameMutations: readonly Mutation[] = [
     name: "one-frame-per-chunk",
     wrong: "only the first frame of a chunk is read, and the others wait for more bytes",
     violates: ["FRAMES"],
-    caughtBy: "simulator",
     options,
     edits: [
       {
@@ -54,7 +51,6 @@ export const frameMutations: readonly Mutation[] = [
     name: "preface-expected-again",
     wrong: "the preface is expected again when the first frame arrives in a later chunk",
     violates: ["FRAMES"],
-    caughtBy: "simulator",
     options,
     edits: [{ file: service, find: "      hasPreface = true;\n", replace: "" }],
   },
@@ -62,7 +58,6 @@ export const frameMutations: readonly Mutation[] = [
     name: "hanging-frames-never-closed",
     wrong: "neither node closes a connection for frames on which nothing arrives",
     violates: ["HEALTH", "PROGRESS"],
-    caughtBy: "simulator",
     theme: "narrowLinks",
     options,
     edits: [

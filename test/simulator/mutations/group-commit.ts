@@ -1,16 +1,10 @@
-import { type Edit, type Mutation, type Promised, unitTested } from "./mutation.js";
+import type { Edit, Mutation, Promised } from "./mutation.js";
 
 const QUEUE = "server/src/node/durability/log-queue.ts";
-const STALL = "server/src/node/durability/disk-stall.ts";
 const LOG = "server/src/raft/log.ts";
 
 function simulated(name: string, wrong: string, violates: readonly Promised[], ...edits: Edit[]): Mutation {
-  return { name, wrong, violates, caughtBy: "simulator", edits };
-}
-
-/** Defines a mutation that is caught by the unit tests next to the edited file. */
-function tested(name: string, wrong: string, edit: Edit): Mutation {
-  return unitTested("ASSERT")(name, wrong, edit.file.replace(/\.ts$/, ".test.ts"), edit);
+  return { name, wrong, violates, edits };
 }
 
 /** An edit that sends messages of one kind after the log write but before its sync. */
@@ -67,24 +61,4 @@ export const groupCommitMutations: readonly Mutation[] = [
     ["DUR", "LC", "MONO"],
     { file: QUEUE, find: ": this.#groups.at(-1);", replace: ": this.#groups[0];" },
   ),
-  tested("heartbeat-response-before-term", "a heartbeat response names a term that is not synced", {
-    file: QUEUE,
-    find: "this.#groups.findLast(({ hardState }) => hardState !== undefined)",
-    replace: "undefined",
-  }),
-  tested("replaced-entries-stay-queued", "a group keeps the entries that a new leader has replaced", {
-    file: QUEUE,
-    find: ">= first.index) group.entries.pop();",
-    replace: "> last.index) group.entries.pop();",
-  }),
-  tested("slow-disks-move-leadership", "a leader hands over although all disks are equally slow", {
-    file: STALL,
-    find: "SLOWER_FACTOR = 2",
-    replace: "SLOWER_FACTOR = 0",
-  }),
-  tested("stalled-disk-inherits", "a leader with a stalled disk hands over to another such node", {
-    file: STALL,
-    find: " && matchIndex >= commitIndex",
-    replace: "",
-  }),
 ];

@@ -9,7 +9,6 @@ export const hearingMutations: readonly Mutation[] = [
     name: "unheard-follower-believes-itself-led",
     wrong: "a follower goes by the leader that it hears, whether or not that leader hears it",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "connections",
     options: { workloads: ["watches", "registers"] },
     edits: [
@@ -25,7 +24,6 @@ export const hearingMutations: readonly Mutation[] = [
     name: "watches-of-unheard-node-stay",
     wrong: "a node that its leader does not hear refuses what it is asked, and keeps the watches that it has",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "connections",
     options: { workloads: ["watches", "registers"] },
     edits: [
@@ -37,26 +35,9 @@ export const hearingMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "heard-by-an-echo-of-before",
-    wrong: "whatever the leader gives back shows that it hears the follower now",
-    violates: ["WATCH"],
-    caughtBy: "unit tests",
-    // Hard to catch in the simulator: the follower still cancels its watches, one election timeout later,
-    // unless stale heartbeats keep arriving.
-    tests: ["server/src/raft/leader-contact.test.ts"],
-    edits: [
-      {
-        file: hearing,
-        find: "    this.#echoedTick = tick;\n",
-        replace: "    this.#echoedTick = nowTick;\n",
-      },
-    ],
-  },
-  {
     name: "renewal-under-way-not-awaited",
     wrong: "a leader ends a lease whose keepalive it has read and not confirmed yet",
     violates: ["LEASE"],
-    caughtBy: "simulator",
     theme: "connections",
     edits: [
       {
@@ -70,7 +51,6 @@ export const hearingMutations: readonly Mutation[] = [
     name: "renewal-under-way-holds-for-ever",
     wrong: "a lease never ends that somebody once tried to renew",
     violates: ["LEASE", "LIVE"],
-    caughtBy: "simulator",
     theme: "connections",
     edits: [
       {

@@ -3,7 +3,6 @@ import { drawOptions } from "../run/options.js";
 import type { Pool } from "../run/pool.js";
 import type { SeedResult } from "../run/result.js";
 import { huntInSimulation } from "./hunt.js";
-import { judgeTests, type TestResult } from "./unit-test-hunt.js";
 
 function resultOf(seed: number, invariant: string | undefined): SeedResult {
   return {
@@ -46,29 +45,5 @@ describe("a mutation in the simulator", () => {
   it("a mutation is not caught if every run passes", async () => {
     const pool = poolOf(() => undefined);
     expect(await huntInSimulation(pool, 1, 10)).toBeUndefined();
-  });
-});
-
-describe("a mutation in unit tests", () => {
-  const passed: TestResult = { status: "passed", fullName: "passes", failureMessages: [] };
-  const failed = (fullName: string, message: string): TestResult => ({
-    status: "failed",
-    fullName,
-    failureMessages: [message],
-  });
-  const crashed = failed("crashes", "TypeError: next is not a function");
-
-  it("a mutation is caught by a failed test assertion", () => {
-    const results = [passed, crashed, failed("compares", "AssertionError: expected 1 to be 2")];
-    expect(judgeTests(results)?.by).toBe('test "compares"');
-  });
-
-  it("a mutation is not caught by a crash, a timeout or an empty test run", () => {
-    expect(judgeTests([passed])).toBeUndefined();
-    expect(() => judgeTests([passed, crashed])).toThrow("by no assertion: TypeError");
-    expect(() => judgeTests([failed("hangs", "Error: Test timed out in 5000ms.")])).toThrow(
-      "by no assertion",
-    );
-    expect(() => judgeTests([])).toThrow("no test was run");
   });
 });

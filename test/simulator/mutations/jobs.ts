@@ -8,7 +8,6 @@ export const jobMutations: readonly Mutation[] = [
     name: "job-noted-after-its-work",
     wrong: "that a job has begun is written only once its work has ended",
     violates: ["JOB"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -22,7 +21,6 @@ export const jobMutations: readonly Mutation[] = [
     name: "job-noted-without-its-lock",
     wrong: "whoever has lost the lock of a job still writes that it has begun",
     violates: ["JOB"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     options: { workloads: ["jobs", "registers"] },
     edits: [
@@ -30,20 +28,6 @@ export const jobMutations: readonly Mutation[] = [
         file: everyCron,
         find: "record.put(key, at.toISOString(), { fence: lock })",
         replace: "record.put(key, at.toISOString())",
-      },
-    ],
-  },
-  {
-    name: "job-forgets-what-was-done",
-    wrong: "who takes a job over does not look for which time it was done last",
-    violates: ["JOB"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/schedule/every-cron.slow.test.ts"],
-    edits: [
-      {
-        file: everyCron,
-        find: "let last = await lastOf(record, key, stop);",
-        replace: "let last: Date | undefined;",
       },
     ],
   },

@@ -8,7 +8,6 @@ export const messageMutations: readonly Mutation[] = [
     name: "failed-message-forgotten",
     wrong: "a message is taken out of the queue though the work on it failed",
     violates: ["QUEUE"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -22,7 +21,6 @@ export const messageMutations: readonly Mutation[] = [
     name: "redelivery-not-told",
     wrong: "a message that was delivered before comes as if for the first time",
     violates: ["QUEUE"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [{ file: receive, find: "(counted.previous?.version ?? 0)", replace: "0" }],
   },
@@ -30,7 +28,6 @@ export const messageMutations: readonly Mutation[] = [
     name: "done-told-before-it-is",
     wrong: "a receiver is told that its message is done before the cluster has deleted it",
     violates: ["QUEUE"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -45,7 +42,6 @@ export const messageMutations: readonly Mutation[] = [
     name: "claim-outlives-its-receiver",
     wrong: "a message stays with a receiver that has died",
     violates: ["QUEUE"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     options: { workloads: ["messages"] },
     edits: [

@@ -12,12 +12,12 @@ export type Promised = InvariantName | "LIVE" | "ASSERT";
 export interface Edit {
   /** Path from the root of the checkout. */
   readonly file: string;
-  /** The text to replace, which must occur exactly once in the file. */
+  /** The text to replace, which must occur exactly once in the file, apart from layout and renames. */
   readonly find: string;
   readonly replace: string;
 }
 
-/** A small bug injected into the real code, which the simulator or a unit test must catch. */
+/** A small bug injected into the real code, which the simulator must catch. */
 export interface Mutation {
   readonly name: string;
   /** A one-sentence description of the bug. */
@@ -25,11 +25,6 @@ export interface Mutation {
   /** The invariants expected to catch the bug. A different one may be violated first. */
   readonly violates: readonly Promised[];
   readonly edits: readonly Edit[];
-  /**
-   * Which tests catch the bug: storage tests if it needs a real disk, unit tests if it is invisible to
-   * clients or too rare in simulation, and otherwise the simulator.
-   */
-  readonly caughtBy: "simulator" | "storage tests" | "unit tests";
   /** The scenario to focus runs on, for a bug that only one in hundreds of random runs exposes. */
   readonly theme?: Theme;
   /** Simulation options needed to expose the bug reliably. */
@@ -41,20 +36,6 @@ export interface Mutation {
   readonly nemesis?: string;
   /** The API that `quorate-jepsen` must use to expose the bug on real servers; default native. */
   readonly api?: "native" | "etcd" | "mixed";
-  /** The test files that catch the bug, if the simulator does not. */
-  readonly tests?: readonly string[];
-}
-
-/** Returns a function that defines a one-edit mutation, which one file of unit tests catches. */
-export function unitTested(violates: Promised) {
-  return (name: string, wrong: string, tests: string, edit: Edit): Mutation => ({
-    name,
-    wrong,
-    violates: [violates],
-    caughtBy: "unit tests",
-    tests: [tests],
-    edits: [edit],
-  });
 }
 
 /** The part of a mutation that a build needs. */

@@ -8,7 +8,6 @@ export const partitionMutations: readonly Mutation[] = [
     name: "partition-let-go-amid-its-work",
     wrong: "a partition is handed over while the work on it goes on",
     violates: ["PARTITION"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [{ file: runs, find: "      await atMost(ended, drainMs, sessions.closed);\n", replace: "" }],
   },
@@ -16,7 +15,6 @@ export const partitionMutations: readonly Mutation[] = [
     name: "partition-taken-from-its-owner",
     wrong: "who is assigned a partition does not wait for the one who has it",
     violates: ["PARTITION"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -31,7 +29,6 @@ export const partitionMutations: readonly Mutation[] = [
     name: "reassigned-partition-kept",
     wrong: "a worker keeps a partition that is assigned to another, even when it leaves",
     violates: ["PARTITION", "LIVE"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -45,7 +42,6 @@ export const partitionMutations: readonly Mutation[] = [
     name: "work-outlives-its-ownership",
     wrong: "work is not told to stop when what it works on is lost",
     violates: ["PARTITION", "JOB", "MUTEX"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -59,7 +55,6 @@ export const partitionMutations: readonly Mutation[] = [
     name: "left-amid-the-work",
     wrong: "a worker is told to have left while its work goes on",
     violates: ["PARTITION"],
-    caughtBy: "simulator",
     theme: "sharedWork",
     options: { workloads: ["partitions", "registers"] },
     edits: [
@@ -67,20 +62,6 @@ export const partitionMutations: readonly Mutation[] = [
         file: "sdk/src/recipes/partitions/partition-worker.ts",
         find: "    await this.#ended(Number.POSITIVE_INFINITY, () => false);\n",
         replace: "",
-      },
-    ],
-  },
-  {
-    name: "partitions-dealt-anew",
-    wrong: "every change of the workers deals all partitions anew",
-    violates: ["PARTITION"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/partitions/assignment.test.ts"],
-    edits: [
-      {
-        file: "sdk/src/recipes/partitions/assignment.ts",
-        find: "(before.get(id) ?? []).filter(",
-        replace: "[].filter(",
       },
     ],
   },

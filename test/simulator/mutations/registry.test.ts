@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { applyEdits, root } from "../build/bundle.js";
+import { root } from "../build/bundle.js";
+import { applyEdits } from "./edits.js";
 import { findMutation, mutations } from "./registry.js";
 
 describe("the registry of mutations", () => {
@@ -10,11 +11,6 @@ describe("the registry of mutations", () => {
     expect(new Set(names).size).toBe(names.length);
     expect(names.length).toBeGreaterThanOrEqual(55);
     expect(() => findMutation("no-such-mutation")).toThrow("no mutation");
-  });
-
-  it("mutations refer only to test files that exist", () => {
-    const paths = mutations.flatMap(({ tests }) => tests ?? []);
-    expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   });
 
   it.each(mutations.map((mutation) => [mutation.name, mutation] as const))(

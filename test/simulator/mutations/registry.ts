@@ -1,7 +1,6 @@
 import { accessMutations } from "./access.js";
 import { autopilotMutations } from "./autopilot.js";
 import { availabilityMutations } from "./availability.js";
-import { clientCallMutations } from "./client-calls.js";
 import { cloneMutations } from "./clones.js";
 import { connectionMutations } from "./connections.js";
 import { containerMutations } from "./containers.js";
@@ -10,13 +9,11 @@ import { discoveryMutations } from "./discovery.js";
 import { diskSpaceMutations } from "./disk-space.js";
 import { durabilityMutations } from "./durability.js";
 import { electionMutations } from "./elections.js";
-import { etcdMutations } from "./etcd.js";
 import { etcdGuaranteeMutations } from "./etcd-guarantees.js";
 import { frameMutations } from "./frames.js";
 import { groupCommitMutations } from "./group-commit.js";
 import { hearingMutations } from "./hearing.js";
 import { historyMutations } from "./histories.js";
-import { idlingMutations } from "./idling.js";
 import { jobMutations } from "./jobs.js";
 import { leaseMutations } from "./leases.js";
 import { loadMutations } from "./load.js";
@@ -28,17 +25,13 @@ import { ownershipMutations } from "./ownership.js";
 import { partitionMutations } from "./partitions.js";
 import { readMutations } from "./reads.js";
 import { replicationMutations } from "./replication.js";
-import { retainedResultMutations } from "./retained-results.js";
-import { rightMutations } from "./rights.js";
 import { roundMutations } from "./rounds.js";
 import { serviceMutations } from "./service.js";
-import { sessionMutations } from "./sessions.js";
 import { slowReaderMutations } from "./slow-readers.js";
 import { stallMutations } from "./stalls.js";
 import { stateMutations } from "./state.js";
 import { stepMutations } from "./steps.js";
 import { storageMutations } from "./storage.js";
-import { successorMutations } from "./successors.js";
 import { transactionMutations } from "./transactions.js";
 import { watchMutations } from "./watches.js";
 
@@ -59,33 +52,26 @@ export const mutations: readonly Mutation[] = [
   ...roundMutations,
   ...watchMutations,
   ...slowReaderMutations,
-  ...retainedResultMutations,
-  ...sessionMutations,
   ...discoveryMutations,
   ...copyMutations,
   ...partitionMutations,
   ...messageMutations,
-  ...etcdMutations,
   ...etcdGuaranteeMutations,
   ...jobMutations,
   ...hearingMutations,
-  ...idlingMutations,
   ...stallMutations,
   ...loadMutations,
   ...frameMutations,
-  ...clientCallMutations,
   ...serviceMutations,
   ...availabilityMutations,
   ...connectionMutations,
   ...historyMutations,
-  ...successorMutations,
   ...storageMutations,
   ...diskSpaceMutations,
   ...autopilotMutations,
   ...containerMutations,
   ...cloneMutations,
   ...accessMutations,
-  ...rightMutations,
 ];
 
 /** @throws Error for an unknown name. */

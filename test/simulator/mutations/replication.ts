@@ -11,7 +11,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "figure-8",
     wrong: "an entry of an older term is committed by counting its copies",
     violates: ["LC", "SMS", "DUR"],
-    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -25,7 +24,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "commit-scan-stops-at-old-term",
     wrong: "the search for what can be committed ends at the first entry of an older term",
     violates: ["LIVE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -38,7 +36,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "leader-counts-itself-before-fsync",
     wrong: "the leader counts its own copy of an entry before it is on disk",
     violates: ["DUR", "LC"],
-    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -51,7 +48,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "short-append-truncates",
     wrong: "a stale or short AppendEntries cuts off what the log holds beyond it",
     violates: ["DUR", "LC"],
-    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -70,7 +66,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "previous-term-not-checked",
     wrong: "a follower accepts entries after any entry at the right index",
     violates: ["LM", "LC", "SMS", "DUR"],
-    caughtBy: "simulator",
     edits: [
       {
         file: following,
@@ -83,7 +78,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "follower-commit-unbounded",
     wrong: "a follower commits up to the leader's index before it knows that its entries up to there match",
     violates: ["SMS", "LC", "DUR"],
-    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -104,7 +98,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "heartbeat-commit-unbounded",
     wrong: "a heartbeat tells a commit index past what the follower is known to hold",
     violates: ["SMS", "LC", "DUR"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/raft/core.ts",
@@ -117,7 +110,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "commit-index-regresses",
     wrong: "the commit index follows whatever the last message says",
     violates: ["MONO"],
-    caughtBy: "simulator",
     edits: [
       {
         file: log,
@@ -130,7 +122,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "match-index-is-last-index",
     wrong: "the leader takes a follower to hold its whole log, whatever the acknowledged request held",
     violates: ["DUR", "LC", "SMS"],
-    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -144,7 +135,6 @@ export const replicationMutations: readonly Mutation[] = [
     wrong:
       "a snapshot older than what is committed is installed all the same, and what comes after it is dropped",
     violates: ["MONO", "DUR"],
-    caughtBy: "simulator",
     theme: "snapshots",
     edits: [
       {
@@ -170,26 +160,9 @@ export const replicationMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "snapshot-drops-newer-suffix",
-    wrong:
-      "a snapshot whose last entry the log holds replaces the log all the same, with the entries that follow",
-    violates: ["DUR", "LC"],
-    // Requires a delayed snapshot, and a follower whose log is far ahead of its commit index.
-    caughtBy: "unit tests",
-    tests: ["server/src/raft"],
-    edits: [
-      {
-        file: following,
-        find: "if (log.term(position.index) === position.term) {",
-        replace: "if (position.index < 0) {",
-      },
-    ],
-  },
-  {
     name: "read-index-without-quorum",
     wrong: "a leader serves reads without asking whether it still leads",
     violates: ["READ", "LIN"],
-    caughtBy: "simulator",
     edits: [
       {
         file: readIndex,
@@ -202,7 +175,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "read-before-term-commit",
     wrong: "a new leader serves reads at its commit index before it has committed an entry of its own term",
     violates: ["READ", "LIN"],
-    caughtBy: "simulator",
     edits: [
       {
         file: readIndex,
@@ -215,7 +187,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "lease-read-without-margin",
     wrong: "a leader serves reads for as long as it believes that no other can have been elected",
     violates: ["READ", "LIN"],
-    caughtBy: "simulator",
     edits: [
       {
         file: readIndex,
@@ -233,7 +204,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "lease-read-on-wall-clock",
     wrong: "a leader serves reads for as long as its wall clock says that no other can have been elected",
     violates: ["READ", "LIN"],
-    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -253,7 +223,6 @@ export const replicationMutations: readonly Mutation[] = [
     wrong:
       "of what a commit covers, entries in memory still count as uncommitted when others are in the storage only",
     violates: ["ASSERT", "LIVE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -267,7 +236,6 @@ export const replicationMutations: readonly Mutation[] = [
     name: "deposed-leader-answers-reads",
     wrong: "reads that wait when a leadership ends are answered as if it had been confirmed",
     violates: ["READ", "LIN"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/raft/core.ts",
@@ -276,14 +244,5 @@ export const replicationMutations: readonly Mutation[] = [
           "for (const read of this.reads.abandon()) this.grantRead(read.from, read.context, this.log.committed);",
       },
     ],
-  },
-  {
-    name: "heartbeat-overfills-window",
-    wrong:
-      "each heartbeat adds entries to a full replication window, until the queue of a slow link overflows",
-    violates: ["LIVE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/raft/replication.test.ts"],
-    edits: [{ file: replication, find: "isRepeated || progress.paused", replace: "isRepeated" }],
   },
 ];

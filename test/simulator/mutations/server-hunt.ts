@@ -6,7 +6,6 @@ import { text } from "node:stream/consumers";
 import { bundleServer, root, withBundleFolder } from "../build/bundle.js";
 import type { Caught } from "./hunt.js";
 import type { Mutation, Patch, Promised } from "./mutation.js";
-import { rightMutations } from "./rights.js";
 
 /** The fields used from a run's results file. */
 interface Results {
@@ -86,8 +85,8 @@ export async function runOnServers(patch: Patch, options: readonly string[]): Pr
 }
 
 /** Whether the bug is visible only with authentication on. */
-function needsAuthentication(mutation: Mutation): boolean {
-  return mutation.violates.includes("AUTH") || rightMutations.includes(mutation);
+function needsAuthentication({ violates }: Mutation): boolean {
+  return violates.includes("AUTH");
 }
 
 function workloadsFor(mutation: Mutation): string {

@@ -21,77 +21,9 @@ const appendsForHeartbeats: readonly Edit[] = [
 /** Bugs that leave requests unserved, or clients unnotified, although the nodes involved are healthy. */
 export const serviceMutations: readonly Mutation[] = [
   {
-    name: "heartbeats-wait-behind-entries",
-    wrong: "heartbeats, votes and reads share a connection with large entries",
-    violates: ["CALM"],
-    caughtBy: "unit tests",
-    tests: ["server/src/transport/peer-link.slow.test.ts"],
-    edits: [
-      {
-        file: "server/src/transport/peer-link.ts",
-        find: "      this.#urgent = open(lost, byGrpc);\n",
-        replace: "",
-      },
-    ],
-  },
-  {
-    name: "heartbeats-always-with-entries",
-    wrong: "under load every heartbeat travels with entries, and waits wherever they do",
-    violates: ["CALM"],
-    caughtBy: "unit tests",
-    tests: ["server/src/transport/urgent-messages.test.ts"],
-    edits: [
-      {
-        file: "server/src/transport/urgent-messages.ts",
-        find: "if (urgent.some(isOfHeartbeat))",
-        replace: "if (messages.some(isOfHeartbeat))",
-      },
-    ],
-  },
-  {
-    name: "large-proposal-kept-out",
-    wrong: "a proposal is refused if it would pass the limit, so that small ones keep a large one out",
-    violates: ["CALM"],
-    caughtBy: "unit tests",
-    tests: ["server/src/raft/raft.test.ts"],
-    edits: [
-      {
-        file: raft,
-        find: "!anyway && core.isOverloaded)",
-        replace:
-          "!anyway && core.uncommittedBytes > 0 && core.uncommittedBytes + data.length > core.config.uncommittedBytesMax)",
-      },
-    ],
-  },
-  {
-    name: "commit-kept-from-waiting-follower",
-    wrong: "a follower that waits to answer its client is told of the commit late",
-    violates: ["ASSERT"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/commit-notices.test.ts"],
-    edits: [
-      {
-        file: "server/src/node/commit-notices.ts",
-        find: "nowMs - forwardedMs < WAITING_MS || ",
-        replace: "",
-      },
-    ],
-  },
-  {
-    name: "silent-frames-never-given-up",
-    wrong: "a connection in frames stays in use although nothing comes back on it",
-    violates: ["LIVE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/ports/peer-connections.slow.test.ts"],
-    edits: [
-      { file: "server/src/transport/frames/framed-call.ts", find: "    else this.cancel();\n", replace: "" },
-    ],
-  },
-  {
     name: "appends-reset-no-election-timer",
     wrong: "appends take the place of heartbeats, and followers wait for heartbeats all the same",
     violates: ["CALM", "DECISION"],
-    caughtBy: "simulator",
     theme: "load",
     edits: [
       ...appendsForHeartbeats,
@@ -108,7 +40,6 @@ export const serviceMutations: readonly Mutation[] = [
     wrong:
       "appends take the place of heartbeats, and a leader hears of its followers only by answers to heartbeats",
     violates: ["CALM"],
-    caughtBy: "simulator",
     theme: "load",
     edits: [
       ...appendsForHeartbeats,
@@ -123,7 +54,6 @@ export const serviceMutations: readonly Mutation[] = [
     name: "reads-ride-on-heartbeats",
     wrong: "appends take the place of heartbeats, and reads wait for the next heartbeat",
     violates: ["CALM"],
-    caughtBy: "simulator",
     theme: "load",
     edits: [
       ...appendsForHeartbeats,
@@ -138,7 +68,6 @@ export const serviceMutations: readonly Mutation[] = [
     name: "isolated-node-keeps-its-watches",
     wrong: "a node without a quorum keeps its watches, which are silent",
     violates: ["PROGRESS"],
-    caughtBy: "simulator",
     theme: "minorities",
     edits: [
       {
@@ -152,7 +81,6 @@ export const serviceMutations: readonly Mutation[] = [
     name: "isolated-leader-stays",
     wrong: "a leader that hears from no majority goes on leading",
     violates: ["PROGRESS"],
-    caughtBy: "simulator",
     theme: "minorities",
     edits: [
       {
@@ -166,7 +94,6 @@ export const serviceMutations: readonly Mutation[] = [
     name: "unserved-watch-waits-for-ever",
     wrong: "a watch that no node serves does not end, however long it was to bear that",
     violates: ["PROGRESS"],
-    caughtBy: "simulator",
     theme: "minorities",
     edits: [
       {
@@ -180,7 +107,6 @@ export const serviceMutations: readonly Mutation[] = [
     name: "session-stays-without-a-quorum",
     wrong: "a session stays with a node that refuses everything for lack of a quorum",
     violates: ["PROGRESS"],
-    caughtBy: "simulator",
     theme: "minorities",
     edits: [
       {
@@ -192,34 +118,6 @@ export const serviceMutations: readonly Mutation[] = [
         file: "sdk/src/session/session-connection.ts",
         find: 'if (stream.isStalled) return "stalled";',
         replace: "",
-      },
-    ],
-  },
-  {
-    name: "frames-overtake-backlog",
-    wrong: "entries switch to frames while earlier ones wait on the main stream, so both are sent twice",
-    violates: ["LIVE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/transport/peer-link.slow.test.ts"],
-    edits: [
-      {
-        file: "server/src/transport/peer-link.ts",
-        find: "this.#queue?.isBacklogged ? undefined : this.#framed",
-        replace: "this.#framed",
-      },
-    ],
-  },
-  {
-    name: "snapshot-timeout-ignores-progress",
-    wrong: "a snapshot's timeout is not restarted when a piece is acknowledged",
-    violates: ["LIVE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/snapshots/snapshot-sender.slow.test.ts"],
-    edits: [
-      {
-        file: "server/src/transport/snapshot-call.ts",
-        find: "    this.#responses.push(response);\n    this.#restartTimer();",
-        replace: "    this.#responses.push(response);",
       },
     ],
   },

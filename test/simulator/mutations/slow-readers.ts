@@ -10,7 +10,6 @@ export const slowReaderMutations: readonly Mutation[] = [
     name: "lagging-watch-marked",
     wrong: "a watch that lags is told that it has everything",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -29,7 +28,6 @@ export const slowReaderMutations: readonly Mutation[] = [
     name: "blocked-watch-stays-live",
     wrong: "a watch whose client could not take everything goes on with the next change",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -43,7 +41,6 @@ export const slowReaderMutations: readonly Mutation[] = [
     name: "rest-of-delivery-dropped",
     wrong: "what a client could not take of a delivery counts as delivered",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -57,7 +54,6 @@ export const slowReaderMutations: readonly Mutation[] = [
     name: "rest-of-revision-dropped",
     wrong: "of a revision that a client took in part it never gets the rest",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -71,7 +67,6 @@ export const slowReaderMutations: readonly Mutation[] = [
     name: "slice-taken-for-everything",
     wrong: "a watch that has caught up by one slice goes on with what is applied next",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -82,52 +77,9 @@ export const slowReaderMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "part-of-revision-taken-for-all",
-    wrong: "a watch that catches up is sent what it has of a revision, and goes on with the next one",
-    violates: ["WATCH"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/watches/catching-up.slow.test.ts"],
-    edits: [{ file: historyScan, find: "this.#within = last;", replace: "this.#next += 1;" }],
-  },
-  {
-    name: "watch-joins-behind-scan",
-    wrong: "a watch joins a scan of the history that has already passed its position",
-    violates: ["WATCH"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/watches/history-scan.slow.test.ts"],
-    edits: [{ file: historyScan, find: "watch.nextRevision < first", replace: "first < 0" }],
-  },
-  {
-    name: "watch-joins-within-revision",
-    wrong: "a watch joins a scan that has read a part of its first revision",
-    violates: ["WATCH"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/watches/history-scan.slow.test.ts"],
-    edits: [{ file: historyScan, find: "this.#within.revision + 1;", replace: "this.#within.revision;" }],
-  },
-  {
-    name: "current-watch-joins-backlog",
-    wrong: "a nearly current watch waits for the backlog of other watches",
-    violates: ["LIVE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/watches/history-scan.slow.test.ts"],
-    edits: [{ file: "server/src/node/watches/catch-up.ts", find: "1 / 512, 1 / 64, 1 / 8, ", replace: "" }],
-  },
-  {
-    name: "events-of-other-watch-shared",
-    wrong: "two watches share the encoding of different events, because their last event is the same",
-    violates: ["WATCH"],
-    caughtBy: "unit tests",
-    tests: ["server/src/api/grpc/shared-encodings.test.ts"],
-    edits: [
-      { file: "server/src/api/grpc/shared-encodings.ts", find: "members |= 1", replace: "members = 1" },
-    ],
-  },
-  {
     name: "drained-client-not-heard",
     wrong: "nobody goes on with a watch when its client reads again",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {

@@ -10,14 +10,12 @@ export const stateMutations: readonly Mutation[] = [
     name: "retried-mutation-applied-twice",
     wrong: "a mutation that was applied is applied again when it is retried",
     violates: ["EO"],
-    caughtBy: "simulator",
     edits: [{ file: applier, find: "    if (kept !== undefined) return kept;\n", replace: "" }],
   },
   {
     name: "definite-failure-of-pending-entry",
     wrong: "a client is told that an entry was not committed when nobody knows",
     violates: ["LIN", "EO"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/failure.ts",
@@ -32,7 +30,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "clock-in-apply",
     wrong: "what an entry does depends on the clock of the node that applies it",
     violates: ["HASH"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease.ts",
@@ -45,7 +42,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "chance-in-apply",
     wrong: "what an entry does depends on chance",
     violates: ["HASH"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease.ts",
@@ -58,7 +54,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "map-order-in-apply",
     wrong: "the keys of a lease end in the order in which a node happens to hold them",
     violates: ["HASH", "SMS"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease-end.ts",
@@ -68,20 +63,9 @@ export const stateMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "stalled-leader-expires",
-    wrong: "a leader that stood still ends leases before it has read the keepalives that piled up meanwhile",
-    violates: ["LEASE"],
-    // No guarantee breaks: no keepalive had been acknowledged, so the holders already considered the leases
-    // expired.
-    caughtBy: "unit tests",
-    tests: ["server/src/node/leases/lease-timers.test.ts"],
-    edits: [{ file: leaseClock, find: "this.#readUpTo(tickMs);", replace: "tickMs;" }],
-  },
-  {
     name: "read-before-apply",
     wrong: "a read is served as soon as its index is confirmed, before it is applied",
     violates: ["READ", "LIN"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/requests/reads.ts",
@@ -94,7 +78,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "expiry-of-older-term-applied",
     wrong: "what a leader saw run out still counts after it was replaced",
     violates: ["LEASE"],
-    caughtBy: "simulator",
     edits: [
       { file: applier, find: "    if (expire.term !== this.#term) return this.#done();\n", replace: "" },
       {
@@ -113,7 +96,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "expiry-by-wall-clock",
     wrong: "leases run out by the wall clock, which can be set",
     violates: ["LEASE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: leaseClock,
@@ -127,7 +109,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "expiry-decided-locally",
     wrong: "an entry that ends a lease does so only on nodes whose own clocks agree",
     violates: ["HASH", "LEASE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease.ts",
@@ -146,7 +127,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "ttl-not-extended-at-failover",
     wrong: "a new leader takes the time of leases to have run since they were granted",
     violates: ["LEASE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: leaseClock,
@@ -156,24 +136,9 @@ export const stateMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "checkpoint-outlives-renewal",
-    wrong: "a renewal is answered though the log still says that the lease has less than its TTL left",
-    violates: ["LEASE"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/leases/lessor.test.ts"],
-    edits: [
-      {
-        file: leaseKeeper,
-        find: "return this.#clock.checkpointed(ids).length > 0 && !this.#clock.undecided(ids);",
-        replace: "return ids.length < 0;",
-      },
-    ],
-  },
-  {
     name: "keepalive-of-ended-lease",
     wrong: "a keepalive of a lease that was revoked or has run out is answered well",
     violates: ["LEASE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: leaseClock,
@@ -186,7 +151,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "undecided-expiry-renewed",
     wrong: "a keepalive of a lease whose end may be in the log is answered well",
     violates: ["LEASE"],
-    caughtBy: "simulator",
     theme: "leases",
     edits: [
       {
@@ -200,7 +164,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "undecided-expiry-told-as-gone",
     wrong: "a keepalive of a lease whose end may be in the log is answered as if it were gone",
     violates: ["LEASE"],
-    caughtBy: "simulator",
     theme: "leases",
     edits: [
       {
@@ -214,7 +177,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "lease-keys-outlive-it",
     wrong: "the keys of a lease that runs out stay",
     violates: ["LEASE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease-end.ts",
@@ -227,7 +189,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "lock-granted-without-looking-again",
     wrong: "who waited for its predecessor to go takes the lock without looking whether it is first",
     violates: ["MUTEX"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/recipes/ownership/turn.ts",
@@ -237,24 +198,9 @@ export const stateMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "lapsed-lease-kept-alive",
-    wrong: "a client keeps a lease alive of which it was told that it may have ended",
-    violates: ["LEASE"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/lease/lease.test.ts"],
-    edits: [
-      {
-        file: "sdk/src/lease/lease.ts",
-        find: "        this.end(\n          lastError instanceof HistoryChanged",
-        replace: "        this.#lost.abort(\n          lastError instanceof HistoryChanged",
-      },
-    ],
-  },
-  {
     name: "lost-lock-not-told",
     wrong: "the owner of a lock whose entry was deleted is not told",
     violates: ["MUTEX"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/recipes/ownership/contender.ts",
@@ -267,7 +213,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "token-from-a-counter",
     wrong: "the fencing token is counted by the client instead of taken from the log",
     violates: ["FENCE", "MUTEX"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/recipes/ownership/contender.ts",
@@ -285,7 +230,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "stale-token-accepted",
     wrong: "a fence accepts the token of an owner that is not the owner any more",
     violates: ["FENCE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/fence.ts",
@@ -298,7 +242,6 @@ export const stateMutations: readonly Mutation[] = [
     name: "read-of-the-past-too-new",
     wrong: "a read as of a revision finds the change of the next one when it is the key's last",
     violates: ["LIN", "WATCH"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/keys/mvcc.ts",

@@ -1,7 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
 const watch = "server/src/node/watches/watch.ts";
-const watchHub = "server/src/node/watches/watch-hub.ts";
 const historyScan = "server/src/node/watches/history-scan.ts";
 const watcher = "sdk/src/watch/watcher.ts";
 const relistingWatch = "sdk/src/watch/relisting-watch.ts";
@@ -14,7 +13,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "plain-client-learns-no-members",
     wrong: "a client without a session never asks who the members are",
     violates: ["LIVE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: client,
@@ -24,24 +22,9 @@ export const watchMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "idle-stream-ends-under-a-watch",
-    wrong: "a stream that nothing was watched by for a while ends although somebody watches by it again",
-    violates: ["WATCH", "LIVE"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/watch/watch.slow.test.ts"],
-    edits: [
-      {
-        file: "sdk/src/watch/watch-connection.ts",
-        find: "    clearTimeout(this.#idle);\n    if (this.#parts.idleMs === 0) this.#disconnect();",
-        replace: "    if (this.#parts.idleMs === 0) this.#disconnect();",
-      },
-    ],
-  },
-  {
     name: "listed-members-not-learned",
     wrong: "what a list of the members says is not used by the client that asked for it",
     violates: ["LIVE"],
-    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/cluster/cluster-client.ts",
@@ -51,53 +34,9 @@ export const watchMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "one-bad-operation-breaks-the-stream",
-    wrong: "an operation that cannot be encoded breaks the stream that it would have gone by",
-    violates: ["LIVE"],
-    // No workload sends an unencodable request: the SDK rejects it first.
-    caughtBy: "unit tests",
-    tests: ["sdk/src/client/users-process.test.ts"],
-    edits: [
-      {
-        file: "sdk/src/session/session-stream.ts",
-        find: "(request) => encodeRequest(request, onUnsendable),",
-        replace: "connectMethod.requestSerialize,",
-      },
-    ],
-  },
-  {
-    name: "argument-not-taken-in",
-    wrong: "a value of any JavaScript type is put",
-    violates: ["ASSERT"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/arguments/readers.slow.test.ts"],
-    edits: [
-      {
-        file: "sdk/src/arguments/readers.ts",
-        find: '  if (!types.isUint8Array(value)) throw unexpected("a string or a Uint8Array", value);\n',
-        replace: "  if (!types.isUint8Array(value)) return new Uint8Array();\n",
-      },
-    ],
-  },
-  {
-    name: "listener-for-every-call",
-    wrong: "every call adds a listener of its own to the signal that it waits on",
-    violates: ["ASSERT"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/client/users-process.test.ts"],
-    edits: [
-      {
-        file: "sdk/src/process/abort-listeners.ts",
-        find: "    listeners.set(signal, callbacks);\n",
-        replace: "",
-      },
-    ],
-  },
-  {
     name: "event-lost-at-compaction",
     wrong: "compaction forgets the deletes of the first revision that can still be watched",
     violates: ["WATCH", "LIVE"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -111,7 +50,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "compacted-start-served",
     wrong: "a watch from a revision of which history has forgotten a part gets what is left of it",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -132,54 +70,9 @@ export const watchMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "watch-replays-after-snapshot",
-    wrong: "a watch begins again some revisions back after its node installed a snapshot",
-    violates: ["WATCH"],
-    // The SDK drops duplicate events, so only third-party clients would notice.
-    caughtBy: "unit tests",
-    tests: ["server/src/node/watches/watch-hub.test.ts"],
-    edits: [
-      {
-        file: watchHub,
-        find: "      watch.seenTo(this.#offeredRevision);\n      watch.flush();\n      this.#lag(watch);",
-        replace: "      watch.goBack();\n      this.#lag(watch);",
-      },
-      {
-        file: watch,
-        find: "  get nextRevision(): number {",
-        replace: `  goBack(): void {
-    this.#next = Math.max(1, this.#next - 5);
-    this.#seenRevision = this.#next - 1;
-  }
-
-  get nextRevision(): number {`,
-      },
-    ],
-  },
-  {
-    name: "watch-from-future-gets-old-events",
-    wrong: "a watch that asks for a revision yet to come is given what is current",
-    violates: ["WATCH"],
-    caughtBy: "unit tests",
-    tests: ["server/src/node/watches/watch-hub.test.ts"],
-    edits: [
-      {
-        file: "server/src/operations/watches/watch-start.ts",
-        find: "  if (start > current + 1) {",
-        replace: "  if (start > current + 1_000_000) {",
-      },
-      {
-        file: watch,
-        find: "if (change.revision < this.#next || !this.#matches(change.key)) return false;",
-        replace: "if (!this.#matches(change.key)) return false;",
-      },
-    ],
-  },
-  {
     name: "slow-watcher-loses-events",
     wrong: "a watch that falls behind is taken back where the state stands, not where it was",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -193,7 +86,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "watch-resumes-at-last-revision",
     wrong: "a watch that is resumed elsewhere asks for the revision it had last instead of the next",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -212,7 +104,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "transaction-split-over-deliveries",
     wrong: "the changes of one transaction are delivered one by one, as if each were a revision",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -231,7 +122,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "relist-forgets-deletes",
     wrong: "a relist delivers what is there, and not that known keys are gone",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -245,7 +135,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "relist-repeats-what-was-delivered",
     wrong: "a relist delivers everything that is there, changed or not",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -259,7 +148,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "relist-leaves-a-gap",
     wrong: "after a relist a watch goes on from what is current then, not from what it was given",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -274,7 +162,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "relist-where-history-is-whole",
     wrong: "a watch from the oldest revision of history is given a difference instead of its changes",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -288,7 +175,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "bookmark-runs-ahead",
     wrong: "the bookmark of a watch is what it has received, not what was taken from it",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -302,7 +188,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "mark-runs-ahead",
     wrong: "an application is told of one revision more than it was delivered",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -316,7 +201,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "server-marks-what-is-to-come",
     wrong: "a server marks the revision after the last that it delivered",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -330,7 +214,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "filter-forgotten-at-resumption",
     wrong: "a watch that is resumed elsewhere asks for events of every kind",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -344,7 +227,6 @@ export const watchMutations: readonly Mutation[] = [
     name: "filter-drops-a-transaction",
     wrong: "a change of a kind that is not wanted takes those before it along that are still to be delivered",
     violates: ["WATCH"],
-    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {

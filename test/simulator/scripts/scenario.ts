@@ -5,12 +5,10 @@ import type * as ScriptRun from "./script-run.js";
 
 let bundle: Promise<typeof ScriptRun> | undefined;
 
-/** Bundles the server and the SDK for the simulator, with the bug that `npm run mutations` asks for, if any. */
+/** Bundles the server and the SDK for the simulator. */
 function load(): Promise<typeof ScriptRun> {
-  const edits = process.env.QUORATE_MUTATION;
-  const mutation = edits === undefined ? undefined : { name: "mutated", edits: JSON.parse(edits) };
   return withBundleFolder(async (folder) => {
-    const file = await bundleSimulation(folder, mutation, "scripts/script-run.ts");
+    const file = await bundleSimulation(folder, undefined, "scripts/script-run.ts");
     return await import(pathToFileURL(file).href);
   });
 }
