@@ -1,4 +1,4 @@
-import { readableSecretsWarnings } from "@quorate/common/readable-secrets";
+import { readableSecretsWarnings } from "@quorate/common/health/secret-warnings";
 import type { ServerOptions } from "../options/server-options.js";
 import type { ConfigurationWarning } from "./configuration-warnings.js";
 

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Finding, sentence } from "@quorate/common/health/finding";
-import { readableSecrets, readableSecretsWarnings } from "@quorate/common/readable-secrets";
+import { readableSecretsWarnings } from "@quorate/common/health/secret-warnings";
+import { readableSecrets } from "@quorate/common/readable-secrets";
 import { contextsPath, hasToken, readContexts } from "../../arguments/contexts.js";
 import type { GlobalOptions } from "../../arguments/global-options.js";
 import type { Terminal } from "../../terminal.js";
