@@ -1,4 +1,5 @@
 import { type ConnectOptions, connect } from "@quorate/sdk";
+import { BareWatch } from "../../cluster/bare-watch.js";
 import { endpointsOn, type Path } from "../network/paths.js";
 import type { ClientProxy } from "../network/proxy.js";
 import { setClientBounds } from "../run/client-bounds.js";
@@ -28,6 +29,8 @@ export interface Scene extends Pick<ScriptClock, "now" | "advance" | "until"> {
   readonly cluster: ScriptedCluster;
   /** Starts a client in a new process on the host `clients`. */
   connect(options?: ClientOptions): Promise<ScriptedClient>;
+  /** Opens a watch that shows what a node sends, and never reconnects. */
+  bareWatch(node: string, path: string): Promise<BareWatch>;
   /** Returns the proxy of the clients that have a `path`. */
   proxy(): ClientProxy;
   countTraffic(): () => Traffic;
@@ -66,6 +69,8 @@ function sceneOf(stage: Stage, clock: ScriptClock): Scene {
   const cluster = new ScriptedCluster(stage, clock);
   const proxy = (): ClientProxy => stage.proxyOf(CLIENTS);
   let clients = 0;
+  const newProcess = (): Process =>
+    new Process(CLIENTS, random.fork(CLIENTS_SALT + clients++), world.nowMs, (error) => stage.fail(error));
   return {
     cluster,
     now: clock.now,
@@ -73,9 +78,9 @@ function sceneOf(stage: Stage, clock: ScriptClock): Scene {
     until: clock.until,
     proxy,
     countTraffic: () => countTraffic(network),
+    bareWatch: (node, path) => clock.runIn(newProcess(), () => new BareWatch(cluster.endpoint(node), path)),
     async connect({ at, path = "direct", ...options } = {}) {
-      const own = random.fork(CLIENTS_SALT + clients++);
-      const process = new Process(CLIENTS, own, world.nowMs, (error) => stage.fail(error));
+      const process = newProcess();
       if (path !== "direct") network.routes.set(process, (...dial) => proxy().dial(path, ...dial));
       const nodes = (at === undefined ? cluster.names : [at].flat()).map(cluster.endpoint);
       const settings = at === undefined ? options : { followLeader: false, ...options };
