@@ -1,3 +1,4 @@
+import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
 import { scenario } from "../simulator/scripts/scenario.js";
 
@@ -5,12 +6,12 @@ it.each([
   ["are reset", true],
   ["hang", false],
 ])("a follower whose connections to the leader %s leaves no watch or lock request waiting", (_, isReset) =>
-  scenario(async ({ cluster, connect, until }) => {
+  scenario(async ({ cluster, connect, bareWatch, until }) => {
     const { leader } = cluster;
     const [follower] = cluster.followers;
     const holder = await connect({ at: leader });
     const pinned = await connect({ at: follower, session: false });
-    const pinnedWatch = pinned.observe("/w", { unservedTimeoutMs: 1_000 });
+    const bare = await bareWatch(follower, "/w");
     // This client can reach only the follower until its watch and its request wait there.
     const reachAll = cluster.cut("clients", cluster.followers[1]);
     const waiter = await connect({ at: [follower, cluster.followers[1]], sessionTtlMs: 30_000 });
@@ -23,8 +24,7 @@ it.each([
 
     const heal = cluster.cutOutgoing(follower, leader);
     if (isReset) cluster.reset(follower, leader);
-    await until(() => pinnedWatch.error, 10_000);
-    expect(pinnedWatch.error).toMatchObject({ code: "NO_QUORUM" });
+    await until(() => bare.endedWith === ErrorCode.NO_QUORUM, 6_000);
     expect(await cluster.status(follower)).toMatchObject({
       role: "follower",
       unheard: true,
@@ -32,6 +32,8 @@ it.each([
       watchCount: 0,
       term,
     });
+    const late = await bareWatch(follower, "/w");
+    await until(() => late.endedWith === ErrorCode.NO_QUORUM, 2_000);
     await expect(pinned.get("/w", { timeoutMs: 1_500 })).rejects.toMatchObject({ code: "NO_QUORUM" });
 
     const { revision } = await holder.put("/w", "1");

@@ -25,3 +25,22 @@ it("pipelined writes keep their order under a rate limit", () =>
 
 it("pipelined writes keep their order when the leader is killed", () =>
   scenario((scene) => expectOrdered(scene, 10_000, () => scene.cluster.kill(scene.cluster.leader))));
+
+it("a stream of writes keeps its order while a follower's connections to the leader are reset", () =>
+  scenario(
+    async ({ cluster, connect, advance }) => {
+      const [follower] = cluster.followers;
+      const client = await connect({ at: follower });
+      const revisions = client.run(async (quorate, sleep) => {
+        const puts = [];
+        for (let n = 0; n < 500; n++, await sleep(4)) puts.push(quorate.put("/a", String(n)));
+        return (await Promise.all(puts)).map(({ revision }) => revision);
+      });
+      for (let round = 0; round < 4; round++) {
+        await advance(400);
+        cluster.reset(follower, cluster.leader);
+      }
+      expect(await revisions).toEqual((await revisions).toSorted((a, b) => a - b));
+    },
+    { latencyMs: 5 },
+  ));
