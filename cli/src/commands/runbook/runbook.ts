@@ -60,6 +60,7 @@ function pageText(name: string): string {
       // Rewrite Markdown links, which cannot be followed in a terminal.
       .replace(/\[([^\]]+)\]\(([a-z-]+)\.md[^)]*\)/g, "$1 (`quorate runbook $2`)")
       .replace(/\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/g, "$1 (docs/$2)")
+      .replace(/\[([^\]]+)\]\(#[^)]*\)/g, "$1")
   );
 }
 
