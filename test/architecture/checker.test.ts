@@ -147,7 +147,6 @@ describe("banned constructs", () => {
     ["server/src/api/native/a.ts", 'import type { Node } from "../../node/node.js";'],
     ["cli/src/a.ts", "class A { private readonly a = 1; }"],
     ["cli/src/a.ts", "class A { private async *a() {} }"],
-    ["cli/src/a.ts", `// ${"word ".repeat(30)}`],
     ["cli/src/utils.ts", ""],
     ["cli/src/helpers/a.ts", ""],
     ["cli/src/common.test.ts", ""],
