@@ -32,7 +32,7 @@ function logOf(name: string): string {
 
 it("rejects a node of another cluster without disruption, and that node logs the reason", async () => {
   const leader = await cluster.waitForLeader();
-  const term = (await cluster.status(leader))?.term;
+  const term = (await cluster.answer(leader)).term;
   // Configure it as the third node of a cluster with the same addresses but a different token.
   const flags = withFlags(cluster.flags(2), {
     "data-dir": join(cluster.dir, "stranger"),
@@ -46,29 +46,29 @@ it("rejects a node of another cluster without disruption, and that node logs the
     await stranger.says(/check --cluster-token/);
     await eventually(() => /rejected a call on the peer port/.test(logOf("n1")), "the refusal in a log");
   });
-  expect((await cluster.status(leader))?.term).toBe(term);
+  expect((await cluster.answer(leader)).term).toBe(term);
   await expectHealthy(cluster);
 });
 
 it("rejects a peer call with mismatched IDs, and names the wrong one", async () => {
-  const status = await cluster.status(0);
-  const other = await cluster.status(1);
+  const status = await cluster.answer(0);
+  const other = await cluster.answer(1);
   const { incarnation } = JSON.parse(readFileSync(join(cluster.node(1).dataDir, "identity.json"), "utf8"));
   const right = {
     "quorate-incarnation": String(incarnation),
     "quorate-protocol": "1",
-    "quorate-cluster-id": idOf(status?.clusterId),
-    "quorate-from": idOf(other?.memberId),
-    "quorate-to": idOf(status?.memberId),
+    "quorate-cluster-id": idOf(status.clusterId),
+    "quorate-from": idOf(other.memberId),
+    "quorate-to": idOf(status.memberId),
   };
   const wrong: readonly (readonly [Record<string, string>, RegExp])[] = [
     [{}, /protocol/],
     [{ ...right, "quorate-protocol": "2" }, /protocol 1/],
     [{ ...right, "quorate-cluster-id": "1" }, /cluster-token/],
-    [{ ...right, "quorate-to": idOf(other?.memberId) }, /addresses/],
+    [{ ...right, "quorate-to": idOf(other.memberId) }, /addresses/],
     [{ ...right, "quorate-incarnation": "" }, /does not belong/],
     [{ ...right, "quorate-incarnation": "0f" }, /lost its data directory/],
-    [{ ...right, "quorate-from": idOf(status?.memberId) }, /does not belong/],
+    [{ ...right, "quorate-from": idOf(status.memberId) }, /does not belong/],
     [{ ...right, "quorate-from": "nonsense" }, /does not belong/],
   ];
   await changesNothing(cluster, async () => {

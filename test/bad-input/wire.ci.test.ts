@@ -173,7 +173,7 @@ describe("a client that does not use the SDK", () => {
       const big = client.unary(kv.put, create(PutRequestSchema, { path: "/x", value }));
       expect(await refusalOf(big)).toMatchObject({ status: "INVALID_ARGUMENT", code: "TOO_LARGE" });
 
-      const { revision } = (await cluster.status(0)) ?? {};
+      const { revision } = await cluster.answer(0);
       const future = client.unary(kv.get, create(GetRequestSchema, { path: "/x", revision: 4_000n }));
       expect(await refusalOf(future)).toMatchObject({
         status: "OUT_OF_RANGE",

@@ -48,7 +48,7 @@ class BlockedBackup implements Disposable {
 }
 
 async function compacted(cluster: LocalCluster, index: number): Promise<number> {
-  return (await cluster.status(index))?.compactedRevision ?? 0;
+  return (await cluster.answer(index)).compactedRevision;
 }
 
 /**

@@ -93,7 +93,7 @@ it("restores keys, leases, quotas and users into a new cluster, which can grow",
   const added = await fresh.newNode();
   await client.addMember("n2", fresh.peerAddress(added));
   fresh.launch(added);
-  await eventually(async () => ((await fresh.status(added))?.revision ?? 0) > revision, "the new member");
+  await eventually(async () => ((await fresh.tryStatus(added))?.revision ?? 0) > revision, "the new member");
 });
 
 it("a snapshot can be saved to stdout and restored from stdin", async () => {

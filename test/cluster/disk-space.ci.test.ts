@@ -10,7 +10,7 @@ async function restart(cluster: LocalCluster, index: number, flags: readonly str
   await cluster.shutDown(index);
   cluster.launch(index, flags);
   await eventually(
-    async () => (await cluster.status(index))?.diskLow === flags.length > 0,
+    async () => (await cluster.tryStatus(index))?.diskLow === flags.length > 0,
     "the node to say so",
   );
 }

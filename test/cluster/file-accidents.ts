@@ -175,7 +175,7 @@ export class AccidentScene implements AsyncDisposable {
   /** Kills and starts all nodes. Each must come back, unless it has stopped writes. */
   async #restart(): Promise<void> {
     const cluster = this.#cluster;
-    const statuses = await Promise.all([0, 1, 2].map((index) => cluster.status(index)));
+    const statuses = await Promise.all([0, 1, 2].map((index) => cluster.tryStatus(index)));
     await Promise.all([0, 1, 2].map((index) => cluster.kill(index)));
     for (const index of [0, 1, 2]) {
       cluster.node(index).crash = undefined;

@@ -74,7 +74,7 @@ describe("the sole founder of a cluster that has grown", () => {
     {
       await using node = new ServerRun(joining(cluster, 0));
       await node.says(/--join ignored/);
-      await eventually(async () => (await cluster.status(0))?.role === "follower", "n1 to be back");
+      await eventually(async () => (await cluster.tryStatus(0))?.role === "follower", "n1 to be back");
     }
     const { dataDir } = cluster.node(0);
     empty(dataDir);
@@ -110,7 +110,7 @@ it("a node that missed its removal is unready while it reaches no member, and ex
   await cluster.shutDown(0);
   await cluster.shutDown(1);
   cluster.launch(2);
-  await eventually(async () => (await cluster.status(2)) !== undefined, "n3 to start");
+  await eventually(async () => (await cluster.tryStatus(2)) !== undefined, "n3 to start");
   const { term } = await cluster.answer(2);
   {
     await using quorate = await cluster.connectTo(2, { session: false, requestTimeoutMs: 3_000 });
@@ -143,7 +143,7 @@ describe("the old command line of a member that was removed", () => {
     }
     await quorate.addMember(name, cluster.peerAddress(lost));
     await using _node = new ServerRun(joining(cluster, lost));
-    await eventually(async () => (await cluster.status(lost))?.role === "learner", "the learner to join");
+    await eventually(async () => (await cluster.tryStatus(lost))?.role === "learner", "the learner to join");
   });
 
   it("a joining node discards a stored identity that never joined the cluster", async () => {
@@ -166,7 +166,7 @@ describe("the old command line of a member that was removed", () => {
     await quorate.addMember(name, cluster.peerAddress(lost));
     await using node = new ServerRun(joining(cluster, lost));
     await node.says(new RegExp(`forgetting member .*${name}.*, which never joined the cluster`));
-    await eventually(async () => (await cluster.status(lost))?.role === "learner", "the learner to join");
+    await eventually(async () => (await cluster.tryStatus(lost))?.role === "learner", "the learner to join");
   });
 });
 
@@ -181,7 +181,7 @@ describe("a node started with --join", () => {
     expect(existsSync(dataDir)).toBe(false);
     await quorate.addMember(name, cluster.peerAddress(index));
     cluster.launch(index);
-    await eventually(async () => (await cluster.status(index))?.role === "learner", "the learner to join");
+    await eventually(async () => (await cluster.tryStatus(index))?.role === "learner", "the learner to join");
     // After joining, the node logs that it ignores the option.
     await cluster.kill(index);
     cluster.launch(index);

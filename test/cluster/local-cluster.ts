@@ -40,6 +40,8 @@ const STARTS_MAX = 3;
 const PORTS_PER_NODE = 4;
 /** The connect timeout in a test with default timeouts, in milliseconds. It allows for a node that starts. */
 const CONNECT_TIMEOUT_MS = 15_000;
+/** Milliseconds for which `tryStatus` waits, so that a frozen node does not hold up a poll of all nodes. */
+const POLL_TIMEOUT_MS = 500;
 
 /**
  * Real server processes on free ports of this machine, in a temporary folder. Disposing of the cluster
@@ -69,7 +71,7 @@ export class LocalCluster implements AsyncDisposable {
       this.connectTo(index, {
         session: false,
         connectTimeoutMs: CONNECT_TIMEOUT_MS,
-        requestTimeoutMs: 500,
+        requestTimeoutMs: POLL_TIMEOUT_MS,
         token: this.statusToken,
       }),
     );
@@ -111,7 +113,7 @@ export class LocalCluster implements AsyncDisposable {
       }
       await eventually(async () => {
         cluster.throwIfCrashed();
-        return (await cluster.leader()) !== -1;
+        return (await cluster.tryLeader()) !== -1;
       }, "a leader");
       await cluster.waitForMembers();
       if (options.etcd === true && options.tls === undefined) await cluster.#waitForEtcdEndpoints();
@@ -250,8 +252,11 @@ export class LocalCluster implements AsyncDisposable {
     return await this.node(index).waitForEnd();
   }
 
-  /** Returns the status of node `index`, or undefined if it does not respond. */
-  async status(index: number): Promise<NodeStatus | undefined> {
+  /**
+   * Returns the status of node `index`, or undefined if it does not respond at once. On a busy machine that
+   * happens without any fault, so call it only while polling, and otherwise use `answer`.
+   */
+  async tryStatus(index: number): Promise<NodeStatus | undefined> {
     return await this.#statuses.of(index, this.endpoints[index] ?? "", this.node(index).pid);
   }
 
@@ -259,7 +264,7 @@ export class LocalCluster implements AsyncDisposable {
   async answer(index: number): Promise<NodeStatus> {
     return await eventually(
       async () => {
-        const status = await this.status(index);
+        const status = await this.tryStatus(index);
         if (status === undefined) this.throwIfCrashed();
         return status;
       },
@@ -267,10 +272,10 @@ export class LocalCluster implements AsyncDisposable {
     );
   }
 
-  /** Returns the index of the running leader with the highest term, or -1 if there is no leader. */
-  async leader(): Promise<number> {
+  /** Returns the index of the leader with the highest term, or -1 if none responds at once, as in `tryStatus`. */
+  async tryLeader(): Promise<number> {
     const statuses = await Promise.all(
-      this.#nodes.map((node, i) => (node.isRunning ? this.status(i) : undefined)),
+      this.#nodes.map((node, i) => (node.isRunning ? this.tryStatus(i) : undefined)),
     );
     let leader = -1;
     let leaderTerm = 0;
@@ -288,7 +293,7 @@ export class LocalCluster implements AsyncDisposable {
     try {
       await eventually(
         async () => {
-          leader = await this.leader();
+          leader = await this.tryLeader();
           return leader !== -1 && leader !== not;
         },
         "a leader",
@@ -332,7 +337,7 @@ export class LocalCluster implements AsyncDisposable {
     await eventually(
       async () => {
         this.throwIfCrashed();
-        const running = this.#nodes.flatMap((node, i) => (node.isRunning ? [this.status(i)] : []));
+        const running = this.#nodes.flatMap((node, i) => (node.isRunning ? [this.tryStatus(i)] : []));
         const statuses = await Promise.all(running);
         const [first] = statuses;
         if (first === undefined) return false;

@@ -69,7 +69,7 @@ describe("a cluster under load", () => {
       const to = (from + 1) % cluster.size;
       const leader = await quorate.transferLeadership(cluster.node(to).name);
       expect(leader).toMatchObject({ name: cluster.node(to).name, leader: true });
-      await eventually(async () => (await cluster.leader()) === to, "the new leader");
+      await eventually(async () => (await cluster.tryLeader()) === to, "the new leader");
       await sleep(300);
     }
     const leader = await cluster.waitForLeader();
@@ -147,7 +147,7 @@ describe("a node that lost its disk", () => {
 
     await quorate.addMember(name, cluster.peerAddress(index));
     cluster.launch(index);
-    await eventually(async () => (await cluster.status(index))?.role === "learner", "the learner to join");
+    await eventually(async () => (await cluster.tryStatus(index))?.role === "learner", "the learner to join");
     await cluster.kill(index);
     rmSync(dataDir, { recursive: true });
     cluster.launch(index);
@@ -174,7 +174,7 @@ describe("a learner", () => {
     await expect(quorate.removeMember("n1")).rejects.toThrow(/last voter/);
 
     cluster.launch(index);
-    await eventually(async () => (await cluster.status(index))?.role === "learner", "the learner to join");
+    await eventually(async () => (await cluster.tryStatus(index))?.role === "learner", "the learner to join");
     await using local = await cluster.connectTo(index, { requestTimeoutMs: 20_000 });
     expect((await local.get("/before"))?.text()).toBe("1");
     await local.put("/through", "the learner");
@@ -210,7 +210,7 @@ describe("a new cluster", () => {
       const answer = await fetch(readyz).catch(() => undefined);
       return answer?.status === 503 && /waiting for n2/.test(await answer.text());
     }, "n1 to say for whom it waits");
-    expect((await cluster.status(0))?.role).toBe("follower");
+    expect((await cluster.answer(0)).role).toBe("follower");
     cluster.launch(1);
     await cluster.waitForLeader();
     const identity = JSON.parse(readFileSync(`${cluster.node(0).dataDir}/identity.json`, "utf8"));

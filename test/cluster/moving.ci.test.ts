@@ -35,9 +35,9 @@ async function tell(quorate: Quorate, name: string, peerAddress: string): Promis
 
 /** Waits until a node has applied everything that any node had applied at the time of the call. */
 async function caughtUp(cluster: LocalCluster, index: number): Promise<void> {
-  const { appliedIndex = 0 } = (await cluster.status(await cluster.waitForLeader())) ?? {};
+  const { appliedIndex } = await cluster.answer(await cluster.waitForLeader());
   await eventually(
-    async () => ((await cluster.status(index))?.appliedIndex ?? 0) >= Math.max(appliedIndex, 1),
+    async () => ((await cluster.tryStatus(index))?.appliedIndex ?? 0) >= Math.max(appliedIndex, 1),
     `${cluster.node(index).name} to catch up`,
   );
 }

@@ -77,7 +77,7 @@ async function resumeAfterRestart(cluster: LocalCluster): Promise<void> {
   await forEach(numbers(RESUMED_WATCHES), 200, (at) => client.put(`/watched/${at}`, ""));
   await cluster.shutDown(0);
   cluster.launch(0);
-  await eventually(async () => (await cluster.status(0)) !== undefined, "the node to start", SLOW_MS);
+  await eventually(async () => (await cluster.tryStatus(0)) !== undefined, "the node to start", SLOW_MS);
   const etcd = new EtcdClient(cluster.etcdEndpoint(0));
   onTestFinished(() => etcd.close());
   await etcd.call("range", { key: Buffer.from("/before") }, SLOW_MS);

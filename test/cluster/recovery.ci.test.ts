@@ -136,7 +136,7 @@ it("recovery from one survivor keeps acknowledged writes, notifies old clients, 
     () => /rejected a call on the peer port/.test(cluster.log(survivor)),
     "the new cluster to refuse the old member",
   );
-  expect((await cluster.status(lost))?.role).not.toBe("leader");
+  expect((await cluster.answer(lost)).role).not.toBe("leader");
   expect((await client.members()).map((member) => member.name).sort()).toEqual([name, "n4", "n5"]);
   await cluster.kill(survivor);
   await client.put("/after", "2");

@@ -35,7 +35,7 @@ it("a node that missed truncated log entries catches up by snapshot, with full h
   const lastIndex = last.appliedIndex;
   expect(lastIndex).toBeGreaterThan(0);
   await eventually(async () => {
-    const status = await cluster.status(leader);
+    const status = await cluster.tryStatus(leader);
     return status !== undefined && status.logFirstIndex > lastIndex + 1;
   }, "the leader to cut its log past what the absent node has");
   expect(cluster.log(absent)).not.toContain("installed a snapshot");

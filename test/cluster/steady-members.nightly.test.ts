@@ -57,7 +57,7 @@ it.concurrent("the preferred node becomes leader, and a zone whose loss would br
     flags: (name) => placements[name] ?? [],
     defaultTimeouts: true,
   });
-  await eventually(async () => (await cluster.leader()) === 2, "n3 to lead");
+  await eventually(async () => (await cluster.tryLeader()) === 2, "n3 to lead");
 
   const told = () => cli(["member", "list"], { endpoints: cluster.endpoints });
   // The node may be leader from the start, before every node has announced its zone and priority.

@@ -76,7 +76,7 @@ export class QuorateSystem implements System {
 
   async status(): Promise<{ leader: number; revision: number }> {
     const leader = await this.cluster.waitForLeader();
-    return { leader, revision: (await this.cluster.status(leader))?.revision ?? 0 };
+    return { leader, revision: (await this.cluster.answer(leader)).revision };
   }
 
   async end(index: number, signal: "SIGKILL" | "SIGTERM"): Promise<void> {

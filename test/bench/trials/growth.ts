@@ -79,7 +79,7 @@ async function fill(cluster: LocalCluster, keys: number): Promise<void> {
  * all entries that it knows are committed.
  */
 export async function launched(cluster: LocalCluster, index: number): Promise<number> {
-  const revision = (await cluster.status(await cluster.waitForLeader()))?.revision ?? 0;
+  const revision = (await cluster.answer(await cluster.waitForLeader())).revision;
   const startedMs = performance.now();
   cluster.launch(index);
   const { httpPort } = cluster.node(index);
@@ -90,7 +90,7 @@ export async function launched(cluster: LocalCluster, index: number): Promise<nu
         ({ ok }) => ok,
         () => false,
       );
-      return ready && ((await cluster.status(index))?.revision ?? 0) >= revision;
+      return ready && ((await cluster.tryStatus(index))?.revision ?? 0) >= revision;
     },
     "the node to be ready",
     120_000,

@@ -34,7 +34,7 @@ export async function filledCluster(store: Store): Promise<LocalCluster> {
     for (const index of nodes) cluster.launch(index);
     const isLoaded = async (index: number): Promise<boolean> => {
       cluster.throwIfCrashed();
-      return ((await cluster.status(index))?.appliedIndex ?? 0) >= last;
+      return ((await cluster.tryStatus(index))?.appliedIndex ?? 0) >= last;
     };
     for (const index of nodes) await eventually(() => isLoaded(index), `node ${index}`, LOADED_WITHIN_MS);
     return cluster;

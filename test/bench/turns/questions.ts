@@ -82,7 +82,7 @@ async function snapshot({ cluster, client }: RequestContext): Promise<void> {
   }
   cluster.launch(away);
   const isBack = async (): Promise<boolean> =>
-    ((await cluster.status(away))?.appliedIndex ?? 0) > appliedIndex;
+    ((await cluster.tryStatus(away))?.appliedIndex ?? 0) > appliedIndex;
   await eventually(isBack, "the follower to be back", BACK_WITHIN_MS);
 }
 
