@@ -11,8 +11,6 @@ export class Load implements AsyncDisposable {
   readonly #acknowledged: number[];
   readonly #unknown: number[];
   #stopped = false;
-  /** Highest latency of an increment, in milliseconds. */
-  slowestMs = 0;
 
   constructor(clients: readonly Quorate[]) {
     this.#clients = clients;
@@ -29,7 +27,6 @@ export class Load implements AsyncDisposable {
   async #run(client: Quorate, i: number): Promise<void> {
     const path = `/load/${i}`;
     while (!this.#stopped) {
-      const startMs = performance.now();
       try {
         const entry = await client.get(path);
         const next = Number(entry?.text() ?? 0) + 1;
@@ -39,7 +36,6 @@ export class Load implements AsyncDisposable {
         if (error instanceof OutcomeUnknown) this.#unknown[i] = (this.#unknown[i] ?? 0) + 1;
         else if (!(error instanceof CompareFailed)) throw error;
       }
-      this.slowestMs = Math.max(this.slowestMs, performance.now() - startMs);
       await sleep(PAUSE_MS);
     }
   }

@@ -150,13 +150,6 @@ export class LocalCluster implements AsyncDisposable {
     return this.#nodes.push(new LocalNode(this.dir, name, await freePorts(PORTS_PER_NODE), true)) - 1;
   }
 
-  /** Gives node `index` a new peer port, used from its next start on. Returns the address. */
-  async movePeerPort(index: number): Promise<string> {
-    const [port = 0] = await freePorts(1);
-    this.node(index).peerPort = port;
-    return this.peerAddress(index);
-  }
-
   /** Returns the address at which peers dial node `index`. */
   peerAddress(index: number): string {
     return `127.0.0.1:${this.node(index).peerPort}`;
@@ -201,8 +194,8 @@ export class LocalCluster implements AsyncDisposable {
         : [
             "--initial-cluster",
             first
-              .map(({ name, firstPeerPort }) => {
-                const port = this.#proxies.get(`${node.name} ${name}`)?.port ?? firstPeerPort;
+              .map(({ name, peerPort }) => {
+                const port = this.#proxies.get(`${node.name} ${name}`)?.port ?? peerPort;
                 return `${name}=127.0.0.1:${port}`;
               })
               .join(","),

@@ -6,9 +6,7 @@ import { ServerRun } from "./server-run.js";
 export class LocalNode {
   readonly name: string;
   readonly clientPort: number;
-  peerPort: number;
-  /** The node's original peer port, which stays in the initial members' flags after an address change. */
-  readonly firstPeerPort: number;
+  readonly peerPort: number;
   readonly httpPort: number;
   /** The port of etcd's API, if the cluster serves it. */
   readonly etcdPort: number;
@@ -28,7 +26,6 @@ export class LocalNode {
     this.name = name;
     this.clientPort = clientPort;
     this.peerPort = peerPort;
-    this.firstPeerPort = peerPort;
     this.httpPort = httpPort;
     this.etcdPort = etcdPort;
     this.dataDir = join(dir, name);

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { MembershipRefused, type Quorate } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { eventually, sleep } from "../eventually.js";
+import { eventually } from "../eventually.js";
 import { grow } from "./growth.js";
 import { Load } from "./load.js";
 import { LocalCluster } from "./local-cluster.js";
@@ -53,57 +53,6 @@ describe("a cluster under load", () => {
     cluster.launch(0);
     expect(await cluster.waitForEnd(0)).toBe(2);
     await said(cluster, 0, /belongs to a member that was removed/);
-  });
-
-  it("leadership transfers on request and at shutdown, without waiting for an election timeout", async () => {
-    // The election timeout is longer than any wait in this test.
-    const ELECTION_MS = 60_000;
-    await using cluster = await LocalCluster.start({
-      flags: ["--election-timeout-ms", `${ELECTION_MS}`],
-      defaultTimeouts: true,
-    });
-    await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
-    await using load = await underLoad(cluster);
-    for (let round = 0; round < 3; round++) {
-      const from = await cluster.waitForLeader();
-      const to = (from + 1) % cluster.size;
-      const leader = await quorate.transferLeadership(cluster.node(to).name);
-      expect(leader).toMatchObject({ name: cluster.node(to).name, leader: true });
-      await eventually(async () => (await cluster.tryLeader()) === to, "the new leader");
-      await sleep(300);
-    }
-    const leader = await cluster.waitForLeader();
-    expect(await cluster.shutDown(leader)).toBe(0);
-    const next = await cluster.waitForLeader(leader, ELECTION_MS / 2);
-    expect(cluster.log(leader)).toMatch(/"tookOver":true/);
-    expect(next).not.toBe(leader);
-    await load.stopAndVerify();
-    expect(load.slowestMs).toBeLessThan(ELECTION_MS / 2);
-  });
-});
-
-describe("a node that was away", () => {
-  it("a node rejoins after all other members were replaced while it was down", async () => {
-    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
-    await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
-    await cluster.waitForAgreement();
-    await cluster.kill(2);
-    await grow(cluster, quorate);
-    const first = cluster.waitForEnd(0);
-    await quorate.removeMember("n1");
-    await first;
-    await grow(cluster, quorate);
-    const second = cluster.waitForEnd(1);
-    await quorate.removeMember("n2");
-    await second;
-    expect(await voters(quorate)).toEqual(["n3", "n4", "n5"]);
-    await quorate.put("/meanwhile", "1");
-
-    // The node knows none of the current members. They contact it and supply their addresses.
-    cluster.launch(2);
-    await cluster.waitForAgreement();
-    await using local = await cluster.connectTo(2, { requestTimeoutMs: 20_000 });
-    expect((await local.get("/meanwhile"))?.text()).toBe("1");
   });
 });
 

@@ -89,6 +89,22 @@ export class ScriptedCluster {
     }
   }
 
+  /** Starts a node with an empty disk, which joins once it has been added as a member at `NAME:7401`. */
+  startNew(name: string): void {
+    this.#stage.cluster.add(name, []);
+    this.start(name);
+  }
+
+  /** Makes it no error that a node exits because its member was removed. */
+  expectRemoval(name: string): void {
+    for (const node of this.#nodes(name)) node.leaving = true;
+  }
+
+  /** Chooses the peer port for a node's next start. */
+  setPeerPort(name: string, port: number): void {
+    for (const node of this.#nodes(name)) node.peerPort = port;
+  }
+
   /** Stops a node as SIGTERM does, and resolves when it has exited. */
   async stop(name: string): Promise<void> {
     for (const { process, server } of this.#nodes(name)) {
