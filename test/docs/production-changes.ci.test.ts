@@ -227,3 +227,16 @@ it("a cluster --from another has its CAs, names and options, but a new identity 
   for (const secret of ["admin/ca.key", "n3/peer-key.pem"])
     expect(statSync(path(secret)).mode & 0o077).toBe(0);
 });
+
+it("the secrets in folders without a .gitignore stay out of git after an update, and in a cluster --from them", async () => {
+  const staged = (folder: string) =>
+    execSync(`git init --quiet && git add --dry-run ${folder}`, { cwd: home, encoding: "utf8" });
+  await init("n1=a");
+  await cli(["cert", "client", "ann", "--dir", path("admin")]);
+  for (const folder of ["admin", "n1"]) rmSync(path(`${folder}/.gitignore`));
+  await init("--update");
+  expect(staged("cluster")).not.toMatch(/token|contexts|key/);
+  renameSync(path(), join(home, "old"));
+  await init("n1=a --from", join(home, "old"));
+  expect(staged("cluster")).toBe("");
+});

@@ -1,7 +1,8 @@
 import { appendFileSync, existsSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
-const IGNORE_FILE = ".gitignore";
+/** The file that lists what git ignores in its folder. */
+export const IGNORE_FILE = ".gitignore";
 const HEADING = "# Added by quorate, to keep secrets out of git.";
 const EVERYTHING = "*";
 

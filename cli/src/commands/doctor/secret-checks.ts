@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Finding, sentence } from "@quorate/common/health/finding";
 import { readableSecretsWarnings } from "@quorate/common/health/secret-warnings";
@@ -7,7 +7,8 @@ import { contextsPath, hasToken, readContexts } from "../../arguments/contexts.j
 import type { GlobalOptions } from "../../arguments/global-options.js";
 import type { Terminal } from "../../terminal.js";
 import { adminFolderInUse } from "../init/admin-in-use.js";
-import { CONFIGURATION_FILE, ROOT_TOKEN_FILE } from "../init/layout.js";
+import { entriesOf, secretsIn } from "../init/folder-secrets.js";
+import { CONFIGURATION_FILE } from "../init/layout.js";
 
 /** Reports the secrets on this machine that the caller uses or keeps, and that every user can read. */
 export async function localSecretFindings(options: GlobalOptions, env: Terminal["env"]): Promise<Finding[]> {
@@ -29,16 +30,5 @@ function secretsOfContexts(env: Terminal["env"]): string[] {
   const admin = adminFolderInUse(env);
   if (admin === undefined) return own;
   const nodes = entriesOf(join(admin, "..")).filter((folder) => existsSync(join(folder, CONFIGURATION_FILE)));
-  const isSecret = (file: string): boolean =>
-    /(?:\.key|-key\.pem)$/.test(file) || file.endsWith(ROOT_TOKEN_FILE);
-  return [...own, ...[admin, ...nodes].flatMap(entriesOf).filter(isSecret)];
-}
-
-/** A folder that cannot be listed has nothing to report. */
-function entriesOf(folder: string): string[] {
-  try {
-    return readdirSync(folder).map((name) => join(folder, name));
-  } catch {
-    return [];
-  }
+  return [...own, ...[admin, ...nodes].flatMap(secretsIn)];
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DATA_DIR } from "@quorate/common/path-placeholders";
 import { syncPath } from "@quorate/common/sync-path";
 import { tokenInFile } from "@quorate/common/variables";
-import { ignoreNewFolder } from "../../files/git-ignore.js";
+import { IGNORE_FILE, ignoreNewFolder } from "../../files/git-ignore.js";
 import { fillNewFolders, writePrivateFile } from "../../files/new-folders.js";
 import { randomToken } from "../auth/random-token.js";
 import { checkAuthorities } from "../cert/files.js";
@@ -87,10 +87,13 @@ async function inheritFolder(
   return true;
 }
 
-/** Copies a folder's files, except for root's token. A subdirectory would be a node's data. */
+/**
+ * Copies a folder's files, except for root's token, and for a .gitignore, which may cover less than the new
+ * folder's. A subdirectory would be a node's data.
+ */
 function copyFiles(from: string, to: string): void {
   for (const name of readdirSync(from)) {
-    if (name === ROOT_TOKEN_FILE || !statSync(join(from, name)).isFile()) continue;
+    if ([ROOT_TOKEN_FILE, IGNORE_FILE].includes(name) || !statSync(join(from, name)).isFile()) continue;
     copyFileSync(join(from, name), join(to, name));
     syncPath(join(to, name));
   }

@@ -12,8 +12,9 @@ import { AdminContext } from "./admin-context.js";
 import { fillNodeFolder } from "./cluster-folders.js";
 import { type ClusterPlan, nodesOf, readPlan, withMovedNodes, writePlan } from "./cluster-plan.js";
 import type { ConfigurationFile } from "./configuration-file.js";
+import { secretsIn } from "./folder-secrets.js";
 import type { FoldersRequest } from "./folders-request.js";
-import { ADMIN_FOLDER, CONFIGURATION_FILE, PLAN_FILE, ROOT_TOKEN_FILE } from "./layout.js";
+import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE, PLAN_FILE, ROOT_TOKEN_FILE } from "./layout.js";
 import { certify, configurationOf, type PlannedFolders, reviseConfiguration } from "./node-folder.js";
 import type { PlannedNode } from "./planned-nodes.js";
 import { checkSameCluster, planInNodeFolders } from "./recovered-plan.js";
@@ -63,8 +64,9 @@ export async function updateFolders(request: FoldersRequest, dropped: readonly s
     else await reviseConfiguration(file, { before: old, after: node, plan, reset }, terminal);
     nodes.push({ ...node, hosts: await certify(node, { dir, plan }, dropped, terminal) });
   }
-  // The operator may have copied the tokens here.
-  for (const folder of [ADMIN_FOLDER, ...files.keys()]) ignoreSecret(join(dir, folder, ROOT_TOKEN_FILE));
+  // Folders that the operator or an earlier version made have no .gitignore for all their files.
+  const secrets = [ADMIN_FOLDER, ...files.keys()].flatMap((folder) => secretsIn(join(dir, folder)));
+  for (const secret of [...secrets, join(admin, CONTEXTS_FILE)]) ignoreSecret(secret);
   await (token === undefined ? context.follow(before, plan) : context.create(plan, token));
   await writePlan(admin, plan);
   return { nodes, hasNewAuthorities };
