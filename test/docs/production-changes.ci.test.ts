@@ -240,3 +240,16 @@ it("the secrets in folders without a .gitignore stay out of git after an update,
   await init("n1=a --from", join(home, "old"));
   expect(staged("cluster")).toBe("");
 });
+
+it("no node gets an address with which the configurations would be invalid", async () => {
+  await init("n1=a n2=b n3=c");
+  await init("n4=d n5=e --add");
+  await init("n3 --remove");
+  const before = read("admin/cluster.json");
+  for (const words of ["n2=a --update", "n2=c --update", "n5=d --update", "n6=d --add"]) {
+    expect(await attempt(words)).toMatchObject({ code: 2, stderr: expect.stringContaining("same address") });
+  }
+  expect(read("admin/cluster.json")).toBe(before);
+  await init("n1=b n2=a n4=c --update");
+  expect((await optionsOf("n1")).addedMembers[0]).toEqual({ name: "n4", address: "c:7401" });
+});

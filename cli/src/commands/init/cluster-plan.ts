@@ -39,11 +39,11 @@ export function withAddedNodes(plan: ClusterPlan, nodes: readonly PlannedNode[])
     );
   }
   checkNodes(nodes, nodesOf(plan));
-  return {
+  return checked({
     ...plan,
     added: [...plan.added, ...nodes.filter(({ name }) => !plan.removed.includes(name))],
     removed: plan.removed.filter((name) => !nodes.some((node) => node.name === name)),
-  };
+  });
 }
 
 /** Gives nodes new addresses. @throws CommandFailure (usage). */
@@ -51,7 +51,29 @@ export function withMovedNodes(plan: ClusterPlan, moved: readonly PlannedNode[])
   const names = moved.map(({ name }) => name);
   checkNodes(moved, othersThan(names, plan));
   const current = (node: PlannedNode): PlannedNode => moved.find(({ name }) => name === node.name) ?? node;
-  return { ...plan, founders: plan.founders.map(current), added: plan.added.map(current) };
+  return checked({ ...plan, founders: plan.founders.map(current), added: plan.added.map(current) });
+}
+
+/**
+ * A node does not start if `initial-cluster` or `added-members` has an address twice.
+ * @throws CommandFailure (usage).
+ */
+function checked(plan: ClusterPlan): ClusterPlan {
+  for (const nodes of [plan.founders, plan.added]) {
+    for (const node of nodes) {
+      const other = nodes.find((each) => each !== node && each.peerAddress === node.peerAddress);
+      if (other === undefined) continue;
+      const advice =
+        nodes === plan.founders
+          ? "founders keep their addresses even after they are removed. Choose another one, or add a node with a new name there"
+          : "choose another one, or first --remove the node that has left";
+      throw new CommandFailure(
+        exitCode.usage,
+        `${node.name} and ${other.name} would have the same address, ${node.peerAddress}: ${advice}`,
+      );
+    }
+  }
+  return plan;
 }
 
 /** Removes nodes. @throws CommandFailure (usage). */
