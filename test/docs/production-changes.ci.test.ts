@@ -15,6 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { issue, makeAuthority } from "../../cli/src/commands/cert/authority.js";
 import { readOptions } from "../../server/src/options/read-options.js";
 import { RevocationLists } from "../../server/src/ports/revocation-lists.js";
 import { cli } from "../cli/cli-run.js";
@@ -252,4 +253,32 @@ it("no node gets an address with which the configurations would be invalid", asy
   expect(read("admin/cluster.json")).toBe(before);
   await init("n1=b n2=a n4=c --update");
   expect((await optionsOf("n1")).addedMembers[0]).toEqual({ name: "n4", address: "c:7401" });
+});
+
+it("an update changes nothing if a folder has another node's configuration, or a certificate from elsewhere", async () => {
+  await init("n1=a n2=b");
+  const [own, { serialNumber }] = [read("n2/quorate.yaml"), certificateOf("n1")];
+  writeFileSync(path("n2/quorate.yaml"), read("n1/quorate.yaml"));
+  expect(await attempt("--update")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("is that of n1"),
+  });
+  writeFileSync(path("n2/quorate.yaml"), own);
+
+  const { cert, key } = await issue(await makeAuthority("Company", 1), {
+    name: "n2",
+    hosts: ["b"],
+    days: 1,
+    uses: ["serverAuth"],
+  });
+  writeFileSync(path("n2/client-cert.pem"), cert);
+  writeFileSync(path("n2/client-key.pem"), key);
+  expect(await attempt("--update")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("issued by CN=Company"),
+  });
+  expect([read("n2/client-key.pem"), certificateOf("n1").serialNumber]).toEqual([key, serialNumber]);
+  for (const kind of ["cert", "key"]) renameSync(path(`n2/client-${kind}.pem`), path(`n2/own-${kind}.pem`));
+  await init("--update");
+  expect(read("n2/own-key.pem")).toBe(key);
 });

@@ -79,7 +79,7 @@ export function writeIssued(
 }
 
 /** The certificate in a file; undefined if the file has none. */
-function certificateIn(file: string): X509Certificate | undefined {
+export function certificateIn(file: string): X509Certificate | undefined {
   try {
     return readCertificate(file);
   } catch {

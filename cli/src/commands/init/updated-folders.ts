@@ -6,7 +6,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { ignoreSecret } from "../../files/git-ignore.js";
 import { fillNewFolders } from "../../files/new-folders.js";
 import { readPem } from "../../files/pem.js";
-import { authorities, checkAuthorities } from "../cert/files.js";
+import { authorities, certificateIn, checkAuthorities, readCertificate } from "../cert/files.js";
 import { distinctHosts } from "../cert/hosts.js";
 import { AdminContext } from "./admin-context.js";
 import { fillNodeFolder } from "./cluster-folders.js";
@@ -85,9 +85,41 @@ async function configurationsOf({ dir, plan }: PlannedFolders): Promise<Map<stri
     }
     if (file === undefined) continue;
     checkSameCluster(file, plan);
+    checkName(file, name);
+    checkIssuers(dir, name);
     files.set(name, file);
   }
   return files;
+}
+
+/** With another node's configuration, the node would get a certificate for that node's address. */
+function checkName({ path, options }: ConfigurationFile, name: string): void {
+  const found = options.get("name") ?? name;
+  if (found === name) return;
+  throw new CommandFailure(exitCode.usage, `${path} is that of ${found}: copy the right one from ${name}`);
+}
+
+/**
+ * A certificate from elsewhere cannot be renewed here, and its clients would reject a replacement. New CAs have
+ * the names of the old ones.
+ */
+function checkIssuers(dir: string, name: string): void {
+  for (const [port, authority] of [
+    ["client", authorities.clients],
+    ["peer", authorities.peers],
+  ]) {
+    const path = join(dir, name, `${port}-cert.pem`);
+    const issuer = certificateIn(path)?.issuer;
+    if (
+      issuer === undefined ||
+      issuer === readCertificate(join(dir, ADMIN_FOLDER, `${authority}.crt`)).subject
+    )
+      continue;
+    throw new CommandFailure(
+      exitCode.usage,
+      `${path} was issued by ${issuer.replaceAll("\n", ", ")}, and would be overwritten. To keep it, give it and its key other names, also in ${CONFIGURATION_FILE}; otherwise delete it`,
+    );
+  }
 }
 
 async function rewriteFolder(
