@@ -153,10 +153,12 @@ it("a new node serves nobody while it replays the time when its cluster was open
 });
 
 describe("the file", () => {
-  it.each([
+  const losses = [
     ["deleted", () => rmSync(file)],
     ["emptied", () => writeFileSync(file, "")],
-  ])("can be %s once authentication is on", async (_, destroy) => {
+  ];
+
+  it.each(losses)("can be %s once authentication is on", async (_, destroy) => {
     await start().first.establish();
     destroy();
     const { first, admit } = start();
@@ -164,8 +166,8 @@ describe("the file", () => {
     expect(await admit(TOKEN)).toEqual(root);
   });
 
-  it("is not needed by a node that joins a cluster with authentication", async () => {
-    rmSync(file);
+  it.each(losses)("can be %s on a node that joins a cluster with authentication", async (_, destroy) => {
+    destroy();
     const { first, isOpen } = start();
     expect(await isOpen()).toBe(false);
     state.turnOn("root");

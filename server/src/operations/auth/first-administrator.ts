@@ -1,7 +1,7 @@
 import type { Logger } from "pino";
 import type { Node } from "../../node/node.js";
 import { hashOf } from "../../node/tokens/new-token.js";
-import { ConfigurationError, NotThereYet } from "../../options/configuration-error.js";
+import { ConfigurationError } from "../../options/configuration-error.js";
 import { RequestError } from "../errors.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
 import type { RootToken } from "./callers.js";
@@ -41,7 +41,7 @@ export class FirstAdministrator implements RootToken {
   #isSettled: boolean;
   #obstacle: string | undefined;
 
-  /** @throws ConfigurationError if the file is unusable, and waiting would not help. */
+  /** @throws ConfigurationError if a founder cannot use the file. */
   constructor(parts: FirstAdministratorParts) {
     this.#parts = parts;
     this.#store = new AuthStore(parts.node);
@@ -50,8 +50,7 @@ export class FirstAdministrator implements RootToken {
       this.#hash = readRootToken(parts.file);
     } catch (error) {
       // A node that joins or lags learns only from its cluster that authentication is on.
-      const canWait = error instanceof NotThereYet && !parts.isFounder;
-      if (this.isPending && !canWait) throw error;
+      if (this.isPending && parts.isFounder) throw error;
     }
   }
 
