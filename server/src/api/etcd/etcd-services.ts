@@ -89,7 +89,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
     }),
     ...memberMethods(node, operations, headers, endpoints, options.peerTlsCert === "" ? "http" : "https"),
     ...maintenanceMethods(node, operations, headers, parts.beginBackup, alarms),
-    ...userMethods(operations.state, accounts, headers, options.clientTlsCa !== ""),
+    ...userMethods(operations.state, accounts, headers, options.clientTlsCa !== "", guard.callers),
     ...roleMethods(accounts, headers),
     ...lockMethods(operations, headers, queue),
     ...electionMethods(operations, headers, queue),
@@ -110,7 +110,8 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
   addEtcdServices(grpc, methods, serving, guard);
   // As in etcd, a node without a leader is SERVING: liveness probes use this service.
   node.onStop(addHealthService(grpc, { services: [], isReady: () => true }));
-  const gateway = createGateway(methods, serving, guard, new Reports(node, alarms), operations.state);
+  const reports = new Reports(node, alarms, guard.callers);
+  const gateway = createGateway(methods, serving, guard, reports, operations.state);
   serveOtherRequests(grpc, (request, response) => gateway.emit("request", request, response));
   return { grpc, gateway };
 }

@@ -29,6 +29,7 @@ it("authentication is enabled once root can log in, and adds no token or role", 
       accounts,
       new Headers(node, state.machine, 1),
       hasCertificates,
+      { awaitsAdministrator: false },
     );
     const method = methods.find(({ desc }) => desc === Auth.method.authEnable);
     return await method?.serve({} as never, new RequestClient("", "127.0.0.1:1", unlimited));
@@ -40,4 +41,15 @@ it("authentication is enabled once root can log in, and adds no token or role", 
   expect(await accounts.store.all("token")).toEqual([]);
   // To an etcd user, "administrator" is an ordinary role name.
   expect((await accounts.store.all("role")).map(({ name }) => name)).toEqual(["root"]);
+});
+
+it("a login is to be retried while authentication is being turned on, so that no client drops its password", async () => {
+  const accounts = { logins: { login: async () => ({ token: "" }) } };
+  const methods = userMethods({}, accounts, {}, false, { awaitsAdministrator: true });
+  const method = methods.find(({ desc }) => desc === Auth.method.authenticate);
+  const login = method?.serve(
+    { name: "ann", password: "secret" },
+    new RequestClient("", "127.0.0.1:1", unlimited),
+  );
+  await expect(login).rejects.toMatchObject({ code: "UNAVAILABLE" });
 });

@@ -38,7 +38,7 @@ afterEach(() => {
 async function gatewayWith(method: UnaryMethod | StreamMethod, audit?: Audit): Promise<Socket> {
   const serving = new Serving({ leader: 1 }, { hasBegun: true } as never, new ReadPace());
   const guard = new Guard({ limiters: { of: () => unlimited } } as never, {} as never, audit as never);
-  server = createGateway([method], serving, guard, new Reports({} as never, { members: [] }), {
+  server = createGateway([method], serving, guard, new Reports({} as never, { members: [] }, guard.callers), {
     requestLimits: bounds,
   });
   server.once("connection", (connection) => {

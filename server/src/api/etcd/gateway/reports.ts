@@ -1,3 +1,4 @@
+import type { Callers } from "../../../operations/auth/callers.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
 import type { Alarms } from "../cluster/alarms.js";
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../etcd-version.js";
@@ -17,8 +18,14 @@ type Checks = Readonly<Record<string, string>>;
 export class Reports {
   readonly #node: ReportingNode;
   readonly #alarms: Pick<Alarms, "members">;
+  readonly #callers: Pick<Callers, "awaitsAdministrator">;
 
-  constructor(node: ReportingNode, alarms: Pick<Alarms, "members">) {
+  constructor(
+    node: ReportingNode,
+    alarms: Pick<Alarms, "members">,
+    callers: Pick<Callers, "awaitsAdministrator">,
+  ) {
+    this.#callers = callers;
     this.#alarms = alarms;
     this.#node = node;
   }
@@ -38,21 +45,26 @@ export class Reports {
   }
 
   #health(isOnlyAlive: boolean, excluded: readonly string[]): Report {
-    const { readiness, leader } = this.#node;
     const isFull = this.#alarms.members.length > 0 && !excluded.includes("NOSPACE");
-    const absence = leader === 0 ? "RAFT NO LEADER" : readiness.reason;
-    const reason = !isOnlyAlive && !readiness.ready ? absence : isFull ? "ALARM NOSPACE" : "";
+    const absence = this.#node.leader === 0 ? "RAFT NO LEADER" : this.#unreadyReason;
+    const reason = !isOnlyAlive && this.#unreadyReason !== "" ? absence : isFull ? "ALARM NOSPACE" : "";
     return { status: reason === "" ? 200 : 503, body: { health: String(reason === ""), reason } };
   }
 
+  /** Why the node serves no client; "" if it does. */
+  get #unreadyReason(): string {
+    const { readiness } = this.#node;
+    if (!readiness.ready) return readiness.reason;
+    return this.#callers.awaitsAdministrator ? "turning authentication on" : "";
+  }
+
   #readiness(): Checks {
-    const { readiness, isLearner } = this.#node;
     return {
       // This check always passes, because a node stops as soon as it detects that its state has diverged.
       data_corruption: "",
       serializable_read: "",
-      linearizable_read: readiness.ready ? "" : readiness.reason,
-      non_learner: isLearner ? "not supported for learner" : "",
+      linearizable_read: this.#unreadyReason,
+      non_learner: this.#node.isLearner ? "not supported for learner" : "",
     };
   }
 }
