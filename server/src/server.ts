@@ -177,7 +177,7 @@ class Server implements RunningServer {
       await clients.listen();
       this.#checklist?.start();
       this.#joinCluster(node, identity);
-      void this.#firstAdministrator?.establish().then(() => this.#checklist?.logNewWarnings());
+      void this.#firstAdministrator?.establish();
       regainAdministration(node, options.dataDir, clients.guard.audit, logger);
       const { clientListen: client, peerListen: peer } = options;
       logger.info({ version: VERSION, client, peer, clusterId: identity.clusterId }, "serving");

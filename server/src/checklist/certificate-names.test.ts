@@ -30,13 +30,13 @@ it.each([
   expect(certificateNameWarnings(options, presented)).toHaveLength(warns ? 3 : 0);
 });
 
-it("logs each time that a reload or a move leaves the node without its address", () => {
+it("logs each time that a reload or a move leaves the node without its address", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   let now = { names: "DNS:a", address: "" };
   const warn = vi.fn();
   const checklist = new Checklist({
-    options: { ...defaults, peerTlsCert: "c" },
+    options: { ...defaults, peerTlsKey: "k" },
     logger: { warn },
     isAuthOn: () => true,
     hasRoot: () => true,
@@ -46,17 +46,18 @@ it("logs each time that a reload or a move leaves the node without its address",
     },
   });
   checklist.start();
-  const logged = [
+  const logged = [];
+  for (const [names, address] of [
     ["DNS:a", "a:1"],
     ["DNS:lb", "a:1"],
     ["DNS:a", "a:1"],
     ["DNS:lb", "a:1"],
     ["DNS:a", "b:1"],
-  ].map(([names, address]) => {
+  ]) {
     now = { names, address };
-    vi.advanceTimersByTime(5_000);
-    return warn.mock.calls.length;
-  });
+    await vi.advanceTimersByTimeAsync(5_000);
+    logged.push(warn.mock.calls.length);
+  }
   expect(logged).toEqual([0, 1, 1, 2, 3]);
   expect(warn).toHaveBeenLastCalledWith(expect.stringContaining("`quorate cert node n1 --host b --force`"));
   checklist.stop();

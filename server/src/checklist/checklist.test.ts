@@ -69,3 +69,30 @@ it("warns once about an unusable backup directory, checks it only until its repa
   expect(readdirSync(folder)).toEqual([]);
   expect(vi.getTimerCount()).toBe(0);
 });
+
+it("follows the modes of its secrets and the state of authentication with one timer", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  let now = { readable: [], isAuthOn: true };
+  const warn = vi.fn();
+  const checklist = new Checklist({
+    options: { ...defaults, ...tls, rootTokenFile: "token" },
+    logger: { warn },
+    isAuthOn: () => now.isAuthOn,
+    hasRoot: () => true,
+    presented: { certificateOf: () => undefined, peerAddress: () => "" },
+    readableSecrets: async () => now.readable,
+  });
+  checklist.start();
+  for (const change of [{ readable: ["token"] }, { isAuthOn: false }]) {
+    now = { ...now, ...change };
+    await vi.advanceTimersByTimeAsync(5_000);
+  }
+  expect(warn.mock.calls.flat()).toEqual([
+    expect.stringContaining("readable by every user"),
+    expect.stringContaining("an administrator has turned it off"),
+  ]);
+  expect(vi.getTimerCount()).toBe(1);
+  checklist.stop();
+  expect(vi.getTimerCount()).toBe(0);
+});

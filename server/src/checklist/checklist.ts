@@ -1,13 +1,13 @@
+import { readableSecretsWarnings } from "@quorate/common/health/secret-warnings";
 import type { Logger } from "pino";
 import type { ServerOptions } from "../options/server-options.js";
 import { certificateNameWarnings, type Presented } from "./certificate-names.js";
 import { type ConfigurationWarning, configurationWarnings } from "./configuration-warnings.js";
-import { type FindReadable, SecretFiles } from "./secret-files.js";
 
 /** Milliseconds between checks of a backup directory that cannot be written. */
 const BACKUP_DIR_CHECK_MS = 60_000;
-/** Milliseconds between checks of the certificates, which a reload or a move of the member can outdate. */
-const CERTIFICATES_CHECK_MS = 1_000;
+/** Milliseconds between checks of certificates and secrets. It is short, so that `quorate doctor` confirms a fix. */
+const CREDENTIALS_CHECK_MS = 1_000;
 
 /** The dependencies of {@link Checklist}. */
 export interface ChecklistParts {
@@ -20,18 +20,18 @@ export interface ChecklistParts {
   readonly fileWarnings?: () => readonly ConfigurationWarning[];
   /** Returns why a directory cannot be written. Undefined for a node without a real file system. */
   readonly directoryProblem: ((directory: string) => Promise<string | undefined>) | undefined;
-  /** Undefined for a node without a real file system. */
-  readonly readableSecrets: FindReadable | undefined;
+  /** Returns those of the files that every user can read. Undefined for a node without a real file system. */
+  readonly readableSecrets: ((paths: readonly string[]) => Promise<string[]>) | undefined;
 }
 
 /** Keeps a node's configuration warnings up to date for its report, and logs them. */
 export class Checklist {
   readonly #parts: ChecklistParts;
-  readonly #secrets = new SecretFiles();
+  #readableSecrets: readonly string[] = [];
   #backupDirProblem: string | undefined;
   #logged: readonly string[] = [];
-  #timer: NodeJS.Timeout | undefined;
-  #certificatesTimer: NodeJS.Timeout | undefined;
+  #backupDirTimer: NodeJS.Timeout | undefined;
+  #credentialsTimer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
   constructor(parts: ChecklistParts) {
@@ -51,51 +51,48 @@ export class Checklist {
         backupDirProblem: this.#backupDirProblem,
       }),
       ...certificateNameWarnings(options, presented),
-      ...this.#secrets.warnings,
+      ...readableSecretsWarnings(this.#readableSecrets),
     ];
   }
 
-  /** Logs the warnings, and starts to check the backup directory, which a follower would never touch. */
+  /** Logs the warnings, and starts to check the credentials and the backup directory, which a follower would never touch. */
   start(): void {
-    const { options, readableSecrets } = this.#parts;
-    this.logNewWarnings();
-    if (options.backupDir !== "") void this.#checkBackupDir();
-    if (readableSecrets !== undefined)
-      this.#secrets.start(options, readableSecrets, () => this.logNewWarnings());
-    this.#followCertificates();
+    const { backupDir, clientTlsKey, peerTlsKey, httpTlsKey, rootTokenFile } = this.#parts.options;
+    this.#logNewWarnings();
+    if (backupDir !== "") void this.#checkBackupDir();
+    const secrets = [clientTlsKey, peerTlsKey, httpTlsKey, rootTokenFile].filter((path) => path !== "");
+    if (secrets.length > 0) void this.#checkCredentials(secrets);
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#secrets.stop();
-    clearTimeout(this.#timer);
-    clearInterval(this.#certificatesTimer);
+    clearTimeout(this.#backupDirTimer);
+    clearTimeout(this.#credentialsTimer);
   }
 
-  #followCertificates(): void {
-    const { options, presented } = this.#parts;
-    if (options.clientTlsCert === "" && options.peerTlsCert === "") return;
-    const problems = (): string => JSON.stringify(certificateNameWarnings(options, presented));
-    let known = problems();
-    this.#certificatesTimer = setInterval(() => {
-      const before = known;
-      known = problems();
-      if (known !== before) this.logNewWarnings();
-    }, CERTIFICATES_CHECK_MS).unref();
+  /** Files get copied and renewed, a member moves, and authentication is turned off, all while a node runs. */
+  async #checkCredentials(secrets: readonly string[]): Promise<void> {
+    this.#readableSecrets = (await this.#parts.readableSecrets?.(secrets)) ?? [];
+    if (this.#isStopped) return;
+    this.#logNewWarnings();
+    this.#credentialsTimer = setTimeout(
+      () => void this.#checkCredentials(secrets),
+      CREDENTIALS_CHECK_MS,
+    ).unref();
   }
 
   async #checkBackupDir(): Promise<void> {
     this.#backupDirProblem = await this.#parts.directoryProblem?.(this.#parts.options.backupDir);
     if (this.#isStopped) return;
-    this.logNewWarnings();
+    this.#logNewWarnings();
     // A call to a remote disk that hangs keeps the process from exiting, so a working one is left alone.
     if (this.#backupDirProblem === undefined) return;
     // Scheduled only now, so that a hung disk blocks just one thread of the pool that also syncs the log.
-    this.#timer = setTimeout(() => void this.#checkBackupDir(), BACKUP_DIR_CHECK_MS);
+    this.#backupDirTimer = setTimeout(() => void this.#checkBackupDir(), BACKUP_DIR_CHECK_MS);
   }
 
   /** Logs the warnings that were not there at the last call. */
-  logNewWarnings(): void {
+  #logNewWarnings(): void {
     const lines = this.#configurationWarnings.map(({ problem, advice }) => `${problem}: ${advice}`);
     for (const line of lines) {
       if (!this.#logged.includes(line)) this.#parts.logger.warn(line);
