@@ -194,7 +194,12 @@ const insiders = [
 ];
 
 /** The modules of `test` that the tests of every workspace may import. */
-const sharedTestModules = ["test/eventually.js", "test/file-steps.js", "test/warnings.js"];
+const sharedTestModules = [
+  "test/eventually.js",
+  "test/file-steps.js",
+  "test/memory-node.test-support.js",
+  "test/warnings.js",
+];
 
 /**
  * Returns whether the file must be pure. Tests are exempt, because they read scripts and use the test runner.
@@ -264,6 +269,8 @@ function relativeProblem(path: string, workspace: string, { specifier }: Import)
     /^(?:server|sdk|cli)\/(?:src|test-support)\//.test(target)
   )
     return undefined;
+  // It assembles a server for the SDK's tests from compiled files, which load faster than the sources.
+  if (path === "test/memory-node.test-support.ts" && target.includes("/dist/")) return undefined;
   if (isTestFile(path) && sharedTestModules.includes(target)) return undefined;
   if (workspaceOf(target) !== workspace) {
     return `imports "${specifier}" out of ${workspace}/: import the package by its name instead`;

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 it("a party that gives up and retries never has two entries at the barrier", async () => {
   const node = await startNode();

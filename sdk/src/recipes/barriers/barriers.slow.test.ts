@@ -1,9 +1,9 @@
-import { create } from "@bufbuild/protobuf";
-import { DeleteRequestSchema, ErrorCode } from "@quorate/proto";
+import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
-import { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
@@ -11,16 +11,17 @@ import type { Barrier } from "./barrier.js";
 
 steadyClock();
 
-let node: FakeNode;
+const { startNode } = scriptedCluster();
+
+let node: ScriptedNode;
 const clients: Quorate[] = [];
 
 beforeEach(async () => {
-  node = await new FakeNode().start();
+  node = await startNode();
 });
 
 afterEach(async () => {
   await Promise.all(clients.splice(0).map((client) => client.close()));
-  node.stop();
 });
 
 async function open(count = 1): Promise<Quorate[]> {
@@ -92,7 +93,7 @@ describe("until", () => {
     await client.put("/gate", "");
     const waiting = client.until("/gate", (entry) => entry === undefined);
     await eventually(() => node.watches.count > 0);
-    node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path: "/gate" }) });
+    await node.store.delete("/gate");
     node.watches.end(ErrorCode.COMPACTED);
     await waiting;
   });
@@ -188,7 +189,7 @@ describe("a barrier", () => {
     node.onOperation = ({ operation }) => {
       const [, path] = entries("/b");
       if (operation.case === "txn" && path !== undefined && !hasLeft) {
-        node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path }) });
+        void node.store.delete(path);
         hasLeft = true;
       }
       return { kind: "serve" };
@@ -207,7 +208,7 @@ describe("a barrier", () => {
     await eventually(() => entries("/b").length === 1);
     const dead = first?.sessionId ?? 0;
     const entering = [second, third].map((each) => each?.barrier("/b", 2));
-    node.store.endLease(BigInt(dead));
+    await node.store.endLease(dead);
     await expect(given).rejects.toMatchObject({ code: expect.stringMatching(/FENCED|SESSION_EXPIRED/) });
     await Promise.all(entering);
   });

@@ -2,7 +2,7 @@ import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { collectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { Cancelled, Closed, DeadlineExceeded, HistoryChanged, TooLarge } from "../../errors/quorate-error.js";
 import { op } from "../../kv/op.js";
@@ -11,7 +11,7 @@ import type { CacheUpdate } from "./cache-update.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 /** The cache's values by path. */
 function contents(cache: Cache): Record<string, string> {
@@ -117,7 +117,7 @@ describe("a cache", () => {
     });
     cache.onChange(() => told.push(`too late, ${cache.size} entries`));
     await client.put("/a", "1");
-    await new Promise((resolve) => cache.signal.addEventListener("abort", resolve));
+    await eventually(() => cache.signal.aborted);
     await client.put("/b", "1");
     expect(told).toEqual(["first", "last"]);
   });
@@ -152,7 +152,7 @@ describe("a cache", () => {
     await client.delete("/a/gone");
     await client.put("/a/new", "1");
     await client.put("/b", "elsewhere");
-    node.store.compactedRevision = node.store.revision;
+    await node.store.compact();
     node.watches.refusal = undefined;
     await cache.reach(node.store.revision);
     expect(updates).toEqual([{ "/a/gone": undefined, "/a/changed": "2", "/a/new": "1" }]);

@@ -2,8 +2,9 @@ import { ErrorCode } from "@quorate/proto";
 import * as v from "valibot";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { configBounds } from "#common/recipes/configurations";
-import { eventuallyPasses } from "../../../../test/eventually.js";
-import { FakeNode } from "../../../test-support/fake-node.js";
+import { eventually, eventuallyPasses } from "../../../../test/eventually.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
@@ -13,22 +14,23 @@ import type { Schemas } from "./schemas.js";
 
 steadyClock();
 
+const { startNode } = scriptedCluster();
+
 const schemas = {
   limits: v.object({ requests: v.number(), burst: v.optional(v.number(), 10) }),
   database: v.object({ url: v.string() }),
 };
 const first = { limits: { requests: 5 }, database: { url: "db1" } };
 
-let node: FakeNode;
+let node: ScriptedNode;
 const clients: Quorate[] = [];
 
 beforeEach(async () => {
-  node = await new FakeNode().start();
+  node = await startNode();
 });
 
 afterEach(async () => {
   await Promise.all(clients.splice(0).map((client) => client.close()));
-  node.stop();
 });
 
 async function open(): Promise<Quorate> {
@@ -63,7 +65,7 @@ describe("a configuration", () => {
     config.onChange(({ revision }) => told.push(revision));
     await client.put("/c/notes/1", "of an operator");
     const { revision } = await client.put("/c/limits", '{"requests":6}');
-    await new Promise((resolve) => config.onChange(resolve));
+    await eventually(() => config.revision === revision);
     expect(told).toEqual([revision]);
   });
 

@@ -1,14 +1,12 @@
-import { create } from "@bufbuild/protobuf";
-import { PutRequestSchema } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { DiscoveredService } from "./discovered-service.js";
 
 steadyClock();
 
 const service = "/services/orders";
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 /** Resolves once the service satisfies the condition. */
 async function seen(orders: DiscoveredService, condition: () => boolean): Promise<void> {
@@ -133,10 +131,7 @@ describe("a discovered service", () => {
   it("accepts a plain address as an instance, and ignores other keys", async () => {
     const node = await startNode();
     const values = { "/1": "10.0.0.7:80\n", "/1/notes": "x:80", "": "y:80", "/2": "", "/3": '{"weight":1}' };
-    for (const [name, value] of Object.entries(values)) {
-      const put = create(PutRequestSchema, { path: `${service}${name}`, value: Buffer.from(value) });
-      node.store.apply({ case: "put", value: put });
-    }
+    for (const [name, value] of Object.entries(values)) await node.store.put(`${service}${name}`, value);
     await using orders = await (await open(node)).discover(service);
     expect(orders.instances).toEqual([
       { id: "1", address: "10.0.0.7:80", metadata: {}, weight: 1, load: 0, status: "up" },

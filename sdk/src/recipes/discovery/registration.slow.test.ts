@@ -1,10 +1,9 @@
-import { create } from "@bufbuild/protobuf";
-import { DeleteRequestSchema, ErrorCode, type Operation, PutRequestSchema } from "@quorate/proto";
+import { ErrorCode, type Operation } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { Quorate } from "../../client/quorate.js";
 import type { InstanceDetails } from "./instance.js";
@@ -13,18 +12,18 @@ import type { Registration } from "./registration.js";
 steadyClock();
 
 const service = "/services/orders";
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
-function details(node: FakeNode, path = `${service}/1`): InstanceDetails | undefined {
+function details(node: ScriptedNode, path = `${service}/1`): InstanceDetails | undefined {
   const entry = node.store.entries.get(path);
-  return entry === undefined ? undefined : JSON.parse(Buffer.from(entry.value).toString());
+  return entry === undefined ? undefined : JSON.parse(entry.text);
 }
 
-const registered = (node: FakeNode): string[] => [...node.store.entries.keys()];
+const registered = (node: ScriptedNode): string[] => [...node.store.entries.keys()];
 const isPut = ({ operation }: Operation): boolean => operation.case === "put" || operation.case === "txn";
 
-function expire(node: FakeNode, client: Quorate): void {
-  node.store.endLease(BigInt(client.sessionId));
+async function expire(node: ScriptedNode, client: Quorate): Promise<void> {
+  await node.store.endLease(client.sessionId);
   node.breakSessions();
 }
 
@@ -56,11 +55,15 @@ describe("a registration", () => {
     const node = await startNode();
     const client = await open(node);
     await using registration = await client.register(service, "a:80", { id: "1" });
-    const entry = node.store.entries.get(registration.path);
-    expire(node, client);
-    // Simulates a session that has ended for the client, but not yet on the servers.
-    if (entry !== undefined) node.store.entries.set(registration.path, entry);
-    await eventually(() => node.store.entries.get(registration.path)?.leaseId === BigInt(client.sessionId));
+    const previous = client.sessionId;
+    // The session ends for the client, but not on the server.
+    node.refuseHello = ErrorCode.SESSION_EXPIRED;
+    node.breakSessions();
+    await eventually(() => client.state === "expired");
+    node.refuseHello = undefined;
+    await eventually(() => node.store.entries.get(registration.path)?.lease !== previous);
+    expect(node.store.entries.get(registration.path)?.lease).toBe(client.sessionId);
+    expect(node.store.sessions).toContain(previous);
     expect(registration.signal.aborted).toBe(false);
   });
 
@@ -84,11 +87,11 @@ describe("a registration", () => {
     await using registration = await client.register(service, "a:80", { id: "1" });
     for (const load of [1, 2]) {
       await registration.update({ load });
-      expire(node, client);
+      await expire(node, client);
       expect(registered(node)).toEqual([]);
       await eventually(() => registered(node).length === 1);
       expect(details(node)).toMatchObject({ address: "a:80", load });
-      expect(node.store.entries.get(registration.path)?.leaseId).toBe(BigInt(client.sessionId));
+      expect(node.store.entries.get(registration.path)?.lease).toBe(client.sessionId);
     }
     expect(registration.signal.aborted).toBe(false);
   });
@@ -100,7 +103,7 @@ describe("a registration", () => {
     for (const forgotten of [false, true]) {
       await eventually(() => node.watches.streams === 1);
       if (forgotten) node.watches.end(ErrorCode.COMPACTED);
-      node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path }) });
+      await node.store.delete(path);
       await eventually(() => registered(node).length === 1);
     }
   });
@@ -142,7 +145,7 @@ describe("a registration", () => {
     node.answersAfter = answered;
     const updated = registration.update({ load: 1 });
     await eventually(() => details(node)?.load === 1);
-    node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path: registration.path }) });
+    await node.store.delete(registration.path);
     await new Promise((resolve) => setTimeout(resolve, 50));
     node.answersAfter = undefined;
     answer();
@@ -159,7 +162,7 @@ describe("a registration", () => {
     await eventually(() => replaced.signal.aborted);
     expect(replaced.signal.reason).toMatchObject({ code: "FENCED" });
     await replaced.leave();
-    expire(node, before);
+    await expire(node, before);
     await before.get("/a").catch(() => undefined);
     expect(details(node)?.address).toBe("new:80");
     expect(registration.signal.aborted).toBe(false);
@@ -184,11 +187,8 @@ describe("a registration", () => {
     const [before, after] = [await open(node), await open(node)];
     const replaced = await before.register(service, "old:80", { id: "1" });
     node.refuseHello = ErrorCode.NO_QUORUM;
-    expire(node, before);
-    const leaseId = BigInt(after.sessionId);
-    const value = Buffer.from('{"address":"new:80"}');
-    const put = create(PutRequestSchema, { path: `${service}/1`, value, leaseId });
-    node.store.apply({ case: "put", value: put });
+    await expire(node, before);
+    await node.store.put(`${service}/1`, '{"address":"new:80"}', { lease: after.sessionId });
     node.refuseHello = undefined;
     await eventually(() => replaced.signal.aborted);
     expect(details(node)?.address).toBe("new:80");
@@ -213,7 +213,7 @@ describe("a registration", () => {
     await expect(aborted).rejects.toMatchObject({ code: "CANCELLED" });
     // Let the node serve the puts when the client resends them.
     node.onOperation = () => ({ kind: "serve" });
-    for (const operation of held) node.store.run(BigInt(client.sessionId), operation);
+    await node.deliverLate(held);
     expect(registered(node)).toHaveLength(2);
     node.breakSessions();
     await eventually(() => registered(node).length === 0);
@@ -240,7 +240,7 @@ describe("a registration", () => {
     await first.close();
     await eventually(() => one.signal.aborted);
     expect(one.signal.reason).toMatchObject({ code: "CLOSED" });
-    node.store.endLease(BigInt(second.sessionId));
+    await node.store.endLease(second.sessionId);
     node.breakSessions();
     await second.close();
     await eventually(() => two.signal.aborted);

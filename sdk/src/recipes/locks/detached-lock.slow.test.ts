@@ -1,12 +1,12 @@
 import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { DetachedLock } from "./detached-lock.js";
 
 steadyClock();
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 it("a detached lock outlives its client, and another client renews, uses and releases it", async () => {
   const node = await startNode();
@@ -31,7 +31,7 @@ it("a detached lock waits in the same queue as other locks, and can be tried", a
   const waiting = client.lockDetached("/l", 5_000);
   await eventually(() => node.store.entries.size === 2);
   // A waiter that dies must not block the queue for the lock's TTL.
-  expect([...node.store.entries.values()].map(({ leaseId }) => Number(leaseId))).toEqual([
+  expect([...node.store.entries.values()].map(({ lease }) => lease)).toEqual([
     client.sessionId,
     client.sessionId,
   ]);
@@ -44,7 +44,7 @@ it.each(["expired", "was broken"])("renewLock rejects a lock that %s", async (ho
   const node = await startNode();
   const client = await open(node);
   const lock = await client.lockDetached("/l", 5_000);
-  if (how === "expired") node.store.endLease(BigInt(lock.lease));
+  if (how === "expired") await node.store.endLease(lock.lease);
   else await client.delete("/l", { recursive: true });
   await expect(client.renewLock(lock)).rejects.toMatchObject({ code: "FENCED" });
 });
@@ -61,8 +61,9 @@ it("lockDetached leaves nothing behind if the lease is refused", async () => {
 it("lockDetached fails if the lock is broken before it moves to its lease", async () => {
   const node = await startNode();
   const client = await open(node);
+  node.watches.withholdsEvents = true;
   node.onOperation = ({ operation }) => {
-    if (operation.case === "put") node.store.entries.clear();
+    if (operation.case === "put") for (const path of node.store.entries.keys()) void node.store.delete(path);
     return { kind: "serve" };
   };
   await expect(client.lockDetached("/l", 5_000)).rejects.toMatchObject({ code: "FENCED" });

@@ -1,11 +1,10 @@
 import { inspect } from "node:util";
-import { create } from "@bufbuild/protobuf";
-import { DeleteRequestSchema, ErrorCode, PutRequestSchema } from "@quorate/proto";
+import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
+import { eventually, sleep } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { bounds } from "../../bounds.js";
 import { OwnershipLost } from "../../errors/quorate-error.js";
@@ -14,16 +13,16 @@ import type { Lock } from "./lock.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
-const queue = (node: FakeNode): string[] =>
+const queue = (node: ScriptedNode): string[] =>
   [...node.store.entries.keys()].filter((path) => path.startsWith("/l/"));
 
 /**
  * Starts a release whose delete reaches the node but gets no response. The promise is wrapped in an object so
  * that it is not awaited.
  */
-async function releaseUnanswered(node: FakeNode, lock: Lock): Promise<{ promise: Promise<void> }> {
+async function releaseUnanswered(node: ScriptedNode, lock: Lock): Promise<{ promise: Promise<void> }> {
   let deletes = 0;
   node.onOperation = (operation) => {
     if (operation.operation.case !== "txn") return { kind: "serve" };
@@ -36,10 +35,9 @@ async function releaseUnanswered(node: FakeNode, lock: Lock): Promise<{ promise:
 }
 
 /** Deletes and recreates an entry while watches are disconnected, then compacts those events. */
-function replaceUnseen(node: FakeNode, path: string): void {
+async function replaceUnseen(node: ScriptedNode, path: string): Promise<void> {
   node.watches.end(ErrorCode.COMPACTED);
-  node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path }) });
-  node.store.apply({ case: "put", value: create(PutRequestSchema, { path }) });
+  await Promise.all([node.store.delete(path), node.store.put(path)]);
 }
 
 /**
@@ -92,6 +90,7 @@ describe("a lock", () => {
 
   it("on an older server, waiters watch only their own entry and their predecessor's", async () => {
     const node = await startNode();
+    node.watches.turns = "unsupported";
     const [owner, second, third] = await Promise.all([open(node), open(node), open(node)]);
     const lock = await owner.lock("/l");
     const waits = second.lock("/l");
@@ -112,30 +111,6 @@ describe("a lock", () => {
     await (await waitsLonger).release();
   });
 
-  it("a waiter does not acquire the lock when its predecessor leaves while others are still ahead", async () => {
-    const node = await startNode();
-    const [owner, quitter, patient] = await Promise.all([open(node), open(node), open(node)]);
-    const lock = await owner.lock("/l");
-    const abort = new AbortController();
-    const quits = expect(quitter.lock("/l", { signal: abort.signal })).rejects.toMatchObject({
-      code: "CANCELLED",
-    });
-    await eventually(() => queue(node).length === 2);
-    let acquired: Lock | undefined;
-    const waits = patient.lock("/l").then((won) => {
-      acquired = won;
-    });
-    await eventually(() => node.watches.creates.length === 5);
-    abort.abort();
-    await quits;
-    await eventually(() => queue(node).length === 2 && node.watches.creates.length === 6);
-    expect(acquired).toBeUndefined();
-    await lock.release();
-    await waits;
-    expect(acquired?.token).toBeGreaterThan(lock.token);
-    await acquired?.release();
-  });
-
   it("a waiter fails immediately when its entry is deleted, even while the lock stays held", async () => {
     const node = await startNode();
     const [owner, waiter, operator] = await Promise.all([open(node), open(node), open(node)]);
@@ -145,43 +120,6 @@ describe("a lock", () => {
     await operator.delete(queue(node)[1] ?? "");
     await waits;
     expect(queue(node)).toEqual([lock.path]);
-  });
-
-  it("a waiter whose session is revoked gets a session error, not a deleted-entry error", async () => {
-    expectWarnings("QUORATE_SESSION_EXPIRED");
-    const node = await startNode();
-    const [owner, waiter] = await Promise.all([open(node), open(node)]);
-    await using _ = await owner.lock("/l");
-    const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
-    await eventually(() => node.watches.creates.length === 3);
-    await owner.revokeLease(waiter.sessionId);
-    await waits;
-  });
-
-  it("a waiter gets SESSION_EXPIRED when the session that it shares with the holder ends", async () => {
-    expectWarnings("QUORATE_SESSION_EXPIRED");
-    const node = await startNode();
-    const client = await open(node);
-    await client.lock("/l");
-    const waits = expect(client.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
-    await eventually(() => node.watches.creates.length === 3);
-    node.store.endLease(BigInt(client.sessionId));
-    await waits;
-  });
-
-  it("an entry that was deleted and recreated does not grant the lock", async () => {
-    const node = await startNode();
-    const [owner, waiter] = await Promise.all([open(node), open(node)]);
-    const lock = await owner.lock("/l");
-    const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "FENCED" });
-    await eventually(() => node.watches.creates.length === 3);
-    const [, replaced = ""] = queue(node);
-    replaceUnseen(node, replaced);
-    await lock.release();
-    await waits;
-    // The recreated entry is neither deleted nor waited for.
-    await using next = await owner.lock("/l");
-    expect(queue(node)).toEqual([replaced, next.path]);
   });
 
   it("a lock ignores nested locks and other keys below its path", async () => {
@@ -199,41 +137,38 @@ describe("a lock", () => {
   });
 
   it("rejects a lock on a path that already has sequential keys without a lease", async () => {
-    const client = await open(await startNode());
+    const node = await startNode();
+    const client = await open(node);
     await client.put("/l/a", "two shirts", { sequential: true });
     await expect(client.lock("/l/a")).rejects.toMatchObject({
       code: "INVALID_ARGUMENT",
       message: expect.stringContaining("is a sequential key"),
     });
+    // The call rejects before its entry is removed, and until then the lock counts as taken.
+    await eventually(() => queue(node).length === 1);
     await expect(client.tryLock("/l/a")).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    await eventually(() => queue(node).length === 1);
     expect(await client.leader("/l/a")).toBeUndefined();
   });
 
   it("reads only a small part of a long lock queue to find the predecessor", async () => {
     const node = await startNode();
     const client = await open(node);
-    const leaseId = BigInt(client.sessionId);
+    const others = Array.from({ length: 20 }, () => "/other");
     for (let waiters = 0; waiters < 500; waiters += 1) {
-      node.store.apply({
-        case: "put",
-        value: create(PutRequestSchema, { path: "/l", sequential: true, leaseId }),
-      });
-      for (let others = 0; others < 20; others += 1) {
-        node.store.apply({ case: "put", value: create(PutRequestSchema, { path: "/other" }) });
-      }
+      const queued = node.store.put("/l", "", { sequential: true, lease: client.sessionId });
+      await Promise.all([queued, ...others.map((path) => node.store.put(path))]);
     }
     const before = queue(node);
-    let nodesRead = 0;
-    node.onOperation = ({ operation }) => {
-      const { result } = { result: operation.case === "list" ? node.store.apply(operation) : undefined };
-      if (result?.case === "list") nodesRead += result.value.nodes.length;
-      return { kind: "serve" };
-    };
+    node.watches.turns = "unsupported";
     const stop = new AbortController();
     const waits = expect(client.lock("/l", { signal: stop.signal })).rejects.toThrow("aborted");
     await eventually(() => node.watches.creates.length === 2);
     expect(node.watches.creates[1]?.path).toBe(before.at(-1));
-    expect(nodesRead).toBeLessThan(50);
+    const nodesRead = node.results.flatMap(({ result }) =>
+      result.case === "list" ? result.value.nodes : [],
+    );
+    expect(nodesRead.length).toBeLessThan(50);
     stop.abort();
     await waits;
   });
@@ -243,7 +178,7 @@ describe("a lock", () => {
     const owner = await open(node);
     const lock = await owner.lock("/l");
     await eventually(() => node.watches.creates.length === 1);
-    replaceUnseen(node, lock.path);
+    await replaceUnseen(node, lock.path);
     await eventually(() => lock.signal.aborted);
     expect(lock.signal.reason).toMatchObject({ code: "FENCED" });
   });
@@ -327,7 +262,7 @@ describe("a lock", () => {
   it("passes the lock on when the holder's session ends, and signals the possible loss to the holder", async () => {
     expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
-    const owner = await open(node, { sessionTtlMs: 200 });
+    const owner = await open(node, { sessionTtlMs: 1_000 });
     const waiter = await open(node);
     const lock = await owner.lock("/l");
     const waits = waiter.lock("/l");
@@ -337,7 +272,7 @@ describe("a lock", () => {
     await withoutResuming(node, () => lock.signal.aborted);
     expect(lock.signal.reason).toMatchObject({ code: "SESSION_EXPIRED" });
     expect(lock.signal.reason).toBeInstanceOf(OwnershipLost);
-    node.store.endLease(BigInt(owner.sessionId));
+    await node.store.endLease(owner.sessionId);
     const next = await waits;
     expect(next.token).toBeGreaterThan(lock.token);
     await next.release();
@@ -346,7 +281,7 @@ describe("a lock", () => {
 
   it("passes the lock on once a possible loss was signalled, even if the session survives", async () => {
     const node = await startNode();
-    const owner = await open(node, { sessionTtlMs: 200 });
+    const owner = await open(node, { sessionTtlMs: 1_000 });
     const waiter = await open(node);
     const lock = await owner.lock("/l");
     const waits = waiter.lock("/l");
@@ -393,7 +328,7 @@ describe("a lock", () => {
     const owner = await open(node);
     const lock = await owner.lock("/l");
     const released = await releaseUnanswered(node, lock);
-    node.store.endLease(BigInt(owner.sessionId));
+    await node.store.endLease(owner.sessionId);
     node.breakSessions();
     await released.promise;
     expect(owner.state).toBe("expired");
@@ -436,7 +371,7 @@ describe("a lock", () => {
 
   it("a lock does not count as released while the expiry of its session is unconfirmed", async () => {
     const node = await startNode();
-    const owner = await open(node, { sessionTtlMs: 200, requestTimeoutMs: 500 });
+    const owner = await open(node, { sessionTtlMs: 1_000, requestTimeoutMs: 500 });
     const lock = await owner.lock("/l");
     node.onOperation = () => ({ kind: "ignore" });
     await withoutResuming(node, () => owner.sessionSignal.aborted);
@@ -467,6 +402,78 @@ describe("a lock", () => {
         message: `${name}: needs a session; connect without { session: false }`,
       });
     }
+  });
+});
+
+describe.each([
+  ["is told of its turn", "sent", 1],
+  ["watches its predecessor, on an older server", "unsupported", 2],
+])("a waiter that %s", (_, turns, watchesPerWaiter) => {
+  it("a waiter does not acquire the lock when its predecessor leaves while others are still ahead", async () => {
+    const node = await startNode();
+    node.watches.turns = turns;
+    const [owner, quitter, patient] = await Promise.all([open(node), open(node), open(node)]);
+    const lock = await owner.lock("/l");
+    const abort = new AbortController();
+    const quits = expect(quitter.lock("/l", { signal: abort.signal })).rejects.toMatchObject({
+      code: "CANCELLED",
+    });
+    await eventually(() => queue(node).length === 2);
+    let acquired: Lock | undefined;
+    const waits = patient.lock("/l").then((won) => {
+      acquired = won;
+    });
+    await eventually(() => node.watches.creates.length === 1 + 2 * watchesPerWaiter);
+    abort.abort();
+    await quits;
+    await eventually(() => queue(node).length === 2);
+    if (turns === "unsupported") await eventually(() => node.watches.creates.length === 6);
+    else await sleep(100);
+    expect(acquired).toBeUndefined();
+    await lock.release();
+    await waits;
+    expect(acquired?.token).toBeGreaterThan(lock.token);
+    await acquired?.release();
+  });
+
+  it("a waiter whose session is revoked gets a session error, not a deleted-entry error", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
+    const node = await startNode();
+    node.watches.turns = turns;
+    const [owner, waiter] = await Promise.all([open(node), open(node)]);
+    await using _ = await owner.lock("/l");
+    const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
+    await eventually(() => node.watches.creates.length === 1 + watchesPerWaiter);
+    await owner.revokeLease(waiter.sessionId);
+    await waits;
+  });
+
+  it("a waiter gets SESSION_EXPIRED when the session that it shares with the holder ends", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
+    const node = await startNode();
+    node.watches.turns = turns;
+    const client = await open(node);
+    await client.lock("/l");
+    const waits = expect(client.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
+    await eventually(() => node.watches.creates.length === 1 + watchesPerWaiter);
+    await node.store.endLease(client.sessionId);
+    await waits;
+  });
+
+  it("an entry that was deleted and recreated does not grant the lock", async () => {
+    const node = await startNode();
+    node.watches.turns = turns;
+    const [owner, waiter] = await Promise.all([open(node), open(node)]);
+    const lock = await owner.lock("/l");
+    const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "FENCED" });
+    await eventually(() => node.watches.creates.length === 1 + watchesPerWaiter);
+    const [, replaced = ""] = queue(node);
+    await replaceUnseen(node, replaced);
+    await lock.release();
+    await waits;
+    // The recreated entry is neither deleted nor waited for.
+    await using next = await owner.lock("/l");
+    expect(queue(node)).toEqual([replaced, next.path]);
   });
 });
 

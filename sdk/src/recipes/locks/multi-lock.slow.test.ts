@@ -1,27 +1,28 @@
-import { create } from "@bufbuild/protobuf";
-import { ErrorCode, PutRequestSchema } from "@quorate/proto";
+import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
-import { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 
 steadyClock();
 
-let node: FakeNode;
+const { startNode } = scriptedCluster();
+
+let node: ScriptedNode;
 let client: Quorate;
 let other: Quorate;
 
 beforeEach(async () => {
-  node = await new FakeNode().start();
+  node = await startNode();
   client = await connect(node.endpoint);
   other = await connect(node.endpoint);
 });
 
 afterEach(async () => {
   await Promise.all([client.close(), other.close()]);
-  node.stop();
 });
 
 const queued = (): string[] => [...node.store.entries.keys()];
@@ -113,7 +114,7 @@ describe("requestRelease", () => {
     const key = `${lock.path}/release`;
     await eventually(() => node.watches.count > 0);
     node.watches.end(ErrorCode.COMPACTED);
-    node.store.apply({ case: "put", value: create(PutRequestSchema, { path: key }) });
+    await node.store.put(key);
     await eventually(() => lock.releaseRequested.aborted);
     await lock.release();
     expect(queued()).toEqual([]);

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
-async function cluster(count: number): Promise<{ node: FakeNode; clients: Quorate[] }> {
+async function cluster(count: number): Promise<{ node: ScriptedNode; clients: Quorate[] }> {
   const node = await startNode();
   return { node, clients: await Promise.all(Array.from({ length: count }, () => open(node))) };
 }
@@ -22,7 +22,7 @@ function at(opened: readonly Quorate[], index: number): Quorate {
   return client;
 }
 
-const below = (node: FakeNode, prefix: string): string[] =>
+const below = (node: ScriptedNode, prefix: string): string[] =>
   [...node.store.entries.keys()].filter((path) => path.startsWith(`${prefix}/`)).sort();
 
 describe("tryLock", () => {
@@ -173,11 +173,12 @@ describe("a semaphore", () => {
 
   it("takes no permit if the queue entry is deleted while the put is in flight", async () => {
     const { node, clients } = await cluster(1);
+    node.watches.withholdsEvents = true;
     node.onOperation = ({ operation }) => {
       const [first] = operation.case === "txn" ? operation.value.then : [];
       const takes = first?.operation.case === "put" && first.operation.value.path === "/s/held";
       // Delete the queue entry while the put is in flight.
-      if (takes) for (const path of below(node, "/s/turn")) node.store.entries.delete(path);
+      if (takes) for (const path of below(node, "/s/turn")) void node.store.delete(path);
       return { kind: "serve" };
     };
     await expect(at(clients, 0).semaphore("/s", 1)).rejects.toMatchObject({ code: "FENCED" });
@@ -204,7 +205,7 @@ describe("a semaphore", () => {
     const { node, clients } = await cluster(1);
     const permit = await at(clients, 0).semaphore("/s", 1);
     await eventually(() => below(node, "/s/turn").length === 0);
-    const waiting = await connect(node.endpoint, { sessionTtlMs: 200 });
+    const waiting = await connect(node.endpoint, { sessionTtlMs: 1_000 });
     clients.push(waiting);
     const next = waiting.semaphore("/s", 1);
     await eventually(() => below(node, "/s/turn").length === 1);

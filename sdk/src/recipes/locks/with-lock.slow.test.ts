@@ -1,13 +1,13 @@
 import { describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { OutcomeUnknown, OwnershipLost } from "../../errors/quorate-error.js";
 import { abortOf } from "../../process/abort-listeners.js";
 
 steadyClock();
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 const never = (): Promise<never> => new Promise(() => undefined);
 
@@ -40,7 +40,7 @@ describe("withLock", () => {
     const node = await startNode();
     const client = await open(node);
     const work = vi.fn(async (signal: AbortSignal) => {
-      node.store.endLease(BigInt(client.sessionId));
+      await node.store.endLease(client.sessionId);
       node.breakSessions();
       await abortOf(signal);
       return "charged";
@@ -52,7 +52,8 @@ describe("withLock", () => {
   it("rejects if the lock was broken, even if the work returns before the client is notified", async () => {
     const node = await startNode();
     const client = await open(node);
-    const broken = client.withLock("/l", (_, { path }) => node.store.entries.delete(path));
+    node.watches.withholdsEvents = true;
+    const broken = client.withLock("/l", (_, { path }) => node.store.delete(path));
     await expect(broken).rejects.toMatchObject({ code: "FENCED" });
   });
 

@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { bounds } from "../../bounds.js";
 import { Overloaded } from "../../errors/quorate-error.js";
@@ -10,7 +10,7 @@ import { SessionSuccession } from "../../session/session-succession.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 it("long-running recipes resume after an outage in which too many calls waited for a session", async () => {
   expectWarnings("QUORATE_SESSION_EXPIRED");
@@ -31,7 +31,7 @@ it("long-running recipes resume after an outage in which too many calls waited f
     rejected.add(action);
     throw new Overloaded(`${bounds.pendingOperationsMax} calls are already waiting for a session`);
   });
-  node.store.endLease(BigInt(client.sessionId));
+  await node.store.endLease(client.sessionId);
   node.breakSessions();
   await eventually(() => rejected.size === 3).finally(() => full.mockRestore());
 

@@ -1,12 +1,12 @@
 import { expect, it, vi } from "vitest";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { PermissionDenied } from "../../errors/quorate-error.js";
 import { describeHolder, surveyQueues } from "./queue-survey.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 it("a client that may not see a holder's session asks only once", async () => {
   const client = await open(await startNode());

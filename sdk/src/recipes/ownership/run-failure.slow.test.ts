@@ -1,14 +1,14 @@
 import { runInNewContext } from "node:vm";
 import { expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { abortOf } from "../../process/abort-listeners.js";
 import type { Held } from "./held.js";
 import type { RunFailure } from "./options.js";
 
 steadyClock();
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 /** An error of another realm, as Node.js's own errors are under Jest. */
 const foreign = (fields: object): unknown => Object.assign(runInNewContext("new Error('foreign')"), fields);
@@ -41,9 +41,10 @@ it("an error that precedes the notification of the loss ends only that run, with
   const node = await startNode();
   const client = await open(node);
   let runs = 0;
-  const work = (_: AbortSignal, { path }: Held): number => {
+  const work = async (_: AbortSignal, { path }: Held): Promise<number> => {
     if (++runs > 1) return runs;
-    node.store.entries.delete(path);
+    node.watches.withholdsEvents = true;
+    await node.store.delete(path);
     throw reset;
   };
   expect(await client.runWhileLocked("/l", work)).toBe(2);

@@ -2,8 +2,8 @@ import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import {
   Closed,
@@ -19,12 +19,12 @@ import type { RunFailure } from "./options.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 const aborted = (signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
 
-const queue = (node: FakeNode): string[] => [...node.store.entries.keys()];
+const queue = (node: ScriptedNode): string[] => [...node.store.entries.keys()];
 
 describe("runWhileLocked and runWhileLeading", () => {
   it("resolves with the work's result and leaves no keys behind", async () => {
@@ -84,7 +84,7 @@ describe("runWhileLocked and runWhileLeading", () => {
       if (operation.case !== "txn" || ++refusals > 2) return { kind: "serve" };
       return { kind: "answer", code: ErrorCode.SPACE_EXCEEDED };
     };
-    node.store.endLease(BigInt(client.sessionId));
+    await node.store.endLease(client.sessionId);
     node.breakSessions();
     await eventually(() => queue(node).length === 2);
     expect(refusals).toBe(3);
@@ -192,7 +192,7 @@ describe("runWhileLocked and runWhileLeading", () => {
     );
     for (let session = 1; session <= 2; session += 1) {
       await eventually(() => tokens.length === session);
-      node.store.endLease(BigInt(client.sessionId));
+      await node.store.endLease(client.sessionId);
       node.breakSessions();
     }
     await eventually(() => tokens.length === 3);

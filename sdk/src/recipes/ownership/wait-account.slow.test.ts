@@ -1,17 +1,17 @@
 import { expect, it } from "vitest";
 import { eventually, sleep } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { FakeLink } from "../../../test-support/fake-link.js";
-import type { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 /** Records the kinds of a node's operations from now on, except keepalives. */
-function record(node: FakeNode): string[] {
+function record(node: ScriptedNode): string[] {
   const kinds: string[] = [];
   node.onOperation = ({ operation }) => {
     if (operation.case !== "keepAlive") kinds.push(operation.case);
@@ -20,7 +20,7 @@ function record(node: FakeNode): string[] {
   return kinds;
 }
 
-const queued = (node: FakeNode, count: number) =>
+const queued = (node: ScriptedNode, count: number) =>
   eventually(() => [...node.store.entries.keys()].filter((path) => path.startsWith("/l/")).length === count);
 
 // These are the requests of 0.4.0, which explained nothing.
@@ -65,7 +65,7 @@ it("a timeout says that no node responded, and then reads nothing", async () => 
 });
 
 /** Makes a node ignore one kind of operation. */
-function ignore(node: FakeNode, ignored: string): void {
+function ignore(node: ScriptedNode, ignored: string): void {
   node.onOperation = ({ operation }) => ({ kind: operation.case === ignored ? "ignore" : "serve" });
 }
 

@@ -2,7 +2,7 @@ import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { Quorate } from "../../client/quorate.js";
 import { Unavailable } from "../../errors/quorate-error.js";
@@ -14,7 +14,7 @@ import type { PartitionWorker } from "./partition-worker.js";
 steadyClock();
 
 const root = "/work/orders";
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 const untilTold = (signal: AbortSignal): Promise<void> => eventually(() => signal.aborted);
 
@@ -222,7 +222,7 @@ describe("workers of a group", () => {
     const b = await join(await open(node), "b");
     await eventually(() => a.owned.length === 2 && b.owned.length === 2);
     const [lost] = a.owned;
-    node.store.endLease(BigInt(client.sessionId));
+    await node.store.endLease(client.sessionId);
     node.breakSessions();
     await eventually(() => lost?.signal.aborted === true);
     await eventually(() => a.owned.length === 2 && b.owned.length === 2);

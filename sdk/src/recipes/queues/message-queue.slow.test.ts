@@ -3,8 +3,8 @@ import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { expectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
@@ -14,9 +14,9 @@ import type { ConsumeFailure } from "./options.js";
 steadyClock();
 
 const path = "/queues/mail";
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
-const keys = (node: FakeNode): string[] => [...node.store.entries.keys()];
+const keys = (node: ScriptedNode): string[] => [...node.store.entries.keys()];
 
 describe("a message queue", () => {
   it("delivers messages by priority and then in order, and deletes acknowledged ones", async () => {
@@ -60,7 +60,7 @@ describe("a message queue", () => {
     const mail = (await open(node)).queue(path);
     const texts = Array.from({ length: 50 }, (_, number) => `${number}`);
     await Promise.all(texts.map((text) => mail.send(text)));
-    const inStore = keys(node).map((key) => Buffer.from(node.store.entries.get(key)?.value ?? "").toString());
+    const inStore = [...node.store.entries.values()].map(({ text }) => text);
     expect(inStore).toEqual(texts);
   });
 
@@ -119,7 +119,7 @@ describe("a message queue", () => {
     await other.queue(path).send("a");
     const message = await client.queue(path).receive();
     const next = other.queue(path).receive();
-    node.store.endLease(BigInt(client.sessionId));
+    await node.store.endLease(client.sessionId);
     node.breakSessions();
     const again = await next;
     expect([again.text(), again.attempt]).toEqual(["a", 2]);
@@ -193,9 +193,7 @@ describe("a message queue", () => {
     await consuming;
     expect(attempts).toEqual([1, 2]);
     expect(told).toEqual(["1 poison Error: cannot read it", "2 poison Error: cannot read it"]);
-    const [letter, reason] = [...node.store.entries.values()].map(({ value }) =>
-      Buffer.from(value).toString(),
-    );
+    const [letter, reason] = [...node.store.entries.values()].map(({ text }) => text);
     expect([letter, reason]).toEqual(["poison", "Error: cannot read it"]);
     expect(await mail.redrive()).toBe(1);
     expect((await mail.receive()).attempt).toBe(1);

@@ -1,7 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { Quorate } from "../../client/quorate.js";
 import { CronSchedule } from "./cron-schedule.js";
@@ -9,7 +9,7 @@ import type { CronRun } from "./every-cron.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 const everySecond = "* * * * * *";
 
 /** Runs the job `/jobs/a` until it has run once, and returns the scheduled times of its runs. */

@@ -1,22 +1,24 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 
 steadyClock();
 
-let node: FakeNode;
+const { startNode } = scriptedCluster();
+
+let node: ScriptedNode;
 let client: Quorate;
 
 beforeEach(async () => {
-  node = await new FakeNode().start();
+  node = await startNode();
   client = await connect(node.endpoint, { requestTimeoutMs: 1_000 });
 });
 
 afterEach(async () => {
   await client.close();
-  node.stop();
 });
 
 const transactions = (): number => node.operations.filter(({ operation }) => operation.case === "txn").length;

@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { FakeNode } from "../../../test-support/fake-node.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { bounds } from "../../bounds.js";
 import { connect } from "../../client/connect.js";
@@ -10,19 +11,20 @@ import { Turns } from "./turns.js";
 
 steadyClock();
 
-let node: FakeNode;
+const { startNode } = scriptedCluster();
+
+let node: ScriptedNode;
 let client: Quorate;
 let other: Quorate;
 
 beforeEach(async () => {
-  node = await new FakeNode().start();
+  node = await startNode();
   client = await connect(node.endpoint);
   other = await connect(node.endpoint);
 });
 
 afterEach(async () => {
   await Promise.all([client.close(), other.close()]);
-  node.stop();
 });
 
 /** Increments a counter and returns the new value. */
@@ -145,7 +147,7 @@ describe("transact", () => {
       await tx.get("/a");
       if (tries === 1) {
         await other.put("/b", "2");
-        node.store.compactedRevision = node.store.revision;
+        await node.store.compact();
       }
       return (await tx.get("/b"))?.text();
     });
@@ -188,7 +190,7 @@ describe("transact", () => {
     );
     await expect(unknown).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
     expect(tries).toBe(1);
-    expect(Buffer.from(node.store.entries.get("/n")?.value ?? []).toString()).toBe("1");
+    expect(node.store.entries.get("/n")?.text).toBe("1");
   });
 
   it("transact() fails with an explanation after too many conflicts", async () => {

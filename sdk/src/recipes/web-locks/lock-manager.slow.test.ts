@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
 import { eventually, sleep } from "../../../../test/eventually.js";
 import { collectWarnings, expectWarnings } from "../../../../test/warnings.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { nameOfSegment, segmentOfName } from "./web-lock-names.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 it("a request that finds the lock unavailable writes nothing, so it cannot make another one fail", async () => {
   const node = await startNode();

@@ -1,0 +1,126 @@
+import { join } from "node:path";
+import { type Server, ServerCredentials } from "@grpc/grpc-js";
+import { pino } from "pino";
+import { NEWEST_LEVEL } from "../common/dist/feature-levels.js";
+import { makeFolder, removeFolder } from "../sdk/testing/dist/folder.js";
+import { ClientServices } from "../server/dist/client-services.js";
+import { establishIdentity, recordStart, withNewStart } from "../server/dist/node/bootstrap/identity.js";
+import type { Failure } from "../server/dist/node/failure.js";
+import { Node } from "../server/dist/node/node.js";
+import { NodeStartup } from "../server/dist/node/node-startup.js";
+import { sessionless } from "../server/dist/node/requests/proposals.js";
+import { optionValues } from "../server/dist/options/option-values.js";
+import type { CommandBody, Result } from "../server/dist/state-machine/index.js";
+import { openDataDirectory } from "../server/dist/storage/data-directory.js";
+import { LogStore } from "../server/dist/storage/log/log-store.js";
+import { memoryStorage } from "../server/dist/storage/memory-storage.js";
+import { plainDialling } from "../server/dist/transport/dialling.js";
+
+export type { CommandBody, Result };
+
+/** Longer than any test, so that the node never ticks. It then expires, times out and compacts nothing. */
+const HEARTBEAT_MS = 100_000_000;
+/** A segment is filled with zeros when it is created, which takes long at the usual size. */
+const SEGMENT_BYTES = 262_144;
+
+const flags = new Map([
+  ["name", "n1"],
+  ["initial-cluster", "n1=127.0.0.1:1"],
+]);
+const options = {
+  ...optionValues((name) => (flags.has(name) ? { text: flags.get(name) } : undefined)),
+  heartbeatMs: HEARTBEAT_MS,
+  electionTimeoutMs: 10 * HEARTBEAT_MS,
+  slowRequestMs: 0,
+};
+const storage = {
+  ...memoryStorage,
+  openLog: ({ logFolder }) => new LogStore(logFolder, { blocks: true, segmentBytes: SEGMENT_BYTES }),
+};
+const logger = pino({ level: "silent" });
+
+/** The only node of a cluster, in this process. */
+export interface MemoryNode {
+  readonly node: Node;
+  /** The address of its client services. */
+  readonly endpoint: string;
+  stop(): Promise<void>;
+}
+
+/**
+ * Starts the server's node and client services, with no port for peers or HTTP. They come from the compiled
+ * files, which load several times faster than the sources.
+ */
+export async function startMemoryNode(historyId: string): Promise<MemoryNode> {
+  const folder = await makeFolder();
+  const directory = openDataDirectory(join(folder, "n1"));
+  const stored = await establishIdentity(directory, undefined, options, logger, plainDialling);
+  const identity = withNewStart(stored);
+  const node = Node.open({
+    options: {
+      ...options,
+      identity,
+      addressBook: new Map(),
+      clientEndpoint: "",
+      commandFormat: NEWEST_LEVEL,
+    },
+    directory,
+    storage,
+    logger,
+    onFatal,
+  });
+  recordStart(directory, stored, identity);
+  let port = 0;
+  const listen = async (server: Server): Promise<void> => {
+    port = await bind(server, 0);
+  };
+  const services = new ClientServices({
+    node,
+    options,
+    logger,
+    port: { listen },
+    identity: {
+      clusterId: identity.clusterId,
+      version: "test",
+      clientEndpoint: "",
+      reported: () => undefined,
+      authObstacle: () => undefined,
+    },
+  });
+  await services.listen();
+  await new NodeStartup(node, identity, directory, logger, plainDialling).begin(onFatal);
+  while (!node.readiness.ready) await new Promise(setImmediate);
+  // A node that ticks proposes these itself.
+  const { memberId, name, incarnation } = identity;
+  const member = { memberId, name, incarnation, peerAddress: node.peerAddress, clientEndpoint: "" };
+  await submit(node, { kind: "member", ...member, format: NEWEST_LEVEL, clusterLevel: NEWEST_LEVEL });
+  await submit(node, { kind: "historyId", id: historyId });
+  const stop = async (): Promise<void> => {
+    services.endHealth();
+    await node.stop();
+    await services.close();
+    await removeFolder(folder);
+  };
+  return { node, endpoint: `127.0.0.1:${port}`, stop };
+}
+
+/** Applies a command, and rejects if it fails. */
+export async function submit(node: Node, body: CommandBody): Promise<Result> {
+  const result = await new Promise<Result | Failure>((resolve) => node.submit(sessionless(body), resolve));
+  if (result.kind !== "error" && result.kind !== "failure") return result;
+  throw new Error(`the server rejected the command ${body.kind}: ${JSON.stringify(result)}`);
+}
+
+/** Listens on a local port, or on a free one for 0. Resolves with the port. */
+export function bind(server: Server, port: number): Promise<number> {
+  return new Promise((resolve, reject) => {
+    server.bindAsync(`127.0.0.1:${port}`, ServerCredentials.createInsecure(), (error, bound) =>
+      error === null ? resolve(bound) : reject(error),
+    );
+  });
+}
+
+/** Fails the run, as an unhandled error. */
+function onFatal(error: unknown): never {
+  throw error;
+}
