@@ -2,9 +2,9 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
-import type { FakeNode } from "./fake-node.js";
+import type { ScriptedNode } from "./scripted-node.js";
 
-/** A network path to a fake node, which lasts until the end of the test. */
+/** A network path to a scripted node, which lasts until the end of the test. */
 export class FakeLink {
   endpoint = "";
   /** The one-way delay. */
@@ -20,7 +20,7 @@ export class FakeLink {
   /** While the link is dark, the deliveries that it holds back. */
   #held: (() => void)[] | undefined;
 
-  static async to(node: FakeNode, delayMs = 0): Promise<FakeLink> {
+  static async to(node: ScriptedNode, delayMs = 0): Promise<FakeLink> {
     const link = Object.assign(new FakeLink(), { delayMs });
     const sockets: Socket[] = [];
     const server = createServer({ noDelay: true }, (client) => {

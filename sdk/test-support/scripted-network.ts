@@ -6,7 +6,7 @@ import { vi } from "vitest";
 import * as channels from "../src/endpoints/channel.js";
 import * as names from "../src/endpoints/name-resolver.js";
 import { Unavailable } from "../src/errors/quorate-error.js";
-import { trailer } from "./fake-store.js";
+import { trailer } from "./wire-errors.js";
 
 /** `dark` completes no dial, `hung` responds to nothing after the dial, and `partitioned` has no quorum. */
 export const faults = ["down", "dark", "hung", "partitioned", "foreign"] as const;

@@ -8,7 +8,7 @@ const IDLE_MS = 0.2;
 
 /**
  * Runs the tests of a file in virtual time, which advances with the iterations of the event loop: by one
- * millisecond while the loop has work, and by more the longer it is idle. Fake nodes in the same process then
+ * millisecond while the loop has work, and by more the longer it is idle. Nodes in the same process then
  * respond before any timeout, however slow the machine is and however long the process is paused. Call it
  * once in a file, outside its tests.
  */

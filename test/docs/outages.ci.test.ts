@@ -3,8 +3,9 @@ import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { connect } from "../../sdk/src/client/connect.js";
 import type { Quorate } from "../../sdk/src/client/quorate.js";
-import { FakeNode } from "../../sdk/test-support/fake-node.js";
-import { FakeStore } from "../../sdk/test-support/fake-store.js";
+import type { RealStore } from "../../sdk/test-support/real-store.js";
+import { scriptedCluster } from "../../sdk/test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../sdk/test-support/scripted-node.js";
 import { PeerProxy } from "../cluster/peer-proxy.js";
 import { codeBlocks } from "../readme/code-block.js";
 import { allowWarnings } from "../warnings.js";
@@ -45,15 +46,15 @@ async function recipe(call: string): Promise<(quorate: Quorate) => Promise<unkno
   return (await import(/* @vite-ignore */ `data:text/javascript,${encodeURIComponent(source)}`)).default;
 }
 
-const store = { current: new FakeStore() };
-let nodes: FakeNode[] = [];
+const { startStore, startNode } = scriptedCluster();
+let store: RealStore;
+let nodes: ScriptedNode[] = [];
 let proxies: PeerProxy[] = [];
 let endpoints: string[] = [];
 
 beforeEach(async () => {
-  store.current = new FakeStore();
-  nodes = [0, 1, 2].map(() => new FakeNode(store.current));
-  for (const node of nodes) await node.start();
+  store = await startStore();
+  nodes = await Promise.all([0, 1, 2].map(() => startNode(store)));
   proxies = await Promise.all(nodes.map(({ port }) => PeerProxy.start(port)));
   endpoints = proxies.map(({ port }) => `127.0.0.1:${port}`);
   vi.useFakeTimers({
@@ -64,17 +65,16 @@ afterEach(() => {
   vi.useRealTimers();
   vi.restoreAllMocks();
   for (const proxy of proxies) proxy[Symbol.dispose]();
-  for (const node of nodes) node.stop();
 });
 
-function loseQuorum(of: readonly FakeNode[]): void {
+function loseQuorum(of: readonly ScriptedNode[]): void {
   for (const node of of) {
     node.refuseHello = ErrorCode.NO_QUORUM;
     node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
   }
 }
 
-function regainQuorum(of: readonly FakeNode[]): void {
+function regainQuorum(of: readonly ScriptedNode[]): void {
   for (const node of of) {
     node.refuseHello = undefined;
     node.onOperation = () => ({ kind: "serve" });
@@ -117,7 +117,7 @@ async function suffer({ expires, begin, end }: Outage, seconds: number): Promise
   begin();
   await pass(Math.min(seconds, TTL_SECONDS));
   if (expires && seconds > TTL_SECONDS) {
-    for (const id of [...store.current.sessions.keys()]) store.current.endLease(id);
+    for (const id of store.sessions) await store.endLease(id);
   }
   await pass(Math.max(0, seconds - TTL_SECONDS));
   await end();
@@ -145,9 +145,9 @@ describe("the documented recipes", () => {
         // Start a campaign during the outage.
         void lead(client);
         await suffering;
-        const { revision, entries } = store.current;
+        const { revision } = store;
         const isWorkedOn = (id: number): boolean =>
-          Number(entries.get(`/orders/${id}/seen`)?.modRevision) > revision;
+          Number(store.entries.get(`/orders/${id}/seen`)?.modRevision) > revision;
         const reports = (): number => printed.filter((line) => line === "written 4 pages").length;
         await pass(() => [0, 1, 2, 3, 4, 5, 6, 7].every(isWorkedOn) && reports() === index + 1);
       }

@@ -1,9 +1,8 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../test-support/fake-node.js";
-import { FakeStore } from "../../test-support/fake-store.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import { Fenced } from "../errors/quorate-error.js";
@@ -12,7 +11,7 @@ import { op } from "../kv/op.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startStore, startNode, open } = scriptedCluster();
 
 async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   const taken: T[] = [];
@@ -21,7 +20,7 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
 }
 
 /** Counts the keepalives, unary or streamed, whose first lease is this one. */
-function keepAlives(node: FakeNode, lease: number): number {
+function keepAlives(node: ScriptedNode, lease: number): number {
   const onStreams = node.operations.flatMap(({ operation }) =>
     operation.case === "keepAlive" ? [operation.value] : [],
   );
@@ -138,7 +137,7 @@ describe("keys", () => {
   it("keeps renewing a lease after its revoke is rejected", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
-    const lease = await client.lease(600);
+    const lease = await client.lease(1_000);
     await client.put("/a", "1", { lease });
     node.onOperation = ({ operation }) =>
       operation.case === "revoke" ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "serve" };
@@ -158,7 +157,7 @@ describe("keys", () => {
   it("stops renewing a lease after a revoke with unknown outcome, and allows a retry", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
-    const [lease, other] = [await client.lease(600), await client.lease(600)];
+    const [lease, other] = [await client.lease(1_000), await client.lease(1_000)];
     node.onOperation = ({ operation }) =>
       operation.case === "revoke" ? { kind: "ignore" } : { kind: "serve" };
     await expect(lease.revoke({ timeoutMs: 100 })).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
@@ -167,25 +166,25 @@ describe("keys", () => {
     const [before, others] = [keepAlives(node, lease.id), keepAlives(node, other.id)];
     await eventually(() => keepAlives(node, other.id) >= others + 4);
     expect(keepAlives(node, lease.id) - before).toBeLessThanOrEqual(1);
-    expect(node.store.leases.has(BigInt(lease.id))).toBe(true);
+    expect(node.store.leases.has(lease.id)).toBe(true);
     node.onOperation = () => ({ kind: "serve" });
     await lease.revoke();
-    expect(node.store.leases.has(BigInt(lease.id))).toBe(false);
+    expect(node.store.leases.has(lease.id)).toBe(false);
   });
 
   it("stops renewing a lease that may have expired, even if it still exists", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
-    const lease = await client.lease(100);
+    const lease = await client.lease(1_000);
     await client.put("/a", "1", { lease });
     node.onOperation = () => ({ kind: "ignore" });
     await eventually(() => lease.signal.aborted);
     node.onOperation = () => ({ kind: "serve" });
-    const other = await client.lease(600);
+    const other = await client.lease(1_000);
     const [before, others] = [keepAlives(node, lease.id), keepAlives(node, other.id)];
     await eventually(() => keepAlives(node, other.id) >= others + 3);
     expect(keepAlives(node, lease.id)).toBeLessThanOrEqual(before + 1);
-    expect(node.store.leases.has(BigInt(lease.id))).toBe(true);
+    expect(node.store.leases.has(lease.id)).toBe(true);
     await lease.revoke();
     expect(await client.get("/a")).toBeUndefined();
   });
@@ -193,7 +192,7 @@ describe("keys", () => {
   it("stops renewing a disposed lease even if its revoke is rejected", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { requestTimeoutMs: 100 });
-    const [lease, other] = [await client.lease(600), await client.lease(600)];
+    const [lease, other] = [await client.lease(1_000), await client.lease(1_000)];
     node.onOperation = ({ operation }) =>
       operation.case === "revoke" ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "serve" };
     await expect(lease[Symbol.asyncDispose]()).rejects.toMatchObject({ code: "NO_QUORUM" });
@@ -211,12 +210,17 @@ describe("keys", () => {
       (_, i) => `/k/${String(i).padStart(5, "0")}`,
     );
     await Promise.all(paths.map((path) => client.put(path, "1", { lease: id })));
-    expect(await client.leaseStatus(id)).toEqual({
+    const renewedAtMs = performance.now();
+    await client.keepLeaseAlive(id);
+    const status = await client.leaseStatus(id);
+    expect(status?.remainingMs).toBeGreaterThanOrEqual(Math.floor(ttlMs - (performance.now() - renewedAtMs)));
+    expect(status?.remainingMs).toBeLessThanOrEqual(ttlMs);
+    expect(status).toEqual({
       id,
       ttlMs,
       session: false,
       keyCount: paths.length,
-      remainingMs: 60_000,
+      remainingMs: expect.any(Number),
     });
     expect(await all(client.leaseKeys(id))).toEqual(paths);
     expect((await all(client.leases())).map((lease) => [lease.id, lease.session])).toEqual([
@@ -234,14 +238,14 @@ describe("keys", () => {
   it("aborts a lease's signal when the server reports that the lease is gone", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
-    const lease = await client.lease(100);
-    node.store.endLease(BigInt(lease.id));
+    const lease = await client.lease(1_000);
+    await node.store.endLease(lease.id);
     await eventually(() => lease.signal.aborted);
     expect(lease.signal.reason).toMatchObject({ code: "LEASE_NOT_FOUND" });
   });
 
   it("a serializable read uses another node while the session's node hangs", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const nodes = [await startNode(store), await startNode(store)];
     const client = await open(nodes.map(({ endpoint }) => endpoint));
     await client.put("/a", "1");
@@ -253,7 +257,7 @@ describe("keys", () => {
   });
 
   it("a serializable read uses any node while the session is disconnected", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const [first, second] = [await startNode(store), await startNode(store)];
     const client = await open([first.endpoint, second.endpoint]);
     await client.put("/a", "1");
@@ -288,8 +292,8 @@ describe("a client without a session", () => {
     expect((await client.get("/a", { consistency: "serializable" }))?.text()).toBe("1");
     expect(await client.status(live.endpoint)).toMatchObject({
       role: "leader",
-      term: 3,
-      memberId: "00000000000000ff",
+      term: 1,
+      memberId: live.store.memberId.toString(16).padStart(16, "0"),
     });
     await expect(client.status(dead.endpoint, { timeoutMs: 200 })).rejects.toMatchObject({
       code: "UNAVAILABLE",
@@ -326,7 +330,7 @@ describe("a client without a session", () => {
   });
 
   it("a client without a session discovers new members through its calls", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const [given, added] = [await startNode(store), await startNode(store)];
     given.memberEndpoints = [given.endpoint, added.endpoint];
     const client = await open(given.endpoint, { session: false });
@@ -339,7 +343,7 @@ describe("a client without a session", () => {
   });
 
   it("a client without a session discovers new members through its watches, which fail over to them", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const [given, added] = [await startNode(store), await startNode(store)];
     given.memberEndpoints = [given.endpoint, added.endpoint];
     const client = await open(given.endpoint, { session: false });
@@ -354,7 +358,8 @@ describe("a client without a session", () => {
   });
 
   it("does not discover members' endpoints with `followLeader: false`", async () => {
-    const [given, other] = [await startNode(), await startNode()];
+    const given = await startNode();
+    const other = await startNode(given.store);
     given.memberEndpoints = [given.endpoint, other.endpoint];
     const client = await open(given.endpoint, { session: false, followLeader: false });
     await client.put("/a", "1");

@@ -2,10 +2,10 @@ import * as v from "valibot";
 import { expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { collectWarnings } from "../../../test/warnings.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { HistoryChanged, Unavailable } from "../errors/quorate-error.js";
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 const [old, later] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
 const schemas = {
   a: v.optional(v.pipe(v.string(), v.transform(Number)), "0"),

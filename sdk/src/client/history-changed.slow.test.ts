@@ -1,9 +1,10 @@
 import type { Operation } from "@quorate/proto";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { expectWarnings } from "../../../test/warnings.js";
-import { FakeNode } from "../../test-support/fake-node.js";
-import { FakeStore } from "../../test-support/fake-store.js";
+import type { RealStore } from "../../test-support/real-store.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { HistoryChanged, type MutationId, OutcomeUnknown } from "../errors/quorate-error.js";
 import type { ConnectOptions, StateChange } from "../options/options.js";
@@ -13,45 +14,32 @@ import type { Quorate } from "./quorate.js";
 
 steadyClock();
 
+const { startStore, startNode, open: openAt } = scriptedCluster();
+
 const [a, b] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
 
-let nodes: FakeNode[];
-const clients: Quorate[] = [];
+let nodes: ScriptedNode[];
 
 beforeEach(async () => {
-  const store = new FakeStore();
-  nodes = await Promise.all([1, 2, 3].map(() => new FakeNode(store).start()));
-  for (const node of nodes) node.historyId = a;
+  const store = await startStore(a);
+  nodes = await Promise.all([1, 2, 3].map(() => startNode(store)));
 });
 
-afterEach(async () => {
-  await Promise.all(clients.splice(0).map((client) => client.close()));
-  for (const node of nodes) node.stop();
-});
-
-async function open(options: ConnectOptions = {}, served: readonly FakeNode[] = nodes): Promise<Quorate> {
-  const client = await connect(
+function open(options: ConnectOptions = {}, served: readonly ScriptedNode[] = nodes): Promise<Quorate> {
+  return openAt(
     served.map(({ endpoint }) => endpoint),
     options,
   );
-  clients.push(client);
-  return client;
 }
 
 /** Wipes all nodes and forms a new cluster at the same endpoints. */
-async function formAnew(history = b): Promise<void> {
+async function formAnew(historyId = b, store?: RealStore): Promise<void> {
   for (const node of nodes) node.stop();
-  const store = new FakeStore();
-  const anew = nodes.map((node) => {
-    const other = new FakeNode(store);
-    other.port = node.port;
-    other.historyId = history;
-    return other;
-  });
-  nodes = await Promise.all(anew.map((node) => node.start()));
+  const anew = store ?? (await startStore());
+  nodes = await Promise.all(nodes.map(({ port }) => startNode(anew, { historyId, port })));
 }
 
-function only(): FakeNode {
+function only(): ScriptedNode {
   const [node] = nodes;
   if (node === undefined) throw new Error("no node");
   return node;
@@ -127,10 +115,10 @@ describe("a session", () => {
     }
     const sent = client.put("/a", "1").catch((error: unknown) => error);
     await eventually(() => nodes.some(({ operations }) => operations.some(isPut)));
-    await formAnew();
     // The new cluster has another session with the same ID, which the client must not resume.
-    const { store } = only();
-    while (!store.sessions.has(BigInt(client.sessionId))) store.createSession(10_000n);
+    const store = await startStore();
+    await store.createSession(10_000, client.sessionId);
+    await formAnew(b, store);
     const unknown = await sent;
     if (!(unknown instanceof OutcomeUnknown)) throw unknown;
     expect(unknown.cause).toBeInstanceOf(HistoryChanged);
@@ -154,7 +142,7 @@ describe("a session", () => {
 
   it("ends the session after its TTL if all remaining nodes have another history ID", async () => {
     expectWarnings("QUORATE_SESSION_EXPIRED");
-    const client = await open({ sessionTtlMs: 300 });
+    const client = await open({ sessionTtlMs: 1_000 });
     const [down, ...others] = nodes;
     down?.stop();
     for (const node of others) node.historyId = b;
@@ -266,10 +254,7 @@ describe("a watch", () => {
     for (let i = 0; i < 120; i += 1) await vi.advanceTimersByTimeAsync(1_000);
     expect(ended).toBe(false);
 
-    const stranger = new FakeNode(new FakeStore());
-    stranger.port = only().port;
-    stranger.historyId = b;
-    nodes = [await stranger.start()];
+    const stranger = await startNode(undefined, { historyId: b, port: only().port });
     const strangeAtMs = performance.now();
     await eventually(() => stranger.watches.creates.length > 0);
     while (!ended) await vi.advanceTimersByTimeAsync(1_000);

@@ -2,8 +2,9 @@ import fc from "fast-check";
 import * as v from "valibot";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { allowWarnings } from "../../../test/warnings.js";
-import { FakeNode } from "../../test-support/fake-node.js";
 import { nonsense, type Place, placesOf, replacedAt } from "../../test-support/places.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import type { Argument } from "../arguments/call.js";
 import { authCalls } from "../auth/arguments.js";
 import { QuorateError } from "../errors/quorate-error.js";
@@ -38,6 +39,8 @@ import { clientCalls, connectCall } from "./arguments.js";
 import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";
 
+const { startNode } = scriptedCluster("file");
+
 const anySchema = v.unknown();
 
 type Method = (...given: readonly unknown[]) => unknown;
@@ -55,7 +58,7 @@ const innerOfLease = ["end"];
 /** Internal methods, used by the code that commits the transaction. */
 const innerOfTransaction = ["end", "spec"];
 
-const node = new FakeNode();
+let node: ScriptedNode;
 const changes: StateChange[] = [];
 const unhandled: unknown[] = [];
 const note = (reason: unknown): void => {
@@ -242,7 +245,7 @@ beforeEach(() =>
 
 beforeAll(async () => {
   process.on("unhandledRejection", note);
-  await node.start();
+  node = await startNode();
   client = await connect(node.endpoint, { onStateChange: (change) => changes.push(change) });
   lease = await client.lease(60_000);
   lock = await client.lock("/lock");
@@ -295,7 +298,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await client.close();
-  node.stop();
   process.off("unhandledRejection", note);
 });
 

@@ -1,7 +1,8 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { expectWarnings } from "../../../test/warnings.js";
-import { FakeNode } from "../../test-support/fake-node.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { standStill } from "../../test-support/standstill.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { connect } from "./connect.js";
@@ -9,16 +10,16 @@ import type { Quorate } from "./quorate.js";
 
 steadyClock();
 
+const { startNode } = scriptedCluster();
+
 // These tests pause the application's process for longer than its call timeouts.
 
-const node = new FakeNode();
+let node: ScriptedNode;
 
 beforeEach(async () => {
-  await node.start();
+  node = await startNode();
 });
 afterEach(() => {
-  node.onOperation = () => ({ kind: "serve" });
-  node.stop();
   vi.restoreAllMocks();
 });
 
@@ -79,7 +80,7 @@ describe("after a process pause longer than the session's TTL", () => {
     expectWarnings("QUORATE_SESSION_EXPIRED");
     const client = await connect(node.endpoint);
     const { sessionId } = client;
-    node.store.endLease(BigInt(sessionId));
+    await node.store.endLease(sessionId);
     standStillFor(11_000);
     await call(client);
     expect(client.sessionId).not.toBe(sessionId);

@@ -1,8 +1,8 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../test-support/fake-node.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { DeadlineExceeded } from "../errors/quorate-error.js";
 import { abortOf } from "../process/abort-listeners.js";
@@ -10,14 +10,14 @@ import { IdleWatch } from "../recipes/partitions/idle-watch.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 afterEach(() => {
   vi.restoreAllMocks();
 });
 
 /** Rejects all further writes of the session. Returns a getter for the resulting process warnings. */
-function useUpQuota(node: FakeNode): () => string[] {
+function useUpQuota(node: ScriptedNode): () => string[] {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   node.onOperation = ({ operation }) => {
     const writes =
@@ -55,7 +55,7 @@ describe("a recipe blocked by a quota", () => {
     await eventually(() => begun.size === calls.length);
     const warned = useUpQuota(node);
     begun.clear();
-    node.store.endLease(BigInt(client.sessionId));
+    await node.store.endLease(client.sessionId);
     node.breakSessions();
     await eventually(() => warned().length >= 5);
     node.onOperation = () => ({ kind: "serve" });

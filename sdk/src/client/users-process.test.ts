@@ -1,7 +1,8 @@
 import { getEventListeners } from "node:events";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { FakeNode } from "../../test-support/fake-node.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { Connections } from "../connection/connections.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { resolveOptions, type StateChange } from "../options/options.js";
@@ -9,8 +10,10 @@ import { Session } from "../session/session.js";
 import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";
 
+const { startNode } = scriptedCluster();
+
 const DAY_MS = 24 * 60 * 60 * 1_000;
-const node = new FakeNode();
+let node: ScriptedNode;
 const warnings: Error[] = [];
 const note = (warning: Error): void => {
   warnings.push(warning);
@@ -19,12 +22,10 @@ const clients: Quorate[] = [];
 
 beforeEach(async () => {
   process.on("warning", note);
-  await node.start();
+  node = await startNode();
 });
 afterEach(async () => {
   await Promise.all(clients.splice(0).map((client) => client.close()));
-  node.onOperation = () => ({ kind: "serve" });
-  node.stop();
   process.off("warning", note);
   // Warnings are emitted asynchronously.
   await new Promise((resolve) => setImmediate(resolve));

@@ -1,9 +1,9 @@
 import { expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import type { Quorate } from "./quorate.js";
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 type Begin = (client: Quorate, work: (signal: AbortSignal) => void) => Promise<unknown>;
 

@@ -3,20 +3,20 @@ import { constants, createServer } from "node:http2";
 import { ErrorCode } from "@quorate/proto";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeLink } from "../../test-support/fake-link.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
 import * as channels from "../endpoints/channel.js";
 import { pause } from "../process/retry.js";
 
 steadyClock();
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 const uses: [string, boolean, (client: Quorate) => Promise<unknown>][] = [
   ["session", true, (client) => client.put("/a", "1")],
   ["call", false, (client) => client.put("/a", "1")],
-  ["watch", false, (client) => client.watch("/", { initial: true, progress: true }).next()],
+  ["watch", false, (client) => client.watch("/a", { initial: true, progress: true }).next()],
 ];
 /** `AbortSignal.timeout` does not follow the test's clock. */
 function abortedAfter(ms) {
@@ -55,7 +55,8 @@ it.each(uses)("a %s waits for a handshake that takes seconds", async (_, session
 });
 
 it.each(uses)("a %s dials a slow node at intervals that double", async (_, session, use) => {
-  const links = [await FakeLink.to(await startNode()), await FakeLink.to(await startNode())];
+  const node = await startNode();
+  const links = [await FakeLink.to(node), await FakeLink.to(await startNode(node.store))];
   for (const link of links) link.handshakeMs = 5_000;
   const endpoints = links.map(({ endpoint }) => endpoint);
   await expect(open(endpoints, { ...patient, session }).then(use)).resolves.toBeDefined();
@@ -110,7 +111,7 @@ it.each(limits)("a dial continues for later keepalives after a %s has ended the 
 it("watches that end before their dials start do not delay the next watch", async () => {
   const client = await open(await startNode(), { ...patient, session: false });
   for (let count = 0; count < 200; count++) await client.watch("/a").return();
-  const watch = client.watch("/", { initial: true, progress: true, unservedTimeoutMs: 2_000 });
+  const watch = client.watch("/a", { initial: true, progress: true, unservedTimeoutMs: 2_000 });
   await expect(watch.next()).resolves.toMatchObject({ done: false });
 });
 
@@ -159,7 +160,8 @@ it.each([100, 2_000])("close() ends a put that has waited %d ms for a hung node"
 
 it("rejected hellos leave no listeners on their connection", async () => {
   const warn = vi.spyOn(process, "emitWarning");
-  const [first, second] = [await startNode(), await startNode()];
+  const first = await startNode();
+  const second = await startNode(first.store);
   for (const node of [first, second]) node.refuseHello = ErrorCode.NO_QUORUM;
   const opened = open([first.endpoint, second.endpoint], { ...patient, backoff: { baseMs: 5, maxMs: 5 } });
   await eventually(() => first.requests.length > 12);

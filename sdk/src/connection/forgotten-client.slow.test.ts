@@ -1,9 +1,9 @@
 import { expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeLink } from "../../test-support/fake-link.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 const IDLE_MS = 30 * 60_000;
 
 it("a client without a session closes its connection after 30 idle minutes, and dials again", async () => {

@@ -6,8 +6,8 @@ import { create } from "@bufbuild/protobuf";
 import { ErrorCode, PutRequestSchema } from "@quorate/proto";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeLink } from "../../test-support/fake-link.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { UnaryRunner } from "../calls/unary-runner.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -16,7 +16,7 @@ import { pause } from "../process/retry.js";
 import { Connections } from "./connections.js";
 
 steadyClock();
-const { startNode, open } = fakeCluster();
+const { startStore, startNode, open } = scriptedCluster();
 
 // Clients then start with the first endpoint.
 beforeEach(() => void vi.spyOn(Math, "random").mockReturnValue(0));
@@ -75,8 +75,7 @@ it.each([false, true])(
 it("a key's history is not read on the session's connection", async () => {
   const link = await FakeLink.to(await startNode());
   const client = await open(link.endpoint, { followLeader: false });
-  // Only the route matters: the fake node keeps no history.
-  await Promise.allSettled([client.history("/a").next()]);
+  await client.history("/a").next();
   expect(link.connections).toBe(2);
 });
 
@@ -183,7 +182,7 @@ it("rejects a put while close() still needs the connections for a registration's
 
 describe("after a silent node", () => {
   async function clientOfSilentNode(...others) {
-    const link = await FakeLink.to(await startNode());
+    const link = await FakeLink.to(await startNode(others[0].store));
     const client = await open(
       [link, ...others].map(({ endpoint }) => endpoint),
       { session: false },
@@ -194,7 +193,8 @@ describe("after a silent node", () => {
   }
 
   it("a linearizable read is sent only to a node that confirms a quorum", async () => {
-    const others = [await startNode(), await startNode()];
+    const store = await startStore();
+    const others = [await startNode(store), await startNode(store)];
     const client = await clientOfSilentNode(...others);
     const onOperation = vi.fn(() => ({ kind: "serve" }));
     for (const node of others) Object.assign(node, { onOperation, onPing: ErrorCode.NO_QUORUM });
@@ -214,7 +214,8 @@ describe("after a silent node", () => {
 });
 
 it("a client without a session loses only one write to two nodes that lag", async () => {
-  const nodes = [await startNode(), await startNode(), await startNode()];
+  const store = await startStore();
+  const nodes = [await startNode(store), await startNode(store), await startNode(store)];
   const client = await open(
     nodes.map(({ endpoint }) => endpoint),
     { session: false },

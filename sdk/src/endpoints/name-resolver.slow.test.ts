@@ -1,12 +1,12 @@
 import { promises as dns, type LookupAddress } from "node:dns";
 import { expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 const loopback = [{ address: "127.0.0.1", family: 4 }];
 
 function mockLookup() {

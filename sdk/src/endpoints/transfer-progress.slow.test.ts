@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeLink } from "../../test-support/fake-link.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 describe.each([true, false])("a page that takes longer than the timeout, session %s", (session) => {
   /** The page has 1.6 MB, and takes 1.6 s. */

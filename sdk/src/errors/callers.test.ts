@@ -1,10 +1,10 @@
 import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { connect } from "../client/connect.js";
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 /** The frames of an error's stack that belong to this file. */
 async function toldOf(call: () => Promise<unknown>): Promise<string[]> {

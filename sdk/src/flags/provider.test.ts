@@ -1,7 +1,8 @@
 import { OpenFeature, ProviderEvents } from "@openfeature/server-sdk";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { FakeNode } from "../../test-support/fake-node.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
 import { InvalidArgument, InvalidDocument, Unavailable } from "../errors/quorate-error.js";
@@ -9,18 +10,19 @@ import { Cache } from "../recipes/cache/cache.js";
 import { type FlagDefinition, flagSchemas } from "./flag-definitions.js";
 import { QuorateProvider } from "./provider.js";
 
-let node: FakeNode;
+const { startNode } = scriptedCluster();
+
+let node: ScriptedNode;
 let quorate: Quorate;
 
 beforeEach(async () => {
-  node = await new FakeNode().start();
+  node = await startNode();
   quorate = await connect(node.endpoint);
 });
 
 afterEach(async () => {
   await OpenFeature.clearProviders();
   await quorate.close();
-  node.stop();
 });
 
 /** A flag that is on for `percent` percent of subjects, and for internal users. */

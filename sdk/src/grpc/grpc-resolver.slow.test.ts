@@ -11,11 +11,13 @@ import {
 import { afterEach, expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { FakeLink } from "../../test-support/fake-link.js";
-import { FakeNode } from "../../test-support/fake-node.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
 import type { Registration } from "../recipes/discovery/registration.js";
 import { type GrpcExperimental, registerResolver } from "./grpc-resolver.js";
+
+const { startNode } = scriptedCluster();
 
 const ended: (() => unknown)[] = [];
 
@@ -64,12 +66,9 @@ function ask(client: Client): Promise<string | undefined> {
 }
 
 async function open(): Promise<Quorate> {
-  const node = await new FakeNode().start();
+  const node = await startNode();
   const quorate = await connect(node.endpoint);
-  ended.push(
-    () => node.stop(),
-    () => quorate.close(),
-  );
+  ended.push(() => quorate.close());
   return quorate;
 }
 
@@ -111,12 +110,9 @@ it.for([
   [{}, "failed"],
   [{ keepLastMs: 3_600_000 }, "one"],
 ] as const)("with the options %j, a call for an expired instance ends as: %s", async ([options, result]) => {
-  const node = await new FakeNode().start();
+  const node = await startNode();
   const quorate = await connect(node.endpoint);
-  ended.push(
-    () => node.stop(),
-    () => quorate.close(),
-  );
+  ended.push(() => quorate.close());
   let expired: Promise<unknown> | undefined;
   const discover: Quorate["discover"] = async (...given) => {
     const service = await quorate.discover(...given);
@@ -129,7 +125,7 @@ it.for([
   registerResolver(experimental, { discover }, options);
   const client = channelTo("quorate:///expiring");
   expect(await ask(client)).toBe("one");
-  node.store.endLease(BigInt(lease));
+  await node.store.endLease(lease);
   await expired;
   if (result === "failed")
     await eventually(() => client.getChannel().getConnectivityState(false) !== connectivityState.READY);
@@ -160,14 +156,13 @@ it("uses all instances when the channel's service config has no load balancing",
 });
 
 it("a channel that wakes during an outage uses its earlier instances", async () => {
-  const node = await new FakeNode().start();
+  const node = await startNode();
   const quorate = await connect(node.endpoint);
   registerResolver(experimental, quorate);
   const client = new Client("quorate:///orders", credentials.createInsecure(), {
     "grpc.client_idle_timeout_ms": 1_000,
   });
   ended.push(
-    () => node.stop(),
     () => quorate.close(),
     () => client.close(),
   );
@@ -179,7 +174,7 @@ it("a channel that wakes during an outage uses its earlier instances", async () 
 });
 
 it("a channel that wakes after a deploy waits for a slow cluster", async () => {
-  const node = await new FakeNode().start();
+  const node = await startNode();
   const link = await FakeLink.to(node);
   const [quorate, caller] = await Promise.all([connect(node.endpoint), connect(link.endpoint)]);
   registerResolver(experimental, caller);
@@ -187,7 +182,6 @@ it("a channel that wakes after a deploy waits for a slow cluster", async () => {
     "grpc.client_idle_timeout_ms": 1_000,
   });
   ended.push(
-    () => node.stop(),
     () => Promise.all([quorate.close(), caller.close()]),
     () => client.close(),
   );

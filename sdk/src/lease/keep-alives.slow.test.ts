@@ -3,9 +3,8 @@ import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { expectWarnings } from "../../../test/warnings.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../test-support/fake-node.js";
-import { FakeStore } from "../../test-support/fake-store.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { Connections } from "../connection/connections.js";
 import * as channels from "../endpoints/channel.js";
@@ -18,7 +17,7 @@ import { LeaseKeeper } from "./lease-keeper.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startStore, startNode, open } = scriptedCluster();
 const ends: (() => void)[] = [];
 
 afterEach(() => {
@@ -56,10 +55,10 @@ const isKeepAlive = (name: string | undefined): boolean => name === "keepAlive";
 
 describe("a keepalive", () => {
   it("a keepalive fails over from a silent node, which is then tried last", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const [hung, other] = [await startNode(store), await startNode(store)];
     hung.onOperation = ({ operation }) => ({ kind: isKeepAlive(operation.case) ? "ignore" : "serve" });
-    const id = Number(store.createSession(9_000n));
+    const id = await store.createSession(9_000);
     const sent = keepAlives([hung.endpoint, other.endpoint]);
     const startedAtMs = performance.now();
     const renewal = await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 500 });
@@ -79,7 +78,7 @@ describe("a keepalive", () => {
       const other = await startNode(own.store);
       own.onOperation = () =>
         own.keepAlives.length <= count ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "ignore" };
-      const id = Number(own.store.createSession(9_000n));
+      const id = await own.store.createSession(9_000);
       const sent = keepAlives([own.endpoint, other.endpoint]);
       const renewal = sent.renew(id, { timeoutMs: 10_000, hedgeDelayMs: 300 });
       await expect(renewal).resolves.toMatchObject({ ttlMs: 9_000 });
@@ -94,7 +93,7 @@ describe("a keepalive", () => {
       return channelReady(...given);
     });
     node.onOperation = () => ({ kind: node.keepAlives.length === 2 ? "ignore" : "serve" });
-    const id = Number(node.store.createSession(9_000n));
+    const id = await node.store.createSession(9_000);
     const sent = keepAlives([node.endpoint]);
     await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 600 });
     await new Promise((resolve) => setTimeout(resolve, 100));
@@ -104,8 +103,8 @@ describe("a keepalive", () => {
   });
 
   it("batches concurrent keepalives: one call for a thousand leases", async () => {
-    const node = await startNode(new FakeStore());
-    const ids = Array.from({ length: 1_000 }, () => Number(node.store.createSession(9_000n)));
+    const node = await startNode();
+    const ids = await Promise.all(Array.from({ length: 1_000 }, () => node.store.createSession(9_000)));
     const sent = keepAlives([node.endpoint]);
     const options = { timeoutMs: 60_000, hedgeDelayMs: 60_000 };
     const renewals = await Promise.all([...ids, 5_000_000].map((id) => sent.renew(id, options)));
@@ -120,18 +119,18 @@ describe("a keepalive", () => {
     const renewals = [];
     for (let count = 0; count < 30; count++) {
       renewals.push(
-        sent.renew(Number(node.store.createSession(9_000n)), { timeoutMs: 60_000, hedgeDelayMs: 2_000 }),
+        sent.renew(await node.store.createSession(9_000), { timeoutMs: 60_000, hedgeDelayMs: 2_000 }),
       );
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
     expect(node.keepAlives.length).toBeLessThanOrEqual(8);
     node.onOperation = () => ({ kind: "serve" });
-    await sent.renew(Number(node.store.createSession(1_000n)), { timeoutMs: 600, hedgeDelayMs: 160 });
+    await sent.renew(await node.store.createSession(1_000), { timeoutMs: 600, hedgeDelayMs: 160 });
     expect((await Promise.all(renewals)).map(({ ttlMs }) => ttlMs)).toEqual(Array(30).fill(9_000));
   });
 
   it("a keepalive finds the only working node among hung, rejecting and unreachable ones", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const [refusing, serving, gone] = [
       await startNode(store),
       await startNode(store),
@@ -139,7 +138,7 @@ describe("a keepalive", () => {
     ];
     refusing.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
     gone.stop();
-    const id = Number(store.createSession(9_000n));
+    const id = await store.createSession(9_000);
     const [first, second] = [await silent(), await silent()];
     const sent = keepAlives([first, gone, refusing, second, serving].map(({ endpoint }) => endpoint));
     await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 100 });
@@ -157,10 +156,10 @@ describe("a keepalive", () => {
   });
 
   it("a keepalive succeeds on a new connection when the first one is dead", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const node = await startNode(store);
     node.onOperation = () => ({ kind: node.keepAlives.length < 3 ? "ignore" : "serve" });
-    const id = Number(store.createSession(9_000n));
+    const id = await store.createSession(9_000);
     const sent = keepAlives([node.endpoint]);
     expect((await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 100 })).ttlMs).toBe(9_000);
   });
@@ -209,17 +208,17 @@ describe("keepalives and history IDs", () => {
   const patiently = { timeoutMs: 60_000, hedgeDelayMs: 60_000 };
 
   /**
-   * Starts a node with this history ID ("" for a version without IDs), whose first lease has the given TTL.
+   * Starts a node with this history ID ("" for a version without IDs), and one lease with the given TTL and a fixed ID.
    */
-  async function nodeOf(history: string, ttlMs: bigint): Promise<{ node: FakeNode; id: number }> {
-    const store = new FakeStore();
+  async function nodeOf(history: string, ttlMs: number): Promise<{ node: ScriptedNode; id: number }> {
+    const store = await startStore();
     const node = await startNode(store);
     node.historyId = history;
-    return { node, id: Number(store.createSession(ttlMs)) };
+    return { node, id: await store.createSession(ttlMs, 6_000_000_000_000_000) };
   }
 
   it("a keepalive skips a node with another history ID without renewing anything there", async () => {
-    const [stranger, own] = [await nodeOf(b, 1_000n), await nodeOf(a, 9_000n)];
+    const [stranger, own] = [await nodeOf(b, 1_000), await nodeOf(a, 9_000)];
     expect(stranger.id).toBe(own.id);
     const { endpoint } = stranger.node;
     const sent = keepAlives([endpoint, own.node.endpoint], a);
@@ -228,7 +227,7 @@ describe("keepalives and history IDs", () => {
   });
 
   it("a keepalive ignores responses from a node without history IDs", async () => {
-    const [unknowing, own] = [await nodeOf("", 1_000n), await nodeOf(a, 9_000n)];
+    const [unknowing, own] = [await nodeOf("", 1_000), await nodeOf(a, 9_000)];
     const { endpoint } = unknowing.node;
     const sent = keepAlives([endpoint, own.node.endpoint], a);
     expect((await sent.renew(own.id, patiently)).ttlMs).toBe(9_000);
@@ -236,7 +235,7 @@ describe("keepalives and history IDs", () => {
   });
 
   it("a client without a history ID adopts the one in a keepalive response", async () => {
-    const own = await nodeOf(a, 9_000n);
+    const own = await nodeOf(a, 9_000);
     const sent = keepAlives([own.node.endpoint]);
     await sent.renew(own.id, patiently);
     own.node.historyId = b;
@@ -245,7 +244,7 @@ describe("keepalives and history IDs", () => {
   });
 
   it("a lease ends with HistoryChanged when all nodes have another history ID", async () => {
-    const strangers = [await nodeOf(b, 9_000n), await nodeOf(b, 9_000n), await nodeOf("", 9_000n)];
+    const strangers = [await nodeOf(b, 9_000), await nodeOf(b, 9_000), await nodeOf("", 9_000)];
     const sent = keepAlives(
       strangers.map(({ node }) => node.endpoint),
       a,
@@ -266,7 +265,7 @@ describe("keepalives and history IDs", () => {
   });
 
   it("a keepalive retries while an unreachable node may have its history ID, then reports the mismatch", async () => {
-    const [stranger, down] = [await nodeOf(b, 9_000n), await nodeOf(a, 9_000n)];
+    const [stranger, down] = [await nodeOf(b, 9_000), await nodeOf(a, 9_000)];
     down.node.stop();
     const sent = keepAlives([stranger.node.endpoint, down.node.endpoint], a);
     const lastError = await new Promise((onLapse) => {
@@ -303,7 +302,7 @@ describe("a session", () => {
   });
 
   it("a session leaves a hung node long before its connection is detected as dead", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const [hung, other] = [await startNode(store), await startNode(store)];
     const client = await open([hung.endpoint, other.endpoint], { sessionTtlMs: 1_500, followLeader: false });
     const at = hung.sessionStreams === 1 ? hung : other;
@@ -320,7 +319,7 @@ describe("a session", () => {
     expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
-    node.store.endLease(BigInt(client.sessionId));
+    await node.store.endLease(client.sessionId);
     await expect(client.put("/a", "1")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
     expect(client.state).toBe("expired");
     expect(client.sessionSignal.aborted).toBe(true);

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
-const TTL_MS = 300;
+const { startNode, open } = scriptedCluster();
+const TTL_MS = 1_000;
 
 it("stops renewing a lease once it has reported that the lease may have expired", async () => {
   const node = await startNode();

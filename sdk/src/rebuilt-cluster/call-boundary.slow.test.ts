@@ -1,13 +1,12 @@
 import { expect, it, vi } from "vitest";
 import { allowWarnings } from "../../../test/warnings.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-import { FakeStore } from "../../test-support/fake-store.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { clientCalls } from "../client/arguments.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
 import { op } from "../kv/op.js";
 import { CallBoundary } from "./call-boundary.js";
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 const work = () => undefined;
 const detached = { key: "/l", token: 1, lease: 1 };
 
@@ -80,10 +79,10 @@ it("every call of the client passes the boundary, or has a reason not to", () =>
 it("the boundary observes the HistoryChanged of each bound call", async () => {
   // `partitions` has a reader, which moves, and a registration, which fails.
   allowWarnings("QUORATE_HISTORY_MOVED", "HISTORY_CHANGED");
-  const own = await startNode(new FakeStore(), { historyId: "a".repeat(16) });
+  const own = await startNode(undefined, { historyId: "a".repeat(16) });
   const client = await open(own, { onStateChange: () => undefined, requestTimeoutMs: 60_000 });
   own.stop();
-  await startNode(new FakeStore(), { historyId: "b".repeat(16), port: own.port });
+  await startNode(undefined, { historyId: "b".repeat(16), port: own.port });
   await expect(client.get("/a")).rejects.toBeInstanceOf(HistoryChanged);
   const observe = vi.spyOn(CallBoundary.prototype, "observe");
   for (const [name, call] of Object.entries(boundCalls)) {

@@ -2,15 +2,14 @@ import * as v from "valibot";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { collectWarnings } from "../../../test/warnings.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-import { FakeStore } from "../../test-support/fake-store.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
 import type { ConnectOptions } from "../options/options.js";
 
 steadyClock();
-const { startNode, open } = fakeCluster();
+const { startStore, startNode, open } = scriptedCluster();
 
 const schemas = { url: v.optional(v.string(), "default"), extra: v.optional(v.string(), "default") };
 const [ignored, recognized, required] = [
@@ -31,9 +30,9 @@ async function cluster(
   keys: Record<string, string>,
   identity: { enabled: boolean; user: string } = ignored,
 ) {
-  const store = new FakeStore();
   const historyId = digit.repeat(16);
-  const node = await startNode(store, { historyId });
+  const store = await startStore(historyId);
+  const node = await startNode(store);
   const operator = await open(node, { sessionTtlMs: 3_600_000 });
   const put = (path: string, value: string) =>
     operator.put(path, path.startsWith("/c/") ? JSON.stringify(value) : value);

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 it.each<[string, (client: Quorate) => Promise<unknown>]>([
   ["a lock", (client) => client.lock("/a", { timeoutMs: 20 })],

@@ -1,18 +1,17 @@
 import { ErrorCode } from "@quorate/proto";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeLink } from "../../test-support/fake-link.js";
-import type { FakeNode } from "../../test-support/fake-node.js";
-import { FakeStore } from "../../test-support/fake-store.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
-import { putRequest } from "../kv/request.js";
 import type { ConnectOptions } from "../options/options.js";
 import { pause } from "../process/retry.js";
+import type { Watch, WatchOptions } from "../watch/watch-event.js";
 
 steadyClock();
-const { startNode, open } = fakeCluster();
+const { startStore, startNode, open } = scriptedCluster();
 
 /** The recovery time that docs/guarantees.md promises. */
 const PROMISED_MS = 2_000;
@@ -22,15 +21,15 @@ const historyId = "a".repeat(16);
 beforeEach(() => void vi.spyOn(Math, "random").mockReturnValue(0));
 
 interface Site {
-  readonly node: FakeNode;
+  readonly node: ScriptedNode;
   readonly link: FakeLink;
 }
 
 /** Starts two nodes of one cluster, and a client with a long TTL that uses the first. */
 async function twoSites(options: ConnectOptions = {}, delaysMs = [0, 0], hasHeartbeats = true) {
-  const store = new FakeStore();
+  const store = await startStore(historyId);
   const site = async (delayMs = 0): Promise<Site> => {
-    const node = await startNode(store, { historyId });
+    const node = await startNode(store);
     node.hasHeartbeats = hasHeartbeats;
     return { node, link: await FakeLink.to(node, delayMs) };
   };
@@ -41,6 +40,14 @@ async function twoSites(options: ConnectOptions = {}, delaysMs = [0, 0], hasHear
   });
   await client.get("/a");
   return { first, second, client, store };
+}
+
+/** Opens a watch, and waits until it has delivered its only event. */
+async function servedWatch(client: Quorate, options: WatchOptions): Promise<Watch> {
+  await client.put("/a", "1");
+  const watch = client.watch("/a", { initial: true, ...options });
+  await watch.next();
+  return watch;
 }
 
 /** Like `twoSites`, with the client waiting for a permit that a client of the second node holds. */
@@ -105,7 +112,7 @@ describe.each(versions)(
       const site = first.node.watches.count === 1 ? first : second;
       fail(site);
       site.node.watches.stop();
-      store.apply({ case: "put", value: putRequest("/a", "1", {}, undefined, 0) });
+      await store.put("/a", "1");
       expect(await elapsedMs(next)).toBeLessThan(PROMISED_MS);
     });
 
@@ -122,8 +129,7 @@ describe.each(versions)(
 it("a watch that a silent node has not served fails after its timeout, unless the node recovers", async () => {
   const link = await FakeLink.to(await startNode());
   const client = await open(link.endpoint, { session: false, followLeader: false });
-  const watch = client.watch("/a", { initial: true, progress: true, unservedTimeoutMs: 3_000 });
-  await watch.next();
+  const watch = await servedWatch(client, { unservedTimeoutMs: 3_000 });
   const next = watch.next().catch((error: unknown) => error);
   link.darken();
   await pause(2_000);
@@ -137,8 +143,7 @@ it("a watch that a silent node has not served fails after its timeout, unless th
 it("a node that ends a watch for lack of a quorum does not restart its timeout", async () => {
   const node = await startNode();
   const client = await open(node, { session: false, followLeader: false });
-  const watch = client.watch("/a", { initial: true, progress: true, unservedTimeoutMs: 6_000 });
-  await watch.next();
+  const watch = await servedWatch(client, { unservedTimeoutMs: 6_000 });
   const waitedMs = elapsedMs(expect(watch.next()).rejects.toMatchObject({ code: "NO_QUORUM" }));
   node.onPing = ErrorCode.NO_QUORUM;
   node.watches.refusal = ErrorCode.NO_QUORUM;
@@ -245,8 +250,7 @@ it("a watch and a lock outlast another cluster that briefly responds at the only
 describe("when a watch's node is silent, and the endpoints lead to another cluster", () => {
   it("the watch ends with HISTORY_CHANGED before its connection times out", async () => {
     const { first, second, client } = await twoSites({ session: false });
-    const watch = client.watch("/a", { initial: true, progress: true, unservedTimeoutMs: 15_000 });
-    await watch.next();
+    const watch = await servedWatch(client, { unservedTimeoutMs: 15_000 });
     for (const { node, link } of [first, second]) {
       link.forget();
       node.historyId = "b".repeat(16);
@@ -267,7 +271,7 @@ describe("when a watch's node is silent, and the endpoints lead to another clust
     }
     await pause(4_000);
     link.heal();
-    store.apply({ case: "put", value: putRequest("/a", "1", {}, undefined, 0) });
+    await store.put("/a", "1");
     expect((await next).value?.path).toBe("/a");
   });
 });
@@ -283,7 +287,7 @@ it("an idle session, a held lock and a watch send no pings", async () => {
 it.each<[string, boolean, (client: Quorate) => Promise<unknown>]>([
   ["session", true, (client) => client.put("/a", "1")],
   ["call", false, (client) => client.put("/a", "1")],
-  ["watch", false, (client) => client.watch("/", { initial: true, progress: true }).next()],
+  ["watch", false, (client) => client.watch("/a", { initial: true, progress: true }).next()],
 ])("a dark endpoint delays the first %s by about 200 ms", async (_, session, use) => {
   const node = await startNode();
   const dark = await FakeLink.to(node);
@@ -305,7 +309,8 @@ describe("among nodes at different distances", () => {
   });
 
   it("a watch moves to the near one", async () => {
-    const [far, near] = [await startNode(), await startNode()];
+    const far = await startNode();
+    const near = await startNode(far.store);
     const { endpoint } = await FakeLink.to(far, 100);
     far.memberEndpoints = [endpoint, near.endpoint];
     const client = await open(endpoint, { session: false });

@@ -1,7 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, expect, it, vi } from "vitest";
 import { eventually, eventuallyPasses } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import { FleetPacing } from "../endpoints/fleet-pacing.js";
@@ -9,7 +9,7 @@ import { pause } from "../process/retry.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -159,7 +159,7 @@ it.each([
   const [first, second] = await largeFleetNodes();
   for (const node of [first, second]) {
     node.clusterSessions = sessions;
-    node.watches.promisesTurns = true;
+    node.watches.turns = "withheld";
   }
   const holder = await open(first, { followLeader: false });
   const waiter = await open(first);

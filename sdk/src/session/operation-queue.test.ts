@@ -1,7 +1,7 @@
 import { ErrorCode, type OperationResult, type Error as WireError } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { wireError } from "../../test-support/fake-store.js";
 import { promotedShare } from "../../test-support/promoted-share.js";
+import { wireError } from "../../test-support/wire-errors.js";
 import { bounds } from "../bounds.js";
 import type { OperationRequest } from "../calls/operation.js";
 import { Cancelled, NoQuorum, type QuorateError } from "../errors/quorate-error.js";

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { op } from "../index.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 it("a client that becomes idle acknowledges a large result without waiting for its keepalive", async () => {
   const node = await startNode();

@@ -3,8 +3,8 @@ import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { expectWarnings } from "../../../test/warnings.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../test-support/fake-node.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
 import { OutcomeUnknown } from "../errors/quorate-error.js";
@@ -12,13 +12,13 @@ import type { StateChange } from "../options/options.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
-const reopening = (node: FakeNode): Promise<Quorate> => open(node);
+const { startNode, open } = scriptedCluster();
+const reopening = (node: ScriptedNode): Promise<Quorate> => open(node);
 
 /** Expires the client's session on the server, and waits until the client notices. */
-async function expire(node: FakeNode, client: Quorate): Promise<void> {
+async function expire(node: ScriptedNode, client: Quorate): Promise<void> {
   const { sessionSignal } = client;
-  node.store.endLease(BigInt(client.sessionId));
+  await node.store.endLease(client.sessionId);
   node.breakSessions();
   await eventually(() => sessionSignal.aborted);
 }
@@ -74,7 +74,7 @@ describe("a client that opens its session again", () => {
     await expire(node, client);
     await client.put("/a", "1", { lease: "session" });
     expect(client.sessionId).not.toBe(sessionId);
-    expect(node.store.entries.get("/a")?.leaseId).toBe(BigInt(client.sessionId));
+    expect(node.store.entries.get("/a")?.lease).toBe(client.sessionId);
     expect(client.sessionSignal.aborted).toBe(false);
     expect(told).toEqual([
       ["connected", 0],
@@ -209,7 +209,7 @@ describe("a client that opens its session again", () => {
     node.historyId = "0123456789abcdef";
     const client = await reopening(node);
     await client.get("/a");
-    node.store.endLease(BigInt(client.sessionId));
+    await node.store.endLease(client.sessionId);
     node.historyId = "fedcba9876543210";
     node.breakSessions();
     await eventually(() => client.state === "expired");

@@ -4,9 +4,8 @@ import { ErrorCode, type Operation } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { expectWarnings } from "../../../test/warnings.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-import type { FakeNode, OperationVerdict } from "../../test-support/fake-node.js";
-import { FakeStore } from "../../test-support/fake-store.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { OperationVerdict, ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import { connect } from "../client/connect.js";
@@ -16,12 +15,12 @@ import type { StateChange } from "../options/options.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startStore, startNode, open } = scriptedCluster();
 
 const serve: OperationVerdict = { kind: "serve" };
 const isPut = (operation: Operation): boolean => operation.operation.case === "put";
 const isKeepAlive = (operation: Operation): boolean => operation.operation.case === "keepAlive";
-const puts = (node: FakeNode): Operation[] => node.operations.filter(isPut);
+const puts = (node: ScriptedNode): Operation[] => node.operations.filter(isPut);
 
 describe("the outcome of an abandoned mutation", () => {
   async function giveUp(client: Quorate, path: string): Promise<OutcomeUnknown> {
@@ -42,6 +41,7 @@ describe("the outcome of an abandoned mutation", () => {
     expect(JSON.parse(JSON.stringify(mutation))).toEqual({
       sessionId: client.sessionId,
       sequence: expect.any(Number),
+      history: node.historyId,
       proof: expect.stringMatching(/^[0-9a-f]{64}$/),
     });
     expect(await client.outcome(mutation)).toEqual({
@@ -63,7 +63,7 @@ describe("the outcome of an abandoned mutation", () => {
     const { mutation } = await giveUp(client, "/a");
     if (mutation === undefined) throw new Error("no id");
     expect(await other.outcome(mutation)).toEqual({ kind: "not-applied", refusal: undefined });
-    for (const operation of late) node.store.run(BigInt(client.sessionId), operation);
+    await node.deliverLate(late);
     expect(node.store.applied).toEqual([]);
   });
 
@@ -93,7 +93,7 @@ describe("the outcome of an abandoned mutation", () => {
     const { mutation } = await giveUp(client, "/a");
     if (mutation === undefined) throw new Error("no id");
     const { sessionId } = client;
-    node.store.endLease(BigInt(sessionId));
+    await node.store.endLease(sessionId);
     node.breakSessions();
     await eventually(() => client.sessionId !== sessionId);
     expect(await client.outcome(mutation)).toEqual({ kind: "forgotten" });
@@ -102,9 +102,11 @@ describe("the outcome of an abandoned mutation", () => {
   it("a mutation still succeeds if its sequence was queried before it was sent", async () => {
     const node = await startNode();
     const [client, other] = [await open(node.endpoint), await open(node.endpoint)];
-    for (let sequence = 1; sequence <= 20; sequence += 1) {
-      await other.outcome({ sessionId: client.sessionId, sequence });
-    }
+    // Another client needs the proof in the ID of an abandoned mutation.
+    node.onOperation = (operation) => (isPut(operation) ? { kind: "ignore" } : serve);
+    const { mutation } = await giveUp(client, "/lost");
+    node.onOperation = () => serve;
+    for (let sequence = 1; sequence <= 20; sequence += 1) await other.outcome({ ...mutation, sequence });
     const revisions = [await client.put("/a", "1"), await client.put("/a", "2")].map((put) => put.revision);
     expect(revisions).toEqual([1, 2]);
     expect(node.store.applied).toEqual(["/a", "/a"]);
@@ -158,13 +160,15 @@ describe("a session", () => {
     const client = await open(node.endpoint, { requestTimeoutMs: 300 });
     const lost = client.put("/a", "1");
     const refused = expect(lost).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN", outcome: "unknown" });
-    await client.put("/b", "1");
+    // A write would wait for the lost one.
+    await client.get("/b");
     expect(node.requests.at(-1)?.lowestPending).toBe(ignored?.sequence);
     // The abandoned mutation is in doubt, so its result must be retained until it is queried.
     await refused;
     await client.put("/c", "1");
     expect(node.requests.at(-1)?.lowestPending).toBe(ignored?.sequence);
-    const mutation = { sessionId: client.sessionId, sequence: Number(ignored?.sequence) };
+    const { mutation } = await lost.catch((error: unknown) => error);
+    expect(mutation).toMatchObject({ sessionId: client.sessionId, sequence: Number(ignored?.sequence) });
     expect(await client.outcome(mutation)).toEqual({ kind: "not-applied", refusal: undefined });
     await client.put("/d", "1");
     expect(node.requests.at(-1)?.lowestPending).toBeGreaterThan(ignored?.sequence ?? 0n);
@@ -233,14 +237,14 @@ describe("a session", () => {
 
   it("receives the response to a mutation that reached the server after the session expired", async () => {
     const node = await startNode();
-    const client = await open(node.endpoint, { sessionTtlMs: 300, reopenSession: false });
+    const client = await open(node.endpoint, { sessionTtlMs: 1_000, reopenSession: false });
     let answer = (): void => undefined;
     const after = new Promise<void>((resolve) => {
       answer = resolve;
     });
     node.onOperation = (operation) =>
       isPut(operation) ? { kind: "answer", code: ErrorCode.SESSION_EXPIRED, after } : serve;
-    node.store.endLease(BigInt(client.sessionId));
+    await node.store.endLease(client.sessionId);
     const late = client.put("/late", "1");
     // The client learns of the expiry from a keepalive, before the put's response arrives.
     await eventually(() => client.state === "expired");
@@ -259,7 +263,7 @@ describe("a session", () => {
     const sent = client.put("/a", "1");
     const sentFails = expect(sent).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
     await eventually(() => puts(node).length === 1);
-    node.store.endLease(BigInt(client.sessionId));
+    await node.store.endLease(client.sessionId);
     node.breakSessions();
     await sentFails;
     expect(states).toEqual(["connected", "suspended", "expired"]);
@@ -272,12 +276,12 @@ describe("a session", () => {
     const node = await startNode();
     const states: StateChange[] = [];
     const client = await open(node.endpoint, {
-      sessionTtlMs: 900,
+      sessionTtlMs: 1_000,
       onStateChange: (state) => states.push(state),
     });
     node.pauseSessions();
     const closed = client.close();
-    node.store.endLease(BigInt(client.sessionId));
+    await node.store.endLease(client.sessionId);
     await closed;
     expect(states).not.toContain("expired");
     expect(states.at(-1)).toBe("closed");
@@ -285,7 +289,7 @@ describe("a session", () => {
 
   it("signals a possible expiry by the local clock, and still resumes the session", async () => {
     const node = await startNode();
-    const client = await open(node.endpoint, { sessionTtlMs: 200 });
+    const client = await open(node.endpoint, { sessionTtlMs: 1_000 });
     node.stop();
     await eventually(() => client.sessionSignal.aborted);
     expect(client.sessionSignal.reason).toMatchObject({ code: "SESSION_EXPIRED" });
@@ -297,7 +301,7 @@ describe("a session", () => {
 
   it("keeps an idle session alive using only its stream", async () => {
     const node = await startNode();
-    const client = await open(node.endpoint, { sessionTtlMs: 900 });
+    const client = await open(node.endpoint, { sessionTtlMs: 1_000 });
     await eventually(() => node.operations.filter(isKeepAlive).length >= 6);
     expect(client.sessionSignal.aborted).toBe(false);
     expect(node.keepAlives).toHaveLength(0);
@@ -307,15 +311,15 @@ describe("a session", () => {
     const node = await startNode();
     const onStream = (operation: Operation): boolean => operation.sequence > 0n;
     node.onOperation = (operation) => (onStream(operation) ? { kind: "ignore" } : serve);
-    const client = await open(node.endpoint, { sessionTtlMs: 900 });
+    const client = await open(node.endpoint, { sessionTtlMs: 1_000 });
     await eventually(() => node.keepAlives.length >= 6);
     expect(client.sessionSignal.aborted).toBe(false);
   });
 
   it("a session and a lease survive NO_QUORUM, because keepalives are retried within the TTL", async () => {
     const node = await startNode();
-    const client = await open(node.endpoint, { sessionTtlMs: 900 });
-    const lease = await client.lease(900);
+    const client = await open(node.endpoint, { sessionTtlMs: 1_000 });
+    const lease = await client.lease(1_000);
     const asked = new Map<bigint | undefined, number>();
     const renewed = { session: 0, lease: 0 };
     node.onOperation = ({ operation }) => {
@@ -345,7 +349,7 @@ describe("a session", () => {
     node.refuseHello = undefined;
     await client.put("/a", "1");
     expect(states).toEqual(["connected", "suspended", "resumed"]);
-    expect(node.store.sessions.has(BigInt(client.sessionId))).toBe(true);
+    expect(node.store.sessions.has(client.sessionId)).toBe(true);
   });
 
   it("retries rejected operations until they succeed", async () => {
@@ -398,7 +402,7 @@ describe("a session", () => {
   });
 
   it("moves to the leader that a server names, with the same session", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const [first, second] = [await startNode(store), await startNode(store)];
     const client = await open(first.endpoint);
     first.announceLeader(second.endpoint);
@@ -421,7 +425,7 @@ describe("a session", () => {
   });
 
   it("leaves a node without a quorum for one that has it", async () => {
-    const store = new FakeStore();
+    const store = await startStore();
     const [minority, majority] = [await startNode(store), await startNode(store)];
     majority.refuseHello = ErrorCode.NO_QUORUM;
     const client = await open([minority.endpoint, majority.endpoint]);

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { ErrorCode, type OperationResult, OperationResultSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { wireError } from "../../test-support/fake-store.js";
+import { wireError } from "../../test-support/wire-errors.js";
 import { putRequest } from "../kv/request.js";
 import { OperationQueue } from "./operation-queue.js";
 

@@ -12,17 +12,20 @@ import {
   SimpleSpanProcessor,
 } from "@opentelemetry/sdk-trace-base";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { FakeNode } from "../../test-support/fake-node.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
 import { abortOf } from "../process/abort-listeners.js";
 import { instrument } from "./instrument.js";
 
+const { startNode } = scriptedCluster();
+
 const spans = new InMemorySpanExporter();
 const exported = new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE);
 const reader = new PeriodicExportingMetricReader({ exporter: exported, exportIntervalMillis: 3_600_000 });
 const meters = new MeterProvider({ readers: [reader] });
-let node: FakeNode;
+let node: ScriptedNode;
 let client: Quorate;
 
 beforeEach(async () => {
@@ -30,13 +33,12 @@ beforeEach(async () => {
     new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] }),
   );
   metrics.setGlobalMeterProvider(meters);
-  node = await new FakeNode().start();
+  node = await startNode();
   client = instrument(await connect(node.endpoint));
 });
 
 afterEach(async () => {
   await client.close();
-  node.stop();
   spans.reset();
   trace.disable();
   metrics.disable();

@@ -1,9 +1,9 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../test-support/fake-node.js";
-import { FakeStore } from "../../test-support/fake-store.js";
+import type { RealStore } from "../../test-support/real-store.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import type { Quorate } from "../client/quorate.js";
@@ -11,10 +11,10 @@ import type { Watch, WatchEvent, WatchOptions } from "./watch-event.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startStore, startNode, open } = scriptedCluster();
 
-async function start(): Promise<{ store: FakeStore; node: FakeNode; client: Quorate }> {
-  const store = new FakeStore();
+async function start(): Promise<{ store: RealStore; node: ScriptedNode; client: Quorate }> {
+  const store = await startStore();
   const node = await startNode(store);
   return { store, node, client: await open(node) };
 }
@@ -32,11 +32,11 @@ async function take(watch: Watch, count: number): Promise<[string, string, boole
 }
 
 /** Disconnects all watches, makes the changes, and compacts them, so that the watches miss them. */
-async function missing(node: FakeNode, change: () => Promise<unknown>): Promise<void> {
+async function missing(node: ScriptedNode, change: () => Promise<unknown>): Promise<void> {
   node.watches.refusal = ErrorCode.UNAVAILABLE;
   node.watches.end(ErrorCode.UNAVAILABLE);
   await change();
-  node.store.compactedRevision = node.store.revision;
+  await node.store.compact();
   node.watches.refusal = undefined;
 }
 
@@ -100,7 +100,7 @@ describe("a watch that relists", () => {
     await client.put("/a/gone", "1");
     await client.put("/a/new", "1");
     await client.delete("/a/gone");
-    store.compactedRevision = store.revision;
+    await store.compact();
     await using plain = client.watch("/a", { ...relist, fromRevision: 3 });
     expect(await take(plain, 1)).toEqual([["put", "/a/new", true]]);
     await using knowing = client.watch("/a", {
@@ -132,12 +132,12 @@ describe("a watch that relists", () => {
   it("a relist restarts its read after compaction, without duplicates", async () => {
     const { store, client } = await start();
     const count = bounds.listPageNodes + 1;
-    for (let i = 0; i < count; i++) await client.put(`/a/${String(i).padStart(5, "0")}`, "1");
-    store.compactedRevision = store.revision;
+    await Promise.all(Array.from({ length: count }, (_, i) => store.put(`/a/${String(i).padStart(5, "0")}`)));
+    await store.compact();
     await using watch = client.watch("/a", { ...relist, fromRevision: 1, knownPaths: [] });
     expect(await take(watch, 1)).toHaveLength(1);
     await client.put("/b", "1");
-    store.compactedRevision = store.revision;
+    await store.compact();
     const rest = await take(watch, count - 1);
     const expected = Array.from({ length: count - 1 }, (_, i) => `/a/${String(i + 1).padStart(5, "0")}`);
     expect(rest.map(([, path]) => path)).toEqual(expected);

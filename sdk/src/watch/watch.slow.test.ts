@@ -1,11 +1,10 @@
-import { create } from "@bufbuild/protobuf";
 import { status } from "@grpc/grpc-js";
-import { ErrorCode, EventKind, TxnRequestSchema } from "@quorate/proto";
+import { ErrorCode, EventKind } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-import type { FakeNode } from "../../test-support/fake-node.js";
-import { FakeStore } from "../../test-support/fake-store.js";
+import type { RealStore } from "../../test-support/real-store.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import type { Quorate } from "../client/quorate.js";
@@ -15,10 +14,12 @@ import { WatchStream } from "./watch-stream.js";
 
 steadyClock();
 
-const { startNode, open } = fakeCluster();
+const { startStore, startNode, open } = scriptedCluster();
 
-async function cluster(size: number): Promise<{ store: FakeStore; members: FakeNode[]; client: Quorate }> {
-  const store = new FakeStore();
+async function cluster(
+  size: number,
+): Promise<{ store: RealStore; members: ScriptedNode[]; client: Quorate }> {
+  const store = await startStore();
   const members = await Promise.all(Array.from({ length: size }, () => startNode(store)));
   return { store, members, client: await open(members.map((node) => node.endpoint)) };
 }
@@ -199,7 +200,7 @@ describe("a watch", () => {
     for (const node of members) node.watches.replyEvents = 2;
     await using watch = client.watch("/a", { recursive: true, fromRevision: 1 });
     const paths = ["/a/1", "/a/2", "/a/3", "/a/4", "/a/5"];
-    store.apply(revisionOf(paths));
+    await store.putAll(paths);
     await client.put("/a/6", "x");
     const events = await take(watch, 6);
     expect(events.map(({ path, revision }) => [path, revision])).toEqual([
@@ -218,7 +219,7 @@ describe("a watch", () => {
       node.watches.breakPartsOnce = true;
     }
     const paths = ["/a/1", "/a/2", "/a/3"];
-    store.apply(revisionOf(paths));
+    await store.putAll(paths);
     await client.put("/a/4", "x");
     const events = await take(watch, 4);
     expect(events.map(({ path, revision }) => [path, revision])).toEqual([
@@ -232,7 +233,7 @@ describe("a watch", () => {
     const { client, store } = await cluster(1);
     await client.put("/a", "1");
     await client.put("/a", "2");
-    store.compactedRevision = 2;
+    await store.compact(2);
     await expect(client.watch("/a", { fromRevision: 1 }).next()).rejects.toMatchObject({ code: "COMPACTED" });
     await using watch = client.watch("/a", { fromRevision: 2 });
     expect(await take(watch, 1)).toMatchObject([{ revision: 2 }]);
@@ -365,11 +366,12 @@ describe("a watch", () => {
     const { client, store, members } = await cluster(1);
     const watch = client.watch("/a", { fromRevision: 1, progress: true });
     await using silent = client.watch("/a", { fromRevision: 1 });
+    // The server reports progress as soon as a watch has caught up.
+    expect((await watch.next()).value).toEqual({ kind: "progress", revision: 0, initial: false });
     await eventually(() => members[0]?.watches.creates.length === 2);
-    store.apply(putOf("/a"));
-    store.apply(putOf("/a"));
-    store.apply(putOf("/b"));
-    await eventually(() => silent.revision === 0);
+    for (const path of ["/a", "/a", "/b"]) await store.put(path);
+    await eventually(() => members[0]?.watches.eventsSent === 4);
+    expect(silent.revision).toBe(0);
     for (const node of members) for (let i = 0; i < 3; i++) node.watches.markProgress();
     expect(watch.revision).toBe(0);
     expect((await watch.next()).value).toMatchObject({ kind: "put", revision: 1 });
@@ -390,7 +392,7 @@ describe("a watch", () => {
       await eventually(() => members[0]?.watches.creates.length === 1);
       await using later = client.watch("/a", { fromRevision: 1 });
       await eventually(() => members[0]?.watches.creates.length === 2);
-      for (let i = 0; i < 3; i++) store.apply(putOf("/a"));
+      for (let i = 0; i < 3; i++) await store.put("/a");
       expect(await first).toMatchObject([{ revision: 1 }]);
       // This watch started later on the same stream, so the other has received these events too.
       expect(await take(later, 3)).toHaveLength(3);
@@ -406,10 +408,10 @@ describe("a watch", () => {
     await using watch = client.watch("/a", { fromRevision: 1, progress: true });
     await using second = client.watch("/a", { fromRevision: 1 });
     await eventually(() => members[0]?.watches.creates.length === 2);
-    store.apply(putOf("/b"));
+    await store.put("/b");
     members[0]?.watches.markProgress();
-    store.apply(putOf("/a"));
-    store.apply(putOf("/a"));
+    await store.put("/a");
+    await store.put("/a");
     // This watch started later on the same stream, so the other has received these events too.
     expect(await take(second, 2)).toHaveLength(2);
     expect(watch.revision).toBe(1);
@@ -422,7 +424,7 @@ describe("a watch", () => {
     const { client, store, members } = await cluster(1);
     await using lagging = client.watch("/a", { recursive: true, fromRevision: 1 });
     const count = bounds.watchBufferEventsMax + 500;
-    for (let i = 0; i < count; i++) store.apply(putOf(`/a/${i}`));
+    await Promise.all(Array.from({ length: count }, (_, i) => store.put(`/a/${i}`)));
     await eventually(() => (members[0]?.watches.creates.length ?? 0) === 1);
     await using quick = client.watch("/b", { fromRevision: 1 });
     await client.put("/b", "1");
@@ -436,7 +438,7 @@ describe("a watch", () => {
     vi.spyOn(bounds, "watchBufferBytesMax", "get").mockReturnValue(2_000);
     const { client, store, members } = await cluster(1);
     await using lagging = client.watch("/a", { recursive: true, fromRevision: 1 });
-    for (let i = 0; i < 20; i++) store.apply(putOf(`/a/${i}`, 500));
+    for (let i = 0; i < 20; i++) await store.put(`/a/${i}`, "x".repeat(500));
     await eventually(() => (members[0]?.watches.creates.length ?? 0) === 1);
     await using quick = client.watch("/b", { fromRevision: 1 });
     await client.put("/b", "1");
@@ -449,10 +451,10 @@ describe("a watch", () => {
   it("a watch fails with TOO_LARGE when its initial entries exceed the size limit", async () => {
     vi.spyOn(bounds, "watchInitialBytesMax", "get").mockReturnValue(2_000);
     const { client, store } = await cluster(1);
-    for (let i = 0; i < 3; i++) store.apply(putOf(`/a/${i}`, 300));
+    for (let i = 0; i < 3; i++) await store.put(`/a/${i}`, "x".repeat(300));
     await using watch = client.watch("/a", { recursive: true, initial: true });
     expect(await take(watch, 3)).toHaveLength(3);
-    store.apply(putOf("/a/3", 300));
+    await store.put("/a/3", "x".repeat(300));
     const large = client.watch("/a", { recursive: true, initial: true });
     await expect(large.next()).rejects.toMatchObject({ code: "TOO_LARGE" });
   });
@@ -462,9 +464,9 @@ describe("a watch", () => {
     const { client, store, members } = await cluster(1);
     for (const node of members) node.watches.replyEvents = 1;
     await using watch = client.watch("/a", { recursive: true, fromRevision: 1 });
-    store.apply(revisionOf(["/a/1", "/a/2", "/a/3"]));
+    await store.putAll(["/a/1", "/a/2", "/a/3"]);
     expect(await take(watch, 3)).toHaveLength(3);
-    store.apply(revisionOf(["/a/1", "/a/2", "/a/3", "/a/4", "/a/5"]));
+    await store.putAll(["/a/1", "/a/2", "/a/3", "/a/4", "/a/5"]);
     await expect(watch.next()).rejects.toMatchObject({ code: "TOO_LARGE" });
   });
 
@@ -486,23 +488,3 @@ describe("a watch", () => {
     await fails;
   });
 });
-
-function putOf(path: string, bytes = 0): Parameters<FakeStore["apply"]>[0] {
-  return {
-    case: "put",
-    value: {
-      $typeName: "quorate.v1.PutRequest",
-      path,
-      value: new Uint8Array(bytes),
-      leaseId: 0n,
-      sequential: false,
-      returnPrevious: false,
-    },
-  };
-}
-
-/** Builds a transaction that puts all the given keys at one revision. */
-function revisionOf(paths: readonly string[]): Parameters<FakeStore["apply"]>[0] {
-  const then = paths.map((path) => ({ operation: { case: "put" as const, value: { path } } }));
-  return { case: "txn", value: create(TxnRequestSchema, { then }) };
-}

@@ -1,11 +1,11 @@
 import { MessageChannel } from "node:worker_threads";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
-import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import type { LeaseThreadData, LeaseThreadMessage } from "./lease-thread.js";
 import { SharedLease } from "./shared-lease.js";
 
-const { startNode, open } = fakeCluster();
+const { startNode, open } = scriptedCluster();
 
 afterEach(() => {
   vi.useRealTimers();

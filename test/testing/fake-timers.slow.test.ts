@@ -1,14 +1,15 @@
+import { connect } from "@quorate/sdk";
+import { startCluster } from "@quorate/testing";
 import { afterEach, expect, it, vi } from "vitest";
-import { fakeCluster } from "../../test-support/fake-cluster.js";
-
-const { startNode, open } = fakeCluster();
 
 afterEach(() => {
   vi.useRealTimers();
 });
 
 it("the client works when the application's tests use fake timers", async () => {
-  const client = await open(await startNode());
+  // The servers of this package keep their real timers.
+  await using cluster = await startCluster();
+  await using client = await connect(cluster.endpoints);
   vi.useFakeTimers();
   await client.put("/a", "1");
   expect((await client.get("/a"))?.text()).toBe("1");
