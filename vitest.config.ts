@@ -1,5 +1,5 @@
 import { defineConfig } from "vitest/config";
-import { filesToIsolate, testFolders } from "./test/ci/isolation.js";
+import { filesOnSteadyClock, filesToIsolate, testFolders } from "./test/ci/isolation.js";
 
 /** The suffix of a test file selects its group, as docs/testing.md describes. A unit test has none. */
 const groupOf = (file: string): string => /\.(smoke|slow|ci|nightly)\.test\.ts$/.exec(file)?.[1] ?? "unit";
@@ -50,8 +50,10 @@ const exclusive = {
 
 // Files share processes, because loading the modules again takes longer than most tests do.
 const isolated = filesToIsolate(import.meta.dirname);
+const onSteadyClock = filesOnSteadyClock(import.meta.dirname);
 const projects = Object.entries(groups).flatMap(([name, settings]) => {
   const alone = isolated.filter((file) => groupOf(file) === name);
+  const steady = onSteadyClock.filter((file) => groupOf(file) === name);
   const ending = name === "unit" ? "test.ts" : `${name}.test.ts`;
   const others = name === "unit" ? ["**/*.{smoke,slow,ci,nightly}.test.ts"] : [];
   return [
@@ -60,9 +62,16 @@ const projects = Object.entries(groups).flatMap(([name, settings]) => {
       name,
       isolate: false,
       include: testFolders.map((folder) => `${folder}/**/*.${ending}`),
-      exclude: ["**/node_modules/**", "**/dist/**", ...others, ...alone, ...exclusive.include],
+      exclude: ["**/node_modules/**", "**/dist/**", ...others, ...alone, ...steady, ...exclusive.include],
     },
     { ...settings, name: `${name}-isolated`, isolate: true, include: alone },
+    {
+      ...settings,
+      name: `${name}-steady`,
+      isolate: false,
+      include: steady,
+      setupFiles: ["test/ci/fresh-modules.setup.ts", ...settings.setupFiles],
+    },
   ];
 });
 

@@ -13,14 +13,23 @@ export const testFolders: readonly string[] = [
  * behind would schedule fake timers. A mock does not replace a module that an earlier file has loaded.
  */
 export function needsOwnProcess(source: string): boolean {
-  return /\b(?:useFakeTimers|steadyClock|vi\s*\.(?:mock|doMock|setSystemTime))\(/.test(source);
+  return /\b(?:useFakeTimers|vi\s*\.(?:mock|doMock|setSystemTime))\(/.test(source);
 }
 
 /** Lists the test files that need their own process, relative to `root`. */
 export function filesToIsolate(root: string): string[] {
+  return testFilesWhere(root, needsOwnProcess);
+}
+
+/** Lists the test files that use `steadyClock` and no other fake. They share processes only with each other. */
+export function filesOnSteadyClock(root: string): string[] {
+  return testFilesWhere(root, (source) => /^steadyClock\(\);$/m.test(source) && !needsOwnProcess(source));
+}
+
+function testFilesWhere(root: string, matches: (source: string) => boolean): string[] {
   return testFolders
     .flatMap((folder) => testFilesIn(root, folder))
-    .filter((file) => needsOwnProcess(readFileSync(join(root, file), "utf8")));
+    .filter((file) => matches(readFileSync(join(root, file), "utf8")));
 }
 
 function testFilesIn(root: string, folder: string): string[] {
