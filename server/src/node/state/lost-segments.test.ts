@@ -111,6 +111,26 @@ describe.each([
   });
 });
 
+it.each([
+  ["moved", (from: string, to: string) => renameSync(from, to)],
+  ["copied", (from: string, to: string) => cpSync(from, to, { recursive: true })],
+])("segments that were %s away, and are put back after the repair, replace nothing", async (_how, take) => {
+  await using folder = new TemporaryFolder();
+  const log = await logIn(folder);
+  const [live, away] = [join(folder.path, "log"), join(folder.path, "away")];
+  take(live, away);
+  rmSync(live, { recursive: true, force: true });
+  mkdirSync(live);
+  await leaveLostSegment(log);
+  log.cutTo(12);
+  log.write({ term: 2, vote: 3 }, [entry(13)]);
+  cpSync(away, live, { recursive: true });
+  const restarted = afterKill(folder);
+  alignLog(restarted, stateAt(12));
+  expect([restarted.hardState(), restarted.lastIndex()]).toEqual([{ term: 2, vote: 3 }, 13]);
+  expect(completeEntries(folder, "killed")).toBe(1);
+});
+
 it("does not guess whether the entries after a lost segment follow a snapshot", async () => {
   await using folder = new TemporaryFolder();
   (await logIn(folder)).announceInstall({ index: 8, term: 2 });

@@ -169,12 +169,19 @@ export class SegmentWriter {
     yield* this.#switchingSegment(0, checkpoint, true);
   }
 
-  /** Continues in a new segment if the current one is lost. A background caller survives a failure. */
+  /**
+   * Continues in a new segment if the current one is lost. A background caller survives a failure.
+   *
+   * It passes through the next segment, because the lost files may be put back later. The empty next one would
+   * then replace the log's end, and a copy of the current one would not lead to its successor.
+   */
   *leavingLostSegment(mode: "background" | "blocking"): DiskWork {
     if (this.#file.presence.check() === "intact") return;
-    if (mode === "background" && !(yield* this.#supply.preparing(this.#file.number + 1))) return;
-    yield* this.#switchingSegment(0, this.image.checkpoint, false);
-    this.drop();
+    for (const number of [this.#file.number + 1, this.#file.number + 2]) {
+      if (mode === "background" && !(yield* this.#supply.preparing(number))) return;
+      yield* this.#switchingSegment(0, this.image.checkpoint, false);
+      this.drop();
+    }
   }
 
   #follow(record: MetaRecord): void {
