@@ -66,6 +66,8 @@ const calls: {
   sync: () => open().writer.sync(),
   disconnect: () => {
     if (!open().writer.sync()) return false;
+    // A write-ahead log that was only moved may be moved back, and SQLite would apply it to a newer state.
+    if (open().db.pragma("wal_checkpoint(TRUNCATE)", { simple: true }) !== 0) return false;
     disconnect();
     return true;
   },

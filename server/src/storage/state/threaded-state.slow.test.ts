@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, rmSync, statSync, truncateSync } from "node:fs";
+import { existsSync, renameSync, rmSync, statSync, truncateSync } from "node:fs";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { del, put, type TestMachine } from "../../state-machine/machine.test-support.js";
 import { finish } from "../../state-machine/steps.js";
@@ -67,6 +67,18 @@ it.each(["-wal", "-shm"])("a deleted state.db%s is made again, and copies then w
   expect(store.changesFrom(1, 100)).toEqual(t.machine.changeLog.from(1, 100));
   await store.backup(copy);
   expect(contentIn(copy)).toEqual(contentOf(t.machine));
+});
+
+it("a write-ahead log that is moved back after the repair undoes nothing", async () => {
+  const t = withLargeValues(2);
+  await write(t);
+  renameSync(`${file}-wal`, copy);
+  await store.maintain();
+  t.run(put("/after", largeValue(0)));
+  await write(t);
+  await store.close();
+  renameSync(copy, `${file}-wal`);
+  expect(contentIn(file)).toEqual(contentOf(t.machine));
 });
 
 it.each([0, 16_384])("a state file that was cut to %d bytes is lost, and is not extended", async (bytes) => {
