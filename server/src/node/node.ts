@@ -458,10 +458,7 @@ export class Node {
     return !this.#turns.isStopped && this.#raft.hasLeaderContact;
   }
 
-  /**
-   * Milliseconds since this node last had a leader that received its messages; 0 while it has one, or never
-   * had one.
-   */
+  /** See `LeaderTracker.leaderlessMs`. */
   get leaderlessMs(): number {
     return this.#parts.leadership.leaderlessMs(performance.now());
   }

@@ -30,7 +30,7 @@ export class PeerCalls implements PeerReceiver {
     this.#rollbacks = new RollbackReport(parts);
     this.#rejections = new Rejections({
       raft,
-      leaderlessMs: (nowMs) => leadership.leaderlessMs(nowMs),
+      sinceContactMs: (nowMs) => leadership.sinceContactMs(nowMs),
       electionTimeoutMs: options.electionTimeoutMs,
     });
     const startCheck = new StartCheck({

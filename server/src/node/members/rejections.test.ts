@@ -4,7 +4,7 @@ import { Rejections } from "./rejections.js";
 /** The rejections of member 1 among `count` voters. */
 function rejectionsOf(
   count: number,
-  contact: { hasLeaderContact: boolean; leaderlessMs: number },
+  contact: { hasLeaderContact: boolean; sinceContactMs: number },
 ): Rejections {
   const members = Array.from({ length: count }, (_, at) => ({
     id: at + 1,
@@ -14,12 +14,12 @@ function rejectionsOf(
   }));
   return new Rejections({
     raft: { hasLeaderContact: contact.hasLeaderContact, configuration: { members } },
-    leaderlessMs: () => contact.leaderlessMs,
+    sinceContactMs: () => contact.sinceContactMs,
     electionTimeoutMs: 1_000,
   });
 }
 
-const working = { hasLeaderContact: true, leaderlessMs: 0 };
+const working = { hasLeaderContact: true, sinceContactMs: 0 };
 
 it("a member of a working majority stops only when the voters that accept it are no quorum", () => {
   const ofThree = rejectionsOf(3, working);
@@ -34,12 +34,12 @@ it("rejections that are a minute apart do not add up", () => {
 });
 
 it("an election does not expose a member to one stale node", () => {
-  expect(rejectionsOf(3, { hasLeaderContact: false, leaderlessMs: 2_000 }).isDecisive(2, 0)).toBe(false);
+  expect(rejectionsOf(3, { hasLeaderContact: false, sinceContactMs: 2_000 }).isDecisive(2, 0)).toBe(false);
 });
 
 it.each([
   ["never had a leader", 0],
   ["has long had none", 60_000],
-])("a node that %s stops at the first rejection", (_, leaderlessMs) => {
-  expect(rejectionsOf(3, { hasLeaderContact: false, leaderlessMs }).isDecisive(2, 0)).toBe(true);
+])("a node that %s stops at the first rejection", (_, sinceContactMs) => {
+  expect(rejectionsOf(3, { hasLeaderContact: false, sinceContactMs }).isDecisive(2, 0)).toBe(true);
 });

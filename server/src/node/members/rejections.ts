@@ -8,8 +8,8 @@ const REJECTION_KEPT_MS = 5_000;
 /** The dependencies of `Rejections`. */
 export interface RejectionsParts {
   readonly raft: Pick<Raft, "hasLeaderContact" | "configuration">;
-  /** See `LeaderTracker.leaderlessMs`. */
-  readonly leaderlessMs: (nowMs: number) => number;
+  /** See `LeaderTracker.sinceContactMs`. */
+  readonly sinceContactMs: (nowMs: number) => number;
   readonly electionTimeoutMs: number;
 }
 
@@ -39,8 +39,8 @@ export class Rejections {
   }
 
   #isWorking(nowMs: number): boolean {
-    const { raft, leaderlessMs, electionTimeoutMs } = this.#parts;
-    const withoutMs = leaderlessMs(nowMs);
+    const { raft, sinceContactMs, electionTimeoutMs } = this.#parts;
+    const withoutMs = sinceContactMs(nowMs);
     return raft.hasLeaderContact || (withoutMs > 0 && withoutMs < LEADERLESS_TIMEOUTS * electionTimeoutMs);
   }
 }

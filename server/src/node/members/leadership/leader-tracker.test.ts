@@ -29,3 +29,22 @@ it("logs the start and end of a follower's disk stall, and neither as a change o
     expect.stringContaining("follows the leader again"),
   ]);
 });
+
+it("a first leader that has not confirmed the contact starts the time without a leader, but is no contact", () => {
+  const raft = { term: 1, leader: 1, hasLeaderContact: false, electionCause: "start" };
+  const tracker = new LeaderTracker({
+    files: { isLost: false },
+    self: 2,
+    raft,
+    memberList: { nameOf: (id) => `n${id}`, clientEndpointOf: () => "", clientEndpoints: () => [] },
+    logger: pino({ level: "silent" }),
+  });
+  tracker.checkChanges(() => undefined);
+  const laterMs = performance.now() + 1_000;
+  expect(tracker.leaderlessMs(laterMs)).toBeGreaterThanOrEqual(999);
+  expect(tracker.sinceContactMs(laterMs)).toBe(0);
+  raft.hasLeaderContact = true;
+  expect(tracker.leaderlessMs(5_000)).toBe(0);
+  raft.hasLeaderContact = false;
+  expect([tracker.leaderlessMs(7_000), tracker.sinceContactMs(7_000)]).toEqual([2_000, 2_000]);
+});

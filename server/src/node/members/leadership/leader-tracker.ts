@@ -62,11 +62,10 @@ export class LeaderTracker implements Part {
   #members: readonly string[] = [];
   #seenMembers = this.#members;
   #latest: readonly LeaderChange[] = [];
-  /**
-   * When this node last had a leader that received its messages, or else learned of its first leader, in
-   * monotonic milliseconds; 0 for never.
-   */
+  /** When this node last had a leader that received its messages, in monotonic milliseconds; 0 for never. */
   #ledAtMs = 0;
+  /** When this node learned of its first leader, in monotonic milliseconds; 0 for never. */
+  #firstLeaderAtMs = 0;
 
   constructor(parts: LeaderTrackerParts) {
     this.#parts = parts;
@@ -112,8 +111,7 @@ export class LeaderTracker implements Part {
     const another = isNewLeadership || isDetached !== this.#seenDetached;
     if (!another && endpoint === this.#seenEndpoint && this.#members === this.#seenMembers) return;
     if (leader !== 0 && leader !== this.#lastLeader) {
-      // The node accepts watches from now on, and may lose this leader before it has confirmed the contact.
-      if (this.#lastLeader === 0) this.#ledAtMs = performance.now();
+      if (this.#lastLeader === 0) this.#firstLeaderAtMs = performance.now();
       this.#lastLeader = leader;
       this.#leaderChanges += 1;
     }
@@ -159,12 +157,23 @@ export class LeaderTracker implements Part {
   }
 
   /**
-   * Milliseconds since this node last had two-way contact with a leader; 0 if it has contact now or never knew
-   * a leader. A later leader counts only once it confirms that it receives this node's messages. Otherwise every
+   * Milliseconds since this node last had two-way contact with a leader; 0 if it has contact now or never had
+   * any. A new leader counts only once it confirms that it receives this node's messages. Otherwise every
    * election would reset the time, even for a node that cannot send.
    */
-  leaderlessMs(nowMs: number): number {
+  sinceContactMs(nowMs: number): number {
     if (this.#parts.raft.hasLeaderContact) this.#ledAtMs = nowMs;
     return this.#ledAtMs === 0 ? 0 : nowMs - this.#ledAtMs;
+  }
+
+  /**
+   * Like `sinceContactMs`, but a node that never had contact counts from when it learned of its first leader:
+   * it accepts watches from then on, and may lose that leader before it has confirmed the contact.
+   */
+  leaderlessMs(nowMs: number): number {
+    const sinceContactMs = this.sinceContactMs(nowMs);
+    return this.#ledAtMs === 0 && this.#firstLeaderAtMs !== 0
+      ? nowMs - this.#firstLeaderAtMs
+      : sinceContactMs;
   }
 }
