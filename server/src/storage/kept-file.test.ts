@@ -4,19 +4,32 @@ import { lockDirectory } from "./directory-lock.js";
 import { KeptFile } from "./kept-file.js";
 import { temporaryDirectory } from "./state/state.test-support.js";
 
-it.each([
-  ["deleted", (path: string) => rmSync(path), "first text"],
-  ["truncated", (path: string) => truncateSync(path, 3), "first text"],
-  ["rewritten by another process", (path: string) => writeFileSync(path, "other"), "other"],
-])("a file that was %s gets the right text", (_how, change, text) => {
-  const { peersFile } = temporaryDirectory();
-  writeFileSync(peersFile, "first text");
-  const file = new KeptFile(peersFile);
+const TEXT = '{ "starts": 12 }';
+
+function keptFile(): KeptFile {
+  const file = new KeptFile(temporaryDirectory().peersFile);
+  writeFileSync(file.path, TEXT);
   file.read();
   expect(file.restore()).toBe(false);
-  change(peersFile);
-  expect(file.restore()).toBe(text === "first text");
-  expect(readFileSync(peersFile, "utf8")).toBe(text);
+  return file;
+}
+
+it.each([
+  ["deleted", (path: string) => rmSync(path)],
+  ["truncated", (path: string) => truncateSync(path, 3)],
+  ["emptied with echo", (path: string) => writeFileSync(path, "\n")],
+])("a file that was %s is written again", (_how, change) => {
+  const file = keptFile();
+  change(file.path);
+  expect(file.restore()).toBe(true);
+  expect(readFileSync(file.path, "utf8")).toBe(TEXT);
+});
+
+it("a file with other JSON is reported, and left alone", () => {
+  const file = keptFile();
+  writeFileSync(file.path, '{ "starts": 9 }');
+  expect(() => file.restore()).toThrow("another program has changed it");
+  expect(readFileSync(file.path, "utf8")).toBe('{ "starts": 9 }');
 });
 
 it("a deleted lock is taken again, unless another process was faster", () => {

@@ -12,7 +12,7 @@ export interface Restorable {
   restore(): boolean;
 }
 
-/** A small file whose text this process remembers. */
+/** A small JSON file whose text this process remembers. */
 export class KeptFile implements Restorable {
   readonly path: string;
   #text: string | undefined;
@@ -32,16 +32,26 @@ export class KeptFile implements Restorable {
     this.#text = text;
   }
 
-  /** Any other text is left alone: it is the work of a person or of another process, and may be newer. */
+  /** Other JSON is left alone: it is the work of a person or of another process, and may be newer. */
   restore(): boolean {
     const text = this.#text;
     if (text === undefined) return false;
     const found = statusOf(this.path);
     if (found !== undefined) {
-      if (found.size >= Buffer.byteLength(text)) return false;
-      if (!Buffer.from(text).subarray(0, found.size).equals(readFileSync(this.path))) return false;
+      if (found.size === Buffer.byteLength(text)) return false;
+      if (isJson(readFileSync(this.path, "utf8")))
+        throw new Error("another program has changed it; delete it to have it written again");
     }
     this.write(text);
     return true;
+  }
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
   }
 }
