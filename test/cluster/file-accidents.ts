@@ -122,7 +122,7 @@ export class AccidentScene implements AsyncDisposable {
     }
     await this.#write();
     await this.#checkData();
-    await this.#restart();
+    await this.#restart(victims);
     await this.#checkData();
   }
 
@@ -172,14 +172,13 @@ export class AccidentScene implements AsyncDisposable {
     await work().finally(() => clearInterval(timer));
   }
 
-  /** Kills and starts all nodes. Each must come back, unless it has stopped writes. */
-  async #restart(): Promise<void> {
+  /** Kills and starts all nodes. Each must come back, except the `lost` ones. */
+  async #restart(lost: readonly number[] = []): Promise<void> {
     const cluster = this.#cluster;
-    const statuses = await Promise.all([0, 1, 2].map((index) => cluster.tryStatus(index)));
     await Promise.all([0, 1, 2].map((index) => cluster.kill(index)));
     for (const index of [0, 1, 2]) {
       cluster.node(index).crash = undefined;
-      if (statuses[index]?.filesLost !== true) cluster.launch(index);
+      if (!lost.includes(index)) cluster.launch(index);
     }
     await cluster.waitForAgreement();
   }
