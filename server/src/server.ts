@@ -8,11 +8,10 @@ import type { LogLevelSetting } from "./api/native/cluster/log-level-call.js";
 import type { Reported } from "./api/native/cluster/report-call.js";
 import { Checklist, type ChecklistParts } from "./checklist/checklist.js";
 import { ClientServices } from "./client-services.js";
-import type { NodeInputs } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
 import { Enrollment, needsEnrollment } from "./node/bootstrap/enrollment.js";
 import { establishIdentity, loadIdentity, recordStart, withNewStart } from "./node/bootstrap/identity.js";
-import { Node } from "./node/node.js";
+import type { Node } from "./node/node.js";
 import type { NodeOptions, WatchedHeap } from "./node/node-options.js";
 import { NodeStartup } from "./node/node-startup.js";
 import type { ReadinessState } from "./node/readiness.js";
@@ -21,6 +20,7 @@ import { createHttpServer } from "./observability/http.js";
 import type { LogOutput } from "./observability/log-output.js";
 import type { MemberNames } from "./observability/member-names.js";
 import type { Measured } from "./observability/metrics.js";
+import { openNode } from "./open-node.js";
 import { applyClaim } from "./operations/auth/administrator-claim.js";
 import type { Issuer } from "./operations/auth/callers.js";
 import { FirstAdministrator, ROOT } from "./operations/auth/first-administrator.js";
@@ -30,11 +30,10 @@ import { addPeerServices } from "./peer-services.js";
 import { openPorts, type Ports } from "./ports/ports.js";
 import { listenGrpc, listenHttp, shutdown } from "./ports/serving.js";
 import { type DataDirectory, emptyDataDirectory, openDataDirectory } from "./storage/data-directory.js";
-import { CorruptData, UnusableDataDirectory } from "./storage/errors.js";
+import { UnusableDataDirectory } from "./storage/errors.js";
 import { ClaimFile } from "./storage/identity/claim-file.js";
 import type { Identity } from "./storage/identity/identity-file.js";
 import type { NodeStorage } from "./storage/node-storage.js";
-import { findOsError } from "./storage/os-error.js";
 import { withoutFrames } from "./transport/dialling.js";
 import type { FramedService } from "./transport/frames/framed-service.js";
 import { addInspectionService } from "./transport/inspect-call.js";
@@ -302,6 +301,7 @@ class Server implements RunningServer {
       certificateExpiries: () => ports.expiries(),
       auditSink,
       logOutput: this.#parts.logOutput,
+      awaitsAuthentication: () => guard.callers.awaitsAdministrator,
       isConsoleExposed: () => exposesKeys(options, isAuthOn()),
       checklist: this.#checklist,
       filesOf: (port: string) => ports.filesOf(port),
@@ -392,21 +392,4 @@ function nodeOptions(options: ServerOptions, identity: Identity): NodeOptions {
 function quietGrpc(logger: Logger): void {
   const log = (...args: unknown[]): void => logger.debug({ said: args.join(" ") }, "gRPC");
   setLogger({ error: log, info: log, debug: log });
-}
-
-/**
- * Opens the node from its data directory. Errors other than recognized ones and operating system errors are
- * reported as data corruption.
- */
-function openNode(setting: NodeInputs): Node {
-  try {
-    return Node.open(setting);
-  } catch (cause) {
-    if (cause instanceof UnusableDataDirectory || findOsError(cause) !== undefined) throw cause;
-    const problem = cause instanceof Error ? cause.message : String(cause);
-    throw new CorruptData(
-      `${setting.directory.path} is damaged: ${problem}. Its node must not be started on it again: see \`quorate runbook damaged-data-directory\``,
-      { cause },
-    );
-  }
 }

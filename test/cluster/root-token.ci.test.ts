@@ -1,4 +1,7 @@
+import { once } from "node:events";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { get } from "node:https";
+import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { eventuallyPasses } from "../eventually.js";
@@ -63,6 +66,9 @@ it.each([
   rmSync(cluster.path("n1/root-token"));
   await cluster.start().says(/cannot turn authentication on/);
   expect((await cluster.admin("doctor")).stdout).toMatch(/cannot\s+be\s+read/);
+  const ca = readFileSync(cluster.path("admin/ca.crt"));
+  const [metrics] = await once(get(`https://${cluster.address("n1", "http")}/metrics`, { ca }), "response");
+  expect(await text(metrics)).toMatch(/^quorate_ready 0$/m);
   expect((await cluster.anonymous("get", "/a", "--timeout", "1s")).stdout).toBe("");
   writeFileSync(cluster.path("n1/root-token"), token);
   await expectClosed(cluster);

@@ -46,7 +46,7 @@ function unusedRootToken({ rootTokenFile }: ServerOptions, hasRoot: boolean): Co
   if (rootTokenFile === "") return [];
   const [check, cause] = hasRoot
     ? ["authentication disabled", "an administrator has turned it off"]
-    : ["authentication", "the cluster had users before that option took effect"];
+    : ["authentication", "the cluster has users, but not the administrator root, whom that option creates"];
   const problem = `authentication is off despite --root-token-file, so every client has full access: ${cause}`;
   return [{ check, problem, advice: "run `quorate auth enable` once your applications have credentials" }];
 }

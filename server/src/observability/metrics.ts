@@ -43,6 +43,8 @@ export interface Measured {
   readonly sessions: () => number;
   /** When the certificates in use expire, in milliseconds since 1970, by their port. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
+  /** Whether the node rejects its clients until `--root-token-file` has taken effect. */
+  readonly awaitsAuthentication?: () => boolean;
   /** Whether the console serves keys to other machines without authentication. */
   readonly isConsoleExposed?: () => boolean;
   /** Undefined if the node writes no log. */
@@ -77,8 +79,8 @@ export const metricDefinitions = {
   },
   ready: {
     type: "gauge",
-    help: "1 while the node knows a leader and has caught up with it",
-    read: ({ node }) => flag(node.readiness.ready),
+    help: "1 while the node knows a leader and has caught up with it, unless it has yet to turn authentication on",
+    read: ({ node, awaitsAuthentication }) => flag(node.readiness.ready && !awaitsAuthentication?.()),
   },
   has_leader: {
     type: "gauge",
