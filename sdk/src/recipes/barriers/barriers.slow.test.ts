@@ -195,7 +195,9 @@ describe("a barrier", () => {
       return { kind: "serve" };
     };
     state(leaver.barrier("/b", 2));
-    await eventually(() => hasLeft);
+    const sent = (): number => node.operations.filter(({ operation }) => operation.case === "txn").length;
+    const executed = (): number => node.results.filter(({ result }) => result.case === "txn").length;
+    await eventually(() => hasLeft && executed() === sent());
     const waiting = await Promise.all(entries("/b").map((path) => opener.get(path)));
     expect(waiting.map((entry) => entry?.text())).toEqual([""]);
   });

@@ -101,7 +101,8 @@ describe("a registration", () => {
     await using registration = await (await open(node)).register(service, "a:80");
     const { path } = registration;
     for (const forgotten of [false, true]) {
-      await eventually(() => node.watches.streams === 1);
+      // In the second round, the watch has seen the first delete and the put that followed it.
+      await eventually(() => node.watches.count === 1 && node.watches.eventsSent === (forgotten ? 2 : 0));
       if (forgotten) node.watches.end(ErrorCode.COMPACTED);
       await node.store.delete(path);
       await eventually(() => registered(node).length === 1);
