@@ -223,7 +223,9 @@ export class PersistentKey {
           await this.#write(client);
           if (watched || this.#writtenVersion === 0) continue;
           watched = true;
-          void this.#watch(client, watching.signal);
+          void this.#watch(client, watching.signal, () => {
+            watched = false;
+          });
         } else {
           await new Promise<void>((resolve) => {
             this.#wake = resolve;
@@ -306,10 +308,11 @@ export class PersistentKey {
   }
 
   /**
-   * Triggers a conditional put whenever another client deletes or overwrites the key. The put's result shows
-   * which of the two happened.
+   * Triggers a conditional put when another client deletes or overwrites the key. The put's result shows which
+   * of the two happened. The watch then ends, because it would take the key for deleted, and could miss the
+   * next delete if that put were compacted.
    */
-  async #watch(client: SessionClient, signal: AbortSignal): Promise<void> {
+  async #watch(client: SessionClient, signal: AbortSignal, onEnd: () => void): Promise<void> {
     const lasting = {
       onCompacted: "relist",
       knownPaths: [this.path],
@@ -326,7 +329,9 @@ export class PersistentKey {
           if (entry?.lease === client.sessionId) continue;
           this.#goneRevision = revision;
           this.#writtenVersion = 0;
+          onEnd();
           this.#wake();
+          return;
         }
       } catch (error) {
         // Stop if aborted, or if the client was closed or the history ID changed, which the session reports.

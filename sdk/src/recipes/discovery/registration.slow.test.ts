@@ -101,8 +101,8 @@ describe("a registration", () => {
     await using registration = await (await open(node)).register(service, "a:80");
     const { path } = registration;
     for (const forgotten of [false, true]) {
-      // In the second round, the watch has seen the first delete and the put that followed it.
-      await eventually(() => node.watches.count === 1 && node.watches.eventsSent === (forgotten ? 2 : 0));
+      // The recreated key gets a new watch.
+      await eventually(() => node.watches.count === 1 && node.watches.creates.length === (forgotten ? 2 : 1));
       if (forgotten) node.watches.end(ErrorCode.COMPACTED);
       await node.store.delete(path);
       await eventually(() => registered(node).length === 1);
@@ -392,4 +392,24 @@ describe("a registration", () => {
     await client.close();
     await over;
   });
+});
+
+it("recreates a key whose recreation and second delete were compacted before its watch saw them", async () => {
+  const node = await startNode();
+  const { path, signal } = await (await open(node)).register("/s", "a:80");
+  await eventually(() => node.watches.count === 1);
+  node.onOperation = () => {
+    node.watches.refusal = ErrorCode.UNAVAILABLE;
+    node.watches.end(ErrorCode.UNAVAILABLE);
+    return { kind: "serve" };
+  };
+  await node.store.delete(path);
+  await eventually(() => node.store.entries.has(path));
+  node.onOperation = () => ({ kind: "serve" });
+  await node.store.delete(path);
+  await node.store.put("/other");
+  await node.store.compact();
+  node.watches.refusal = undefined;
+  await eventually(() => node.store.entries.has(path));
+  expect(signal.aborted).toBe(false);
 });
