@@ -5,7 +5,6 @@ import { CONFIG_DIR, expandPlaceholder } from "@quorate/common/path-placeholders
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { writeAtomic } from "../files/atomic-write.js";
-import { ignoreSecret } from "../files/git-ignore.js";
 import { textIn } from "../files/text.js";
 import type { Terminal } from "../terminal.js";
 
@@ -80,7 +79,8 @@ export async function writeContexts(env: Terminal["env"], contexts: Contexts): P
   await writeAtomic(path, (draft) =>
     writeFileSync(draft, `${JSON.stringify(contexts, undefined, 2)}\n`, { mode: 0o600 }),
   );
-  if (hasToken(contexts)) ignoreSecret(path);
+  // Every command loads this file, but few write contexts.
+  if (hasToken(contexts)) (await import("../files/git-ignore.js")).ignoreSecret(path);
 }
 
 /** Whether the file of these contexts is a secret. */
