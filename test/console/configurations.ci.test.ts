@@ -44,6 +44,8 @@ describe.runIf(program !== undefined)("configurations in the console", () => {
     await page.getByRole("button", { name: "Roll back", exact: true }).click();
     await eventually(() => config.documents.limits.requests === 100, "the rollback");
 
+    // A page that has not loaded the rollback yet rightly refuses to change the documents.
+    await page.reload();
     await page.getByRole("button", { name: "Disable…" }).click();
     await page.getByRole("button", { name: "Publish" }).click();
     await eventually(() => config.documents.flags.flags.dark.state === "DISABLED", "the flag");
