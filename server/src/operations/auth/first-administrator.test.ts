@@ -175,6 +175,11 @@ describe("the file", () => {
     expect(first.isPending).toBe(false);
   });
 
+  it("stops a node that may need it if it contains something else than a token", () => {
+    writeFileSync(file, "short");
+    expect(() => start()).toThrow("openssl rand");
+  });
+
   it("must exist when a founder starts", () => {
     rmSync(file);
     expect(() => start({ isFounder: true })).toThrow(NotThereYet);

@@ -5,7 +5,7 @@ import { ConfigurationError } from "../../options/configuration-error.js";
 import { RequestError } from "../errors.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
 import type { RootToken } from "./callers.js";
-import { readRootToken } from "./root-token.js";
+import { InvalidRootToken, readRootToken } from "./root-token.js";
 
 /** The user that gets the token of `--root-token-file`. */
 export const ROOT = "root";
@@ -41,7 +41,7 @@ export class FirstAdministrator implements RootToken {
   #isSettled: boolean;
   #obstacle: string | undefined;
 
-  /** @throws ConfigurationError if a founder cannot use the file. */
+  /** @throws ConfigurationError if a founder cannot use the file, or a node that may need it finds it invalid. */
   constructor(parts: FirstAdministratorParts) {
     this.#parts = parts;
     this.#store = new AuthStore(parts.node);
@@ -50,7 +50,7 @@ export class FirstAdministrator implements RootToken {
       this.#hash = readRootToken(parts.file);
     } catch (error) {
       // A node that joins or lags learns only from its cluster that authentication is on.
-      if (this.isPending && parts.isFounder) throw error;
+      if (this.isPending && (parts.isFounder || error instanceof InvalidRootToken)) throw error;
     }
   }
 

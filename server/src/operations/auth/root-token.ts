@@ -9,6 +9,9 @@ import { ConfigurationError, NotThereYet } from "../../options/configuration-err
  */
 const tokenForm = /^[\w+/=-]{32,256}$/;
 
+/** The file contains something that is no token. Unlike a missing or empty file, that is always a mistake. */
+export class InvalidRootToken extends ConfigurationError {}
+
 /** Reads the token in `--root-token-file` and returns its hash. @throws ConfigurationError */
 export function readRootToken(file: string): string {
   let token: string;
@@ -22,7 +25,8 @@ export function readRootToken(file: string): string {
     );
   }
   if (tokenForm.test(token)) return hashOf(token);
-  throw new ConfigurationError(
+  const Problem = token === "" ? ConfigurationError : InvalidRootToken;
+  throw new Problem(
     `--root-token-file ${file} must contain one token of 32 to 256 hexadecimal or base64 characters: create it with \`openssl rand -hex 32\``,
   );
 }
