@@ -42,3 +42,9 @@ it.each([
 ])("explains the connection error %j as %j", (details, told) => {
   expect(connectionProblem(details)).toBe(told);
 });
+
+it("names the missing client certificate if a reset has overtaken the server's alert", () => {
+  expect(connectionProblem("No connection established. Last error: Error: read ECONNRESET", "none")).toBe(
+    "the connection was closed immediately: the server is stopping, or it requires a client certificate, but none was presented",
+  );
+});

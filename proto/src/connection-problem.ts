@@ -1,6 +1,12 @@
 /** The error text for a plaintext connection that the peer closed without sending any data. */
 export const unansweredWithoutTls = "closed unanswered without TLS";
 
+/**
+ * A closed connection appears as a reset if the server had unread data, such as the first bytes after a
+ * handshake. The reset can overtake the TLS alert that gives the reason.
+ */
+const CLOSED_AT_ONCE = /Failed to connect|ECONNRESET|EPIPE/;
+
 /** Maps patterns in grpc-js connection errors to explanations. The first match wins. */
 const meanings: readonly (readonly [found: RegExp, meaning: string, mayBeExpiry?: true])[] = [
   [/ECONNREFUSED/, "connection refused: nothing is listening on that port"],
@@ -16,9 +22,7 @@ const meanings: readonly (readonly [found: RegExp, meaning: string, mayBeExpiry?
   [/Protocol error/, "the server does not speak gRPC: check that this is the right port"],
   [/alert certificate required/, "the server requires a client certificate, but none was presented"],
   [
-    // A closed connection appears as a reset if the server had unread data, such as the first bytes after a
-    // handshake.
-    /Failed to connect|ECONNRESET|EPIPE/,
+    CLOSED_AT_ONCE,
     "the connection was closed immediately: the server rejected the client certificate, which may be revoked, or it is stopping",
     true,
   ],
@@ -31,12 +35,17 @@ const LOST = /^(?:Connection dropped|(?:Write error: )?(?:read|write) (?:ECONNRE
 /**
  * Explains a connection failure, given the details of a gRPC status. Unrecognized details are returned with
  * the timestamp and notes that grpc-js adds removed. `expiresMs` is when the client's certificate expires,
- * because a server does not say why it rejects one.
+ * because a server does not say why it rejects one, or "none" if a TLS client has no certificate.
  */
-export function connectionProblem(details: string, expiresMs = Number.POSITIVE_INFINITY): string {
+export function connectionProblem(
+  details: string,
+  expiresMs: number | "none" = Number.POSITIVE_INFINITY,
+): string {
   if (/^No connection established|^Name resolution failed/.test(details)) {
-    const [, meaning, mayBeExpiry] = meanings.find(([found]) => found.test(details)) ?? [];
-    if (mayBeExpiry && expiresMs <= Date.now()) {
+    const [pattern, meaning, mayBeExpiry] = meanings.find(([found]) => found.test(details)) ?? [];
+    if (pattern === CLOSED_AT_ONCE && expiresMs === "none")
+      return "the connection was closed immediately: the server is stopping, or it requires a client certificate, but none was presented";
+    if (mayBeExpiry && expiresMs !== "none" && expiresMs <= Date.now()) {
       return `the client certificate has expired (${new Date(expiresMs).toISOString()}): renew it. A running application gets the new one if \`tls\` is a function`;
     }
     if (meaning !== undefined) return meaning;

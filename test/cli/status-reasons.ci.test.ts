@@ -41,7 +41,7 @@ it("status explains why a server or client certificate is rejected", async () =>
   const ann = (folder: CertificateFolder): string[] => [
     ...["--tls-cert", folder.file("client-ann.crt"), "--tls-key", folder.file("client-ann.key")],
   ];
-  await expectReason(secured, own, /^the server requires a client certificate, but none was presented$/);
+  await expectReason(secured, own, /requires a client certificate, but none was presented$/);
   await expectReason(secured, [...own, ...ann(others)], /rejected the client certificate/);
   const strange = ["--tls-ca", others.file("ca.crt"), ...ann(certificates)];
   await expectReason(secured, strange, /^the server's certificate was rejected: self-signed/);

@@ -86,7 +86,7 @@ export class TlsSource {
   explain(details: string): string {
     if (this.problem !== undefined) return this.problem;
     const cert = this.#usable?.options.cert;
-    const expiresMs = cert === undefined ? undefined : Date.parse(new X509Certificate(cert).validTo);
+    const expiresMs = cert === undefined ? "none" : Date.parse(new X509Certificate(cert).validTo);
     const stale = this.#failure === undefined ? "" : ` (options.tls was not renewed: ${this.#failure})`;
     return `${connectionProblem(details, expiresMs)}${stale}`;
   }
