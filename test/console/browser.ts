@@ -19,6 +19,19 @@ function isProgram(path: string): boolean {
   }
 }
 
+const disabledFeatures = [
+  // Chromium draws parts of each window as web pages, which takes more CPU time than loading the console.
+  ...["InitialWebUI", "WebUIReloadButton", "PreloadTopChromeWebUI"],
+  ...["WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "WebUIOmniboxFullPopup"],
+  // No page would use the spare process, since each has its own context.
+  "SpareRendererForSitePerProcess",
+  // This list replaces Playwright's, so it repeats the features that disturb automation or use the network.
+  ...["AvoidUnnecessaryBeforeUnloadCheckSync", "AvoidCorsURLLoaderRestartOnRedirect", "PaintHolding"],
+  ...["DestroyProfileOnBrowserClose", "HttpsUpgrades", "HttpsFirstBalancedModeAutoEnable", "Translate"],
+  ...["AimEnabled", "LensOverlay", "MediaRouter", "NetworkTimeServiceQuerying"],
+  ...["OptimizationHints", "PreconnectToSearch"],
+];
+
 /** One browser, with an isolated page per user. Page errors are collected in `complaints`. */
 export class Browser implements AsyncDisposable {
   readonly complaints: string[] = [];
@@ -35,6 +48,7 @@ export class Browser implements AsyncDisposable {
       "--disable-component-update",
       "--no-first-run",
       "--disable-quic",
+      `--disable-features=${disabledFeatures.join()}`,
     ];
     return new Browser(await chromium.launch({ executablePath: program, args }));
   }
