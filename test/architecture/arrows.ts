@@ -198,6 +198,7 @@ const sharedTestModules = [
   "test/eventually.js",
   "test/file-steps.js",
   "test/memory-node.test-support.js",
+  "test/volume.js",
   "test/warnings.js",
 ];
 

@@ -3,12 +3,14 @@ import { connect, fenceGate, type Lock, type Quorate, QuorateError } from "@quor
 import { startCluster } from "@quorate/testing";
 import { Pool } from "pg";
 import { expect, it } from "vitest";
+import { longClientTimeouts } from "../cluster/long-timeouts.js";
 import { eventually } from "../eventually.js";
 import { Random } from "../simulator/world/random.js";
+import { volume } from "../volume.js";
 import { Postgres } from "./postgres.js";
 import { postgresPrograms } from "./postgres-programs.js";
 
-const [SEED, TRANSFERS, ACCOUNTS, CALLERS] = [1, 2_000, 200, 16];
+const [SEED, TRANSFERS, ACCOUNTS, CALLERS] = [1, volume(400, 2_000), 200, 16];
 
 interface Transfer {
   readonly db: Pool;
@@ -82,7 +84,7 @@ it.runIf(programs !== undefined)(
   async () => {
     await using postgres = await Postgres.start(programs ?? "");
     await using cluster = await startCluster();
-    await using quorate = await connect(cluster.endpoints);
+    await using quorate = await connect(cluster.endpoints, longClientTimeouts);
     const pool = new Pool(postgres.settings);
     await using _ending = { [Symbol.asyncDispose]: () => pool.end() };
     await pool.query(`${fenceGate.table}; CREATE TABLE ledger (id INT);

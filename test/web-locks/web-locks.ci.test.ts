@@ -7,6 +7,7 @@ import { connect, type Quorate } from "@quorate/sdk";
 import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../eventually.js";
+import { volume } from "../volume.js";
 import { hasNativeLocks, nativeRuntime } from "./native-runtime.js";
 import { runProgram } from "./program.js";
 
@@ -35,7 +36,10 @@ async function temporaryFolder(): Promise<string> {
 it.runIf(hasNativeLocks())(
   "random programs have the same grants and results as on navigator.locks of Node.js",
   async () => {
-    const seeds = Array.from({ length: 40 }, (_, at) => at + Number(process.env.QUORATE_SEED ?? 1));
+    const seeds = Array.from(
+      { length: volume(10, 40) },
+      (_, at) => at + Number(process.env.QUORATE_SEED ?? 1),
+    );
     const { env } = await nativeRuntime(await temporaryFolder());
     const main = join(root, "test/dist/web-locks/native-main.js");
     const { stdout } = await run("node", [main, ...seeds.map(String)], {

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
+import { volume } from "../../../test/volume.js";
 import { soundnessOf } from "./comparison.js";
 import { COMPARISONS } from "./references.js";
 
 /** Histories per model. `quorate-jepsen soundness` accepts any number. */
-const HISTORIES = 3_000;
+const HISTORIES = volume(500, 3_000);
 
 /** Minimum share of each verdict for the comparison to be meaningful. */
 const SHARE_MIN = 1 / 10;

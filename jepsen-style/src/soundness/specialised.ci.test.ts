@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { volume } from "../../../test/volume.js";
 import type { RegisterCall } from "../models/register.js";
 import type { SetCall } from "../models/set.js";
 import { seededRandom } from "../random/seeded-random.js";
@@ -7,7 +8,7 @@ import { confuse, generateHistory } from "./generated-history.js";
 import type { Reference } from "./reference.js";
 import { queueReference, registerReference, setReference } from "./references.js";
 
-const HISTORIES = 100_000;
+const HISTORIES = volume(10_000, 100_000);
 
 /**
  * Checks that `decide` agrees with the general search on the given number of histories that it can decide.
