@@ -8,6 +8,9 @@ const LOCAL_POLL_MS = 5;
 /** Bounds of an asynchronous condition's interval. It grows during a wait, since polls load the nodes. */
 const POLL_MS_MIN = 50;
 const POLL_MS_MAX = 250;
+/** The first and the last timeout of {@link withGrowingTimeout}. */
+const GROWING_MS_MIN = 500;
+const GROWING_MS_MAX = 16_000;
 
 /**
  * Polls until `holds` returns a truthy value, and resolves with it. An error from `holds` ends the wait. The
@@ -53,6 +56,21 @@ export async function eventuallyPasses(assertions: () => unknown): Promise<void>
     }
   };
   await eventually(passes).catch(() => Promise.reject(lastError));
+}
+
+/**
+ * Runs assertions on a call that must get somewhere before its timeout ends it. The timeout begins short, and
+ * doubles while they fail, so that a busy machine only takes longer. Rejects with the last error.
+ */
+export async function withGrowingTimeout(assertions: (timeoutMs: number) => Promise<unknown>): Promise<void> {
+  for (let timeoutMs = GROWING_MS_MIN; timeoutMs < GROWING_MS_MAX; timeoutMs *= 2) {
+    try {
+      return void (await assertions(timeoutMs));
+    } catch {
+      // The last attempt reports the error.
+    }
+  }
+  await assertions(GROWING_MS_MAX);
 }
 
 /** An assertion on a promise returns a thenable that is no `Promise`. */

@@ -1,4 +1,5 @@
 import {
+  type ConnectOptions,
   compare,
   FutureRevision,
   InvalidArgument,
@@ -11,6 +12,7 @@ import {
 } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { LocalCluster } from "../cluster/local-cluster.js";
+import { withGrowingTimeout } from "../eventually.js";
 import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js";
 
 /** One byte over the value size limit. */
@@ -160,12 +162,6 @@ const otherCases: readonly Case[] = [
     says: /1000000/,
   },
   {
-    what: "a watch from a future revision",
-    call: async (c) => await c.watch("/a", { fromRevision: FUTURE }).next(),
-    error: FutureRevision,
-    says: /1000000/,
-  },
-  {
     what: "a watch with two starts",
     call: async (c) => await c.watch("/a", { fromRevision: 1, initial: true }).next(),
     error: InvalidArgument,
@@ -292,6 +288,19 @@ describe("a malformed or oversized request", () => {
       expect.soft(String(failure), what).toMatch(says);
     }
     expect((await session.put("/a", "3")).revision).toBe(revision + 1);
+  });
+
+  it("a watch from a future revision fails once the node has had a request timeout to catch up", async () => {
+    const fails = (options: ConnectOptions) =>
+      withGrowingTimeout(async (requestTimeoutMs) => {
+        await using client = await cluster.connect({ ...options, requestTimeoutMs });
+        const failure = await failureOf(() => client.watch("/a", { fromRevision: FUTURE }).next());
+        expect(failure).toBeInstanceOf(FutureRevision);
+        expect(String(failure)).toMatch(/1000000/);
+        expect(await client.get("/a")).toBeDefined();
+      });
+    await changesNothing(cluster, () => fails({ session: false }));
+    await fails({});
   });
 
   it("a request exactly at the size limits is accepted", async () => {

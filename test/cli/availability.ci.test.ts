@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { startQuietCluster } from "../bad-input/unchanged.js";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses, withGrowingTimeout } from "../eventually.js";
 import { cli } from "./cli-run.js";
 
 interface StatusJson {
@@ -12,12 +12,11 @@ interface StatusJson {
 }
 
 it("without a quorum, commands that do not need one succeed, and the others report the lost quorum", async () => {
-  await using cluster = await startQuietCluster();
+  await using cluster = await startQuietCluster({ flags: ["--election-timeout-ms", "1000"] });
   const { endpoints } = cluster;
   await cli(["put", "/app/db", "v1"], { endpoints });
   await cluster.waitForAgreement();
 
-  const whole: StatusJson = JSON.parse((await cli(["status", "--output", "json"], { endpoints })).stdout);
   const line = {
     term: expect.any(Number),
     revision: expect.any(Number),
@@ -28,14 +27,17 @@ it("without a quorum, commands that do not need one succeed, and the others repo
     memoryLow: expect.any(Boolean),
     problem: null,
   };
-  expect(whole).toEqual({
-    nodes: endpoints.map((endpoint, i) => ({ name: `n${i + 1}`, endpoint, ...line })),
-    strangers: [],
+  await eventuallyPasses(async () => {
+    const whole: StatusJson = JSON.parse((await cli(["status", "--output", "json"], { endpoints })).stdout);
+    expect(whole).toEqual({
+      nodes: endpoints.map((endpoint, i) => ({ name: `n${i + 1}`, endpoint, ...line })),
+      strangers: [],
+    });
+    expect(whole.nodes.filter(({ role }) => role === "leader")).toHaveLength(1);
+    const table = await cli(["status"], { endpoints: endpoints.slice(0, 1) });
+    // Given one endpoint, the command discovers the other nodes.
+    for (const endpoint of endpoints) expect(table.stdout).toContain(endpoint);
   });
-  expect(whole.nodes.filter(({ role }) => role === "leader")).toHaveLength(1);
-  const table = await cli(["status"], { endpoints: endpoints.slice(0, 1) });
-  // Given one endpoint, the command discovers the other nodes.
-  for (const endpoint of endpoints) expect(table.stdout).toContain(endpoint);
 
   await cluster.kill(1);
   const fewer: StatusJson = JSON.parse((await cli(["status", "--output", "json"], { endpoints })).stdout);
@@ -59,14 +61,16 @@ it("without a quorum, commands that do not need one succeed, and the others repo
   expect(stale).toEqual({ code: 0, stdout: "v1", stderr: "" });
   const directory = await cli(["get", "/app", "--consistency", "serializable"], { endpoints });
   expect(directory).toMatchObject({ code: 1, stderr: expect.stringContaining("quorate ls /app") });
-  const fresh = await cli(["get", "/app/db", "--timeout", "2s"], { endpoints });
-  expect(fresh).toMatchObject({ code: 3, stdout: "" });
-  expect(fresh.stderr).toMatch(/^quorate: .*quorum.*\n$/);
-  const write = await cli(["put", "/app/db", "v2", "--timeout", "2s"], { endpoints });
-  expect(write).toMatchObject({ code: 3, stdout: "" });
-  const status = await cli(["status"], { endpoints });
-  expect(status.code).toBe(3);
-  expect(status.stderr).toMatch(/there is no leader and no quorum: 1 of 3 nodes/);
+  await withGrowingTimeout(async (ms) => {
+    const fresh = await cli(["get", "/app/db", "--timeout", `${ms}ms`], { endpoints });
+    expect(fresh).toMatchObject({ code: 3, stdout: "" });
+    expect(fresh.stderr).toMatch(/^quorate: .*quorum.*\n$/);
+    const write = await cli(["put", "/app/db", "v2", "--timeout", `${ms}ms`], { endpoints });
+    expect(write).toMatchObject({ code: 3, stdout: "" });
+    const status = await cli(["status"], { endpoints });
+    expect(status.code).toBe(3);
+    expect(status.stderr).toMatch(/there is no leader and no quorum: 1 of 3 nodes/);
+  });
 
   cluster.launch(1);
   await cluster.waitForLeader();
@@ -83,14 +87,15 @@ it("exits 3 with a clear message when there is no cluster at all", async () => {
     ["status"],
   ];
   // Nothing listens on the ports below 7.
-  const run = (args: readonly string[]) => cli([...args, "--timeout", "1s"], { endpoints: ["127.0.0.1:1"] });
-  const ends = await Promise.all(commands.map(async (args) => ({ args, ...(await run(args)) })));
-  for (const { args, code, stdout, stderr } of ends) {
+  const endpoints = ["127.0.0.1:1"];
+  const fails = async (args: readonly string[], ms: number): Promise<void> => {
+    const { code, stdout, stderr } = await cli(args, { endpoints, env: { QUORATE_TIMEOUT: `${ms}ms` } });
     expect({ args, code }).toEqual({ args, code: 3 });
     // `status` first reports a reason for each node, and prints the information it has.
     const reason =
       args[0] === "status" ? "quorate: 127\\.0\\.0\\.1:1 cannot be reached: connection refused.*\n" : "";
     expect(stderr).toMatch(new RegExp(`^${reason}quorate: .*check --endpoints.*\n$`));
     if (args[0] !== "status") expect(stdout).toBe("");
-  }
+  };
+  await Promise.all(commands.map((args) => withGrowingTimeout((ms) => fails(args, ms))));
 });

@@ -28,7 +28,7 @@ beforeAll(async () => {
   file = join(dir, "secured.quorate");
   const flags = ["--backup-dir", join(dir, "scheduled"), "--backup-every-ms", "1000"];
   secured = await LocalCluster.start({ nodes: 1, flags });
-  await using anybody = await secured.connect();
+  await using anybody = await secured.connect({ session: false });
   revisionBefore = (await anybody.put("/orders/1", "open")).revision;
   rootToken = (await anybody.auth.enable()).token;
   root = await secured.connect({ token: rootToken, requestTimeoutMs: 60_000 });
@@ -146,7 +146,7 @@ it("a non-administrator's backup omits users, and restoring without users requir
     const refused = await cli(["backup", "restore", ...args], open);
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining("quorate auth enable") });
   }
-  await using anybody = await open.connect();
+  await using anybody = await open.connect({ session: false });
   expect((await anybody.list("/")).nodes).toEqual([]);
   const { token } = await anybody.auth.enable("other");
   expect(await asRoot(["backup", "restore", file], open, token)).toMatchObject({
@@ -167,7 +167,7 @@ it("a non-administrator's backup omits users, and restoring without users requir
 
 it("an interrupted restore leaves the cluster accessible only to administrators, and can be retried", async () => {
   await using fresh = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await fresh.connect();
+  await using anybody = await fresh.connect({ session: false });
   const { records } = await root.auth.save();
   const first = records.filter((line) => /"name":"administrator"|"root"/.test(line));
   await anybody.auth.restore(first, { enabled: true });

@@ -6,7 +6,7 @@ import type { ConnectOptions, TlsOptions } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually, sleep } from "../eventually.js";
+import { eventually, sleep, withGrowingTimeout } from "../eventually.js";
 import { expectWarnings } from "../warnings.js";
 import { CliProcess, certificateIssuer, cli } from "./cli-run.js";
 
@@ -60,7 +60,7 @@ beforeAll(async () => {
     "--client-tls-key",
     save("node.key", key),
   ];
-  cluster = await LocalCluster.start({ nodes: 1, flags, tls: valid, defaultTimeouts: true });
+  cluster = await LocalCluster.start({ nodes: 1, flags, tls: valid });
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
@@ -123,13 +123,17 @@ it("a client names what is wrong with its settings", async () => {
   ];
   await Promise.all(
     failures.map(([tls, reason]) =>
-      expect(cluster.connect({ tls, connectTimeoutMs: 4_000 })).rejects.toThrow(reason),
+      withGrowingTimeout((connectTimeoutMs) =>
+        expect(cluster.connect({ tls, connectTimeoutMs })).rejects.toThrow(reason),
+      ),
     ),
   );
-  const { stderr } = await cli(["get", "/a", "--timeout", "3s", ...flagsOf(expired)], {
-    endpoints: cluster.endpoints,
+  await withGrowingTimeout(async (ms) => {
+    const { stderr } = await cli(["get", "/a", "--timeout", `${ms}ms`, ...flagsOf(expired)], {
+      endpoints: cluster.endpoints,
+    });
+    expect(stderr).toContain("the client certificate has expired");
   });
-  expect(stderr).toContain("the client certificate has expired");
   expect(cluster.log(0).match(/rejected a caller whose certificate or CA has expired/g)).toHaveLength(1);
 });
 

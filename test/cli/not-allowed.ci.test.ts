@@ -1,15 +1,31 @@
-import { expect, it } from "vitest";
+import type { Quorate } from "@quorate/sdk";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { cli } from "./cli-run.js";
 
+let cluster: LocalCluster;
+let endpoints: string[];
+let token: string;
+let root: Quorate;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1 });
+  ({ endpoints } = cluster);
+  await using anybody = await cluster.connect({ session: false });
+  ({ token } = await anybody.auth.enable());
+  root = await cluster.connect({ token });
+});
+
+afterEach(() => root.delete("/", { recursive: true }));
+
+afterAll(async () => {
+  await root?.close();
+  await cluster?.[Symbol.asyncDispose]();
+});
+
 it("exits 8 when the caller is unauthenticated or lacks permission", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await cluster.connect();
-  const { token } = await anybody.auth.enable();
-  await using root = await cluster.connect({ token });
   await root.auth.setUser("ann", []);
   const { secret } = await root.auth.createToken("ann");
-  const { endpoints } = cluster;
   const put = (env: NodeJS.ProcessEnv) => cli(["put", "/a", "1"], { endpoints, env });
   expect(await put({})).toMatchObject({ code: 8, stderr: expect.stringContaining("token") });
   expect(await put({ QUORATE_TOKEN: secret })).toMatchObject({
@@ -22,17 +38,13 @@ it("exits 8 when the caller is unauthenticated or lacks permission", async () =>
 });
 
 it("names the missing permission when a user may queue for a lock but not watch it", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await cluster.connect();
-  const { token } = await anybody.auth.enable();
-  await using root = await cluster.connect({ token });
   await root.auth.setRole("writers", {
     rules: [{ path: "/locks", recursive: true, rights: ["read", "write"] }],
   });
   await root.auth.setUser("ann", ["writers"]);
   const { secret } = await root.auth.createToken("ann");
   const env = { QUORATE_TOKEN: secret };
-  const lost = await cli(["lock", "/locks/a", "--", "sleep", "60"], { endpoints: cluster.endpoints, env });
+  const lost = await cli(["lock", "/locks/a", "--", "sleep", "60"], { endpoints, env });
   expect(lost).toMatchObject({
     code: 5,
     stderr: expect.stringMatching(/\(ann has no permission to watch \/locks\/a/),
@@ -40,24 +52,16 @@ it("names the missing permission when a user may queue for a lock but not watch 
 });
 
 it("tells a user who may delete but not list how to replace `del /app/ --prefix`", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await cluster.connect();
-  await using root = await cluster.connect({ token: (await anybody.auth.enable()).token });
   await root.auth.setRole("cleaners", { rules: [{ path: "/app", recursive: true, rights: ["delete"] }] });
   await root.auth.setUser("ann", ["cleaners"]);
   await Promise.all([root.put("/app", ""), root.put("/app/a", "")]);
   const env = { QUORATE_TOKEN: (await root.auth.createToken("ann")).secret };
-  const del = (option: string) => cli(["del", "/app/", option], { endpoints: cluster.endpoints, env });
+  const del = (option: string) => cli(["del", "/app/", option], { endpoints, env });
   expect(await del("--prefix")).toMatchObject({ code: 8, stderr: expect.stringContaining("--recursive") });
   expect((await del("--recursive")).stdout).toContain("deleted 2 keys");
 });
 
 it("runs `del /app/ --prefix` for a user whose rule covers exactly that prefix", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await cluster.connect();
-  const { token } = await anybody.auth.enable();
-  await using root = await cluster.connect({ token });
-  const { endpoints } = cluster;
   const asRoot = { endpoints, env: { QUORATE_TOKEN: token } };
   await cli(["role", "set", "app", "--allow", "read,delete:prefix:/app/"], asRoot);
   await root.auth.setUser("ann", ["app"]);
@@ -69,11 +73,7 @@ it("runs `del /app/ --prefix` for a user whose rule covers exactly that prefix",
 });
 
 it("gets a configuration for a user who may only list and watch it", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
-  const { endpoints } = cluster;
-  await cli(["config", "set", "/c", "a", "1"], { endpoints });
-  await using anybody = await cluster.connect();
-  await using root = await cluster.connect({ token: (await anybody.auth.enable()).token });
+  await cli(["config", "set", "/c", "a", "1"], { endpoints, env: { QUORATE_TOKEN: token } });
   await root.auth.setRole("readers", { rules: [{ path: "/c", recursive: true, rights: ["list", "watch"] }] });
   await root.auth.setUser("ann", ["readers"]);
   const env = { QUORATE_TOKEN: (await root.auth.createToken("ann")).secret };
@@ -81,11 +81,6 @@ it("gets a configuration for a user who may only list and watch it", async () =>
 });
 
 it("edits a document for a user who may write it but not publish its configuration", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await cluster.connect();
-  const { token } = await anybody.auth.enable();
-  await using root = await cluster.connect({ token });
-  const { endpoints } = cluster;
   const asRoot = { endpoints, env: { QUORATE_TOKEN: token } };
   expect(await cli(["config", "set", "/c", "a", "1"], asRoot)).toMatchObject({ code: 0 });
   await root.auth.setRole("editors", { rules: [{ path: "/c", recursive: true, rights: ["read", "write"] }] });
@@ -96,13 +91,10 @@ it("edits a document for a user who may write it but not publish its configurati
 });
 
 it("publishes a configuration for a user who may watch it but not read it", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await cluster.connect();
-  await using root = await cluster.connect({ token: (await anybody.auth.enable()).token });
   const rights = ["list", "watch", "write", "delete"];
   await root.auth.setRole("publishers", { rules: [{ path: "/c", recursive: true, rights }] });
   await root.auth.setUser("ann", ["publishers"]);
   const env = { QUORATE_TOKEN: (await root.auth.createToken("ann")).secret };
-  const published = await cli(["config", "set", "/c", "db", "1"], { endpoints: cluster.endpoints, env });
+  const published = await cli(["config", "set", "/c", "db", "1"], { endpoints, env });
   expect(published).toMatchObject({ code: 0 });
 });

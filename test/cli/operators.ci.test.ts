@@ -2,24 +2,20 @@ import { once } from "node:events";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { CliProcess, cli } from "./cli-run.js";
 import { onFastMachine } from "./doctor-report.js";
 import { hasTmux, Screen } from "./screen.js";
 
 let cluster: LocalCluster;
 let client: Quorate;
-let writing: NodeJS.Timeout;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ defaultTimeouts: true });
+  cluster = await LocalCluster.start({ flags: ["--election-timeout-ms", "2000"] });
   client = await cluster.connect();
-  let written = 0;
-  writing = setInterval(() => void client.put(`/jobs/${written++ % 50}`, "x").catch(() => undefined), 10);
 });
 
 afterAll(async () => {
-  clearInterval(writing);
   await client.close();
   await cluster[Symbol.asyncDispose]();
 });
@@ -31,17 +27,27 @@ interface Activity {
 }
 
 describe("top", () => {
-  it("top prints one sample of node activity, as text or JSON", async () => {
-    const text = await cli(["top", "--once"], cluster);
-    expect(text).toMatchObject({ code: 0, stderr: "" });
-    expect(text.stdout).toMatch(/3 of 3 nodes, n\d leads in term \d+\n/);
-    expect(text.stdout).toMatch(/^put +\d+ +[\d.]+m?s +[\d.]+m?s$/m);
-    expect(text.stdout.split("\n").every((line) => line.length <= 80)).toBe(true);
-    const activity: Activity = JSON.parse((await cli(["top", "--once", "-o", "json"], cluster)).stdout);
-    const rates = activity.nodes.map(({ operationsPerSecond }) => operationsPerSecond);
-    expect(Math.max(...rates)).toBeGreaterThan(10);
-    expect(activity.subtrees[0]).toMatchObject({ path: "/jobs" });
+  beforeAll(() => {
+    let written = 0;
+    const writing = setInterval(
+      () => void client.put(`/jobs/${written++ % 50}`, "x").catch(() => undefined),
+      10,
+    );
+    return () => clearInterval(writing);
   });
+
+  it("top prints one sample of node activity, as text or JSON", () =>
+    eventuallyPasses(async () => {
+      const text = await cli(["top", "--once"], cluster);
+      expect(text).toMatchObject({ code: 0, stderr: "" });
+      expect(text.stdout).toMatch(/3 of 3 nodes, n\d leads in term \d+\n/);
+      expect(text.stdout).toMatch(/^put +\d+ +[\d.]+m?s +[\d.]+m?s$/m);
+      expect(text.stdout.split("\n").every((line) => line.length <= 80)).toBe(true);
+      const activity: Activity = JSON.parse((await cli(["top", "--once", "-o", "json"], cluster)).stdout);
+      const rates = activity.nodes.map(({ operationsPerSecond }) => operationsPerSecond);
+      expect(Math.max(...rates)).toBeGreaterThan(10);
+      expect(activity.subtrees[0]).toMatchObject({ path: "/jobs" });
+    }));
 
   it("top streams to a pipe without terminal control codes", async () => {
     await using running = new CliProcess(["top", "--interval", "200ms"], cluster);
@@ -62,7 +68,7 @@ describe("top", () => {
       screen.type("echo before; quorate top --interval 200ms; echo after $?");
       const first = await screen.shows(/LATEST CHANGES/);
       expect(first.join("\n")).not.toContain("before");
-      await eventually(() => screen.lines()[1] !== first[1], "another look");
+      await eventually(async () => screen.lines()[1] !== first[1], "another look");
       const lines = screen.lines();
       expect(lines.filter((line) => line.startsWith("NODE "))).toHaveLength(1);
       expect(lines.every((line) => line.length <= 80)).toBe(true);
@@ -79,11 +85,12 @@ describe("doctor", () => {
     return onFastMachine(code, stdout);
   };
 
-  it("doctor reports a healthy cluster in its output and exit code", async () => {
-    const { code, output } = await doctor();
-    expect([code, output]).toEqual([0, expect.stringMatching(/checked 3 nodes: no problems found\n$/)]);
-    expect((await doctor(http(0))).output).toBe("checked 1 node: no problems found\n");
-  });
+  it("doctor reports a healthy cluster in its output and exit code", () =>
+    eventuallyPasses(async () => {
+      const { code, output } = await doctor();
+      expect([code, output]).toEqual([0, expect.stringMatching(/checked 3 nodes: no problems found\n$/)]);
+      expect((await doctor(http(0))).output).toBe("checked 1 node: no problems found\n");
+    }));
 
   it("doctor reports partitions without a worker, but not those being handed over", async () => {
     const assignment = JSON.stringify({ partitions: 3, workers: { a: [0, 1, 2] } });

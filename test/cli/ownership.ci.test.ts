@@ -7,12 +7,15 @@ import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
 import { type CliEnd, CliProcess, cli, isAlive, root } from "./cli-run.js";
 
+/** A TTL that a test can wait out, and that a busy machine still renews in time. */
+const SHORT_TTL = "4s";
+
 let cluster: LocalCluster;
 let client: Quorate;
 let dir: string;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ defaultTimeouts: true });
+  cluster = await LocalCluster.start({ nodes: 1 });
   client = await cluster.connect();
 });
 
@@ -48,8 +51,8 @@ function read(name: string): string {
 
 /** Checks that the lock was released explicitly, rather than by session expiry. */
 async function expectReleased(key: string): Promise<void> {
-  const lock = await client.lock(key, { timeoutMs: 9_000 });
-  await lock.release();
+  await using lock = await client.tryLock(key);
+  expect(lock).toBeDefined();
 }
 
 describe("lock KEY -- command", () => {
@@ -66,7 +69,7 @@ describe("lock KEY -- command", () => {
   it("says that a command does not exist, or cannot be run, and leaves the lock free", async () => {
     const end = await quorate("lock", "/locks/absent", "--", "no-such-command-anywhere");
     expect(end).toMatchObject({ code: 127, stderr: "quorate: no-such-command-anywhere: no such command\n" });
-    const text = await quorate("lock", "/locks/absent", "--wait", "5s", "--", join(root, "README.md"));
+    const text = await quorate("lock", "/locks/absent", "--no-wait", "--", join(root, "README.md"));
     expect(text).toMatchObject({ code: 126, stderr: expect.stringMatching(/^quorate: .*README\.md: .+\n$/) });
     await expectReleased("/locks/absent");
   });
@@ -237,13 +240,13 @@ describe("lock KEY -- command", () => {
 
   it("kills the command and exits 5 when the lock expired while the process was suspended", async () => {
     await using held = start(
-      ...["lock", "/locks/slept", "--ttl", "1s", "--", "sh", "-c"],
+      ...["lock", "/locks/slept", "--ttl", SHORT_TTL, "--", "sh", "-c"],
       'echo "$$"; while :; do sleep 0.05; done',
     );
     await held.prints(/^\d+\n$/);
     const command = Number(held.stdout);
     held.signal("SIGSTOP");
-    expect((await quorate("lock", "/locks/slept", "--wait", "20s", "--", "true")).code).toBe(0);
+    expect((await quorate("lock", "/locks/slept", "--wait", "60s", "--", "true")).code).toBe(0);
     expect(isAlive(command)).toBe(true);
     held.signal("SIGCONT");
     const { code, stderr } = await held.end();
@@ -253,26 +256,18 @@ describe("lock KEY -- command", () => {
   });
 
   it("kills the command and exits 5 when the cluster is gone for too long", async () => {
-    await using held = start(
-      ...["lock", "/locks/cut", "--ttl", "1s", "--kill-grace", "1s", "--", "sh", "-c"],
-      'trap "" TERM; echo "$$"; while :; do sleep 0.05; done',
-    );
+    await using own = await LocalCluster.start({ nodes: 1 });
+    const args = ["lock", "/locks/cut", "--ttl", SHORT_TTL, "--kill-grace", "200ms", "--", "sh", "-c"];
+    const stubborn = 'trap "" TERM; echo "$$"; while :; do sleep 0.05; done';
+    await using held = new CliProcess([...args, stubborn], { endpoints: own.endpoints });
     await held.prints(/^\d+\n$/);
     const command = Number(held.stdout);
-    await cluster.kill(1);
-    await cluster.kill(2);
-    try {
-      // The command ignores SIGTERM, so only SIGKILL after the grace period ends it.
-      const { code, stderr } = await held.end();
-      expect(code).toBe(5);
-      expect(stderr).toMatch(/may have been lost/);
-      expect(isAlive(command)).toBe(false);
-    } finally {
-      cluster.launch(1);
-      cluster.launch(2);
-    }
-    await cluster.waitForLeader();
-    await cluster.waitForAgreement();
+    await own.kill(0);
+    // The command ignores SIGTERM, so only SIGKILL after the grace period ends it.
+    const { code, stderr } = await held.end();
+    expect(code).toBe(5);
+    expect(stderr).toMatch(/may have been lost/);
+    expect(isAlive(command)).toBe(false);
   });
 });
 

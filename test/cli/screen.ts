@@ -76,7 +76,8 @@ export class Screen implements Disposable {
   /** Waits until the screen matches, and returns its lines. */
   async shows(pattern: RegExp): Promise<string[]> {
     let seen: string[] = [];
-    await eventually(() => {
+    // An asynchronous condition is polled less often, and each poll starts a process.
+    await eventually(async () => {
       seen = this.lines();
       return pattern.test(seen.join("\n"));
     }, `the screen to have ${pattern}`);

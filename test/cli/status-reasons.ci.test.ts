@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { withGrowingTimeout } from "../eventually.js";
 import { cli, cliProcess } from "./cli-run.js";
 import { droppingPort } from "./dropping-port.js";
 
@@ -13,8 +14,8 @@ beforeAll(async () => {
   certificates = await CertificateFolder.make(["n1"], ["ann"]);
   others = await CertificateFolder.make([], ["ann"]);
   const tls = certificates.clientTls("ann");
-  secured = await LocalCluster.start({ nodes: 1, flags: certificates.flagsOf, tls, defaultTimeouts: true });
-  plain = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
+  secured = await LocalCluster.start({ nodes: 1, flags: certificates.flagsOf, tls });
+  plain = await LocalCluster.start({ nodes: 1 });
 });
 
 afterAll(async () => {
@@ -30,10 +31,13 @@ async function expectReason(
   options: readonly string[],
   reason: RegExp,
 ): Promise<void> {
-  const { code, stdout, stderr } = await cli(["status", "--output", "json", ...options], cluster);
-  const [node] = JSON.parse(stdout).nodes;
-  expect([code, node.role, node.problem]).toEqual([3, "unreachable", expect.stringMatching(reason)]);
-  expect(stderr).toContain(`${node.endpoint} cannot be reached: ${node.problem}\n`);
+  await withGrowingTimeout(async (ms) => {
+    const args = ["status", "--output", "json", "--timeout", `${ms}ms`, ...options];
+    const { code, stdout, stderr } = await cli(args, cluster);
+    const [node] = JSON.parse(stdout).nodes;
+    expect([code, node.role, node.problem]).toEqual([3, "unreachable", expect.stringMatching(reason)]);
+    expect(stderr).toContain(`${node.endpoint} cannot be reached: ${node.problem}\n`);
+  });
 }
 
 it("status explains why a server or client certificate is rejected", async () => {
@@ -47,15 +51,11 @@ it("status explains why a server or client certificate is rejected", async () =>
   await expectReason(secured, strange, /^the server's certificate was rejected: self-signed/);
   await expectReason(secured, [], /^the server closed the connection .* requires TLS.*--tls-ca/);
   await expectReason(plain, own, /^the client uses TLS, but the server does not/);
-  const { code, stderr } = await cli([
-    "get",
-    "/a",
-    "--timeout",
-    "2s",
-    "--endpoints",
-    `127.0.0.1:${plain.node(0).httpPort}`,
-  ]);
-  expect([code, stderr]).toEqual([3, expect.stringContaining("does not speak gRPC")]);
+  await withGrowingTimeout(async (ms) => {
+    const endpoints = [`127.0.0.1:${plain.node(0).httpPort}`];
+    const { code, stderr } = await cli(["get", "/a", "--timeout", `${ms}ms`], { endpoints });
+    expect([code, stderr]).toEqual([3, expect.stringContaining("does not speak gRPC")]);
+  });
   expect(await cli(["status", ...own, ...ann(certificates)], secured)).toMatchObject({ code: 0, stderr: "" });
 });
 
@@ -63,7 +63,7 @@ it("status distinguishes a hung node, a stopped node, and one that requires auth
   plain.signal(0, "SIGSTOP");
   await expectReason(plain, [], /^no (?:connection|response) within/);
   plain.signal(0, "SIGCONT");
-  await using anybody = await plain.connect();
+  await using anybody = await plain.connect({ session: false });
   await anybody.auth.enable();
   const unknown = await cli(["status"], plain);
   expect(unknown).toMatchObject({ code: 0, stdout: expect.stringContaining("leader") });

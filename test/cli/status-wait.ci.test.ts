@@ -6,7 +6,7 @@ it("status --wait waits for a node that does not listen yet, and exits with 3 wh
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await cluster.shutDown(0);
   const waiting = cli(["status", "--wait", "1m"], cluster);
-  expect(await cli(["status", "--wait", "2s"], cluster)).toMatchObject({ code: 3 });
+  expect(await cli(["status", "--wait", "500ms"], cluster)).toMatchObject({ code: 3 });
   cluster.launch(0);
   expect(await waiting).toMatchObject({ code: 0, stdout: expect.stringContaining("leader") });
 });

@@ -1,6 +1,7 @@
 import { TcpProxy } from "@quorate/testing/network";
 import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { withGrowingTimeout } from "../eventually.js";
 import { cli } from "./cli-run.js";
 
 /** Forwards connections to a node. Once a client has sent `last`, requests arrive but responses are lost. */
@@ -19,12 +20,14 @@ async function silencingProxy(port: number, last: string): Promise<TcpProxy> {
 
 it("exits 4 when a write was sent but its outcome is unknown", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
-  using proxy = await silencingProxy(cluster.node(0).clientPort, "/left/open");
-  const { code, stdout, stderr } = await cli(["put", "/left/open", "1", "--timeout", "2s"], {
-    endpoints: [proxy.address],
+  await withGrowingTimeout(async (ms) => {
+    using proxy = await silencingProxy(cluster.node(0).clientPort, "/left/open");
+    const { code, stdout, stderr } = await cli(["put", "/left/open", "1", "--timeout", `${ms}ms`], {
+      endpoints: [proxy.address],
+    });
+    expect({ code, stdout }).toEqual({ code: 4, stdout: "" });
+    expect(stderr).toMatch(/^quorate: [^\n]*may or may not have been made[^\n]*\n$/);
   });
-  expect({ code, stdout }).toEqual({ code: 4, stdout: "" });
-  expect(stderr).toMatch(/^quorate: [^\n]*may or may not have been made[^\n]*\n$/);
   // The write was applied, so reporting a failure would have been wrong.
   expect((await cli(["get", "/left/open"], cluster)).stdout).toBe("1");
 });

@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { withGrowingTimeout } from "../eventually.js";
 import { commonJsResults, runAsCommonJs } from "./commonjs.js";
 import { installDependencies } from "./dependencies.js";
 import { typeErrors } from "./type-check.js";
@@ -54,7 +55,7 @@ afterAll(() => {
 const program = `
   try {
     compare.missing("/a", { recursive: true });
-    await connect("127.0.0.1:1", { connectTimeoutMs: 3_000 });
+    await connect("127.0.0.1:1", { connectTimeoutMs: Number(process.argv[2]) });
   } catch (error) {
     console.log(error instanceof Unavailable, error.code, /connection refused/.test(error.message));
   }
@@ -94,8 +95,10 @@ describe("the SDK in a project of its own", () => {
     ],
   ])("the installed SDK loads with %s", async (_, file, source) => {
     writeFileSync(join(folder, file), source);
-    const { stdout } = await run(process.execPath, [file], { cwd: folder });
-    expect(stdout).toBe("true UNAVAILABLE true\n");
+    await withGrowingTimeout(async (ms) => {
+      const { stdout } = await run(process.execPath, [file, String(ms)], { cwd: folder });
+      expect(stdout).toBe("true UNAVAILABLE true\n");
+    });
   });
 
   it.each(["sdk", "testing"])("every entry point of @quorate/%s loads without require(esm)", async (name) => {
