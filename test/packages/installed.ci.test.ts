@@ -28,8 +28,14 @@ import { sqlitePackages } from "./sqlite.js";
 const run = promisify(execFile);
 const project = mkdtempSync(join(tmpdir(), "quorate-installed-"));
 const installed = join(project, "node_modules/quorate");
+/** A single node meets no election, and a call that replaces a member waits for this timeout. */
+const nodeFlags = ["--election-timeout-ms", "500"];
 const startNode = () =>
-  LocalCluster.start({ nodes: 1, program: join(installed, "packages/server/bundle/main.js") });
+  LocalCluster.start({
+    nodes: 1,
+    flags: nodeFlags,
+    program: join(installed, "packages/server/bundle/main.js"),
+  });
 
 beforeAll(async () => {
   await installQuorate(project, [
@@ -119,6 +125,7 @@ describe("the manuals' examples", () => {
   const current = { version: "today", programs: programsOf(join(root, "README.md"), join(root, "docs")) };
   const cases = [current, ...released].flatMap(({ version, programs }) =>
     programs.map(({ example, loader }) => ({
+      version,
       example,
       loader,
       title: `${example.name} of ${version}, with ${loader.name}`,
@@ -126,7 +133,9 @@ describe("the manuals' examples", () => {
     })),
   );
 
-  let node: LocalCluster;
+  // Every function is called with every loader above, so the programs of a release run with only one.
+  const runs = cases.filter(({ version, loader }) => version === current.version || loader === loaders[0]);
+
   let compilerErrors: string;
 
   beforeAll(async () => {
@@ -135,18 +144,27 @@ describe("the manuals' examples", () => {
       project,
       cases.map(({ folder }) => folder),
     );
-    node = await startNode();
-    return () => node[Symbol.asyncDispose]();
   });
 
   it("the examples compile in strict mode", () => {
     expect(compilerErrors).toBe("");
   });
 
-  it.each(cases.map((each) => [each.title, each] as const))("%s", async (_, { example, folder, loader }) => {
-    // All manuals use the same keys.
-    await using quorate = await node.connect({ session: false });
-    await quorate.delete("/", { recursive: true });
-    await expectExampleToWork(example, folder, node.endpoints, loader.flags);
+  // The recipes mostly wait. All manuals use the same keys, so programs that run at once need a node each.
+  describe.concurrent.each([0, 1])("on node %i", (index) => {
+    let node: LocalCluster;
+
+    beforeAll(async () => {
+      node = await startNode();
+      return () => node[Symbol.asyncDispose]();
+    });
+
+    for (const { title, example, folder, loader } of runs.filter((_, at) => at % 2 === index)) {
+      it(title, { concurrent: false }, async () => {
+        await using quorate = await node.connect({ session: false });
+        await quorate.delete("/", { recursive: true });
+        await expectExampleToWork(example, folder, node.endpoints, loader.flags);
+      });
+    }
   });
 });

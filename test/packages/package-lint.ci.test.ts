@@ -6,19 +6,24 @@ import { promisify } from "node:util";
 import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
 import { publint } from "publint";
 import { expect, it, onTestFinished } from "vitest";
+import { quorateArchive } from "./quorate-package.js";
 
 const root = join(import.meta.dirname, "../..");
+
+async function pack(workspace: string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-lint-"));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  // `bundle.setup.ts` has built what the package's scripts would.
+  await promisify(execFile)("npm", ["pack", "--ignore-scripts", "--pack-destination", folder], {
+    cwd: join(root, workspace),
+  });
+  return join(folder, ...readdirSync(folder));
+}
 
 it.each([".", "proto", "sdk", "sdk/testing", "server", "cli", "jepsen-style"])(
   "publint and arethetypeswrong accept the package in %s",
   async (source) => {
-    const folder = mkdtempSync(join(tmpdir(), "quorate-lint-"));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    // `bundle.setup.ts` has built what the package's scripts would.
-    await promisify(execFile)("npm", ["pack", "--ignore-scripts", "--pack-destination", folder], {
-      cwd: join(root, source),
-    });
-    const archive = new Uint8Array(readFileSync(join(folder, ...readdirSync(folder))));
+    const archive = new Uint8Array(readFileSync(await (source === "." ? quorateArchive() : pack(source))));
     const { messages, pkg } = await publint({ pack: { tarball: archive.buffer }, level: "warning" });
     expect.soft(messages).toEqual([]);
     const analysis = await checkPackage(createPackageFromTarballData(archive));

@@ -14,7 +14,7 @@ let cluster: LocalCluster;
 let dir: string;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start();
+  cluster = await LocalCluster.start({ nodes: 1 });
   dir = mkdtempSync(join(tmpdir(), "quorate-readme-"));
 });
 
