@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { Compacted, connect, type DetachedLock, type Entry, type Quorate } from "@quorate/sdk";
+import { longClientTimeouts } from "../cluster/long-timeouts.js";
 import { brokenEtcdData, ETCD_EXPECTED } from "./etcd-data.js";
 import { SingleNode } from "./node.js";
 import { type Broken, placeOf, unpack } from "./released.js";
@@ -139,7 +140,7 @@ async function brokenHandles(
   let client: Quorate | undefined;
   try {
     node = await SingleNode.start(dataDir, flags);
-    client = await connect(node.endpoint, { session: false });
+    client = await connect(node.endpoint, { ...longClientTimeouts, session: false });
     const broken = retainedResults === undefined ? [] : await brokenResults(client, retainedResults);
     if (webLocks !== undefined) broken.push(...(await brokenWebLocks(node.endpoint, webLocks)));
     await client.renewLock(detachedLock);
@@ -176,7 +177,7 @@ async function brokenContents(
   } catch (error) {
     return [messageOf(error).replaceAll(dataDir, "a data directory")];
   }
-  const client = await connect(node.endpoint, { session: false });
+  const client = await connect(node.endpoint, { ...longClientTimeouts, session: false });
   try {
     // Round-trip through JSON to drop undefined fields, as in the recorded file.
     const found: Json = JSON.parse(JSON.stringify(await contents(client)));

@@ -7,6 +7,7 @@ import type { Catalogue, Command } from "../../cli/src/command.js";
 import type { environment } from "../../cli/src/command-line/help.js";
 import type { optionDefinitions } from "../../server/src/options/server-options.js";
 import { commandLine } from "../cli/cli-run.js";
+import { longClientTimeouts } from "../cluster/long-timeouts.js";
 import { cases } from "./cases.js";
 import type { SingleNode } from "./node.js";
 import { type Broken, placeOf } from "./released.js";
@@ -74,7 +75,7 @@ function wordsOf({ positionals = {}, options = {} }: Command): string[] {
 
 async function outputOf(root: string, node: SingleNode): Promise<Surface["output"]> {
   const { runCli, memoryTerminal } = await commandLine(root);
-  const client = await connect(node.endpoint, { session: false });
+  const client = await connect(node.endpoint, { ...longClientTimeouts, session: false });
   const { id } = await client.grantLease(600_000);
   await client.close();
   const output: Record<string, { code: number; fields: string[] }> = {};

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { isDeepStrictEqual } from "node:util";
 import { connect, type Ownership, type Quorate, type WebLock } from "@quorate/sdk";
+import { longClientTimeouts } from "../cluster/long-timeouts.js";
 
 /** The Web Locks in a release's data, and the result of `query` when they were stored. */
 export interface WebLocks {
@@ -35,7 +36,7 @@ export async function brokenWebLocks(
   endpoint: string,
   { directory, held, query }: WebLocks,
 ): Promise<string[]> {
-  await using client = await connect(endpoint);
+  await using client = await connect(endpoint, longClientTimeouts);
   for (const { fence } of held) await client.put("/fenced", "", { fence });
   const found = await client.lockManager(directory).query();
   return isDeepStrictEqual(found, query) ? [] : [`the stored Web Locks are ${JSON.stringify(found)}`];
