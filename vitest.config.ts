@@ -7,6 +7,8 @@ const groupOf = (file: string): string => /\.(smoke|slow|ci|nightly)\.test\.ts$/
 const inProcess = {
   pool: "forks",
   restoreMocks: true,
+  // Each project would otherwise transform the same sources again.
+  experimental: { fsModuleCache: true },
   // Tests reach no other machine, and reading these certificates slows the start of every process.
   env: { NODE_EXTRA_CA_CERTS: "" },
   // Node.js loads compiled files much faster than vitest transforms them. Mocks of `node:fs` do not reach
@@ -30,8 +32,10 @@ const withServers = {
 const groups = {
   unit: inProcess,
   smoke: withServers,
-  slow: inProcess,
-  ci: { ...withServers, maxWorkers: 3, sequence: { groupOrder: 1 } },
+  // These two share their workers. Projects start in the order of their names, so the short files of `slow`
+  // keep the cores busy while the last long ones of `ci` end.
+  ci: { ...withServers, sequence: { groupOrder: 1 } },
+  slow: { ...inProcess, sequence: { groupOrder: 1 } },
   // These tests keep a core busy, or must complete enough operations within a time limit.
   nightly: { ...withServers, maxWorkers: 2, sequence: { groupOrder: 2 } },
 };
