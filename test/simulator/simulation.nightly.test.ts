@@ -1,19 +1,18 @@
 import { expect, it } from "vitest";
 import { huntInSimulation } from "./mutations/hunt.js";
 import { judgeSeeds, simulated } from "./run/judged-seeds.js";
+import { seedsFrom } from "./run/pool.js";
 
-/** Continues after the seeds of `more-seeds.ci.test.ts`. */
-const FIRST = 41;
-const SEEDS = 160;
-const OUTAGE_SEEDS = 20;
+const SEEDS = 200;
+const OUTAGE_SEEDS = 21;
 /** About ten seeds are enough to catch the known bug. */
 const CANARY_SEEDS_MAX = 200;
 const TIMEOUT_MS = 3_600_000;
 
 it(
-  `${SEEDS} more seeds violate no invariant and reach the coverage floors`,
+  `${SEEDS} seeds violate no invariant and reach the coverage floors`,
   async () => {
-    const judgement = await simulated((pool) => judgeSeeds(pool, FIRST, SEEDS));
+    const judgement = await simulated((pool) => judgeSeeds(pool, seedsFrom(1, SEEDS)));
     expect(judgement).toMatchObject({ violations: [], missedFloors: [], runs: SEEDS });
   },
   TIMEOUT_MS,
@@ -22,7 +21,9 @@ it(
 it(
   `${OUTAGE_SEEDS} seeds with outages violate no invariant`,
   async () => {
-    const judgement = await simulated((pool) => judgeSeeds(pool, 2, OUTAGE_SEEDS, { theme: "outages" }));
+    const judgement = await simulated((pool) =>
+      judgeSeeds(pool, seedsFrom(1, OUTAGE_SEEDS), { theme: "outages" }),
+    );
     expect(judgement).toMatchObject({ violations: [], runs: OUTAGE_SEEDS });
   },
   TIMEOUT_MS,

@@ -2,7 +2,7 @@ import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
 import { findMutation } from "../mutations/registry.js";
 import { missedFloors } from "./floors.js";
 import type { Overrides } from "./options.js";
-import { Pool, seedsFrom } from "./pool.js";
+import { Pool } from "./pool.js";
 import type { SeedResult } from "./result.js";
 import { Summary } from "./summary.js";
 import { ThemeFloors } from "./theme-floors.js";
@@ -31,18 +31,17 @@ export interface Judgement {
   readonly traces: ReadonlyMap<number, string>;
 }
 
-/** Runs `count` seeds starting at `first` and prints a summary. */
+/** Runs the seeds and prints a summary. */
 export async function judgeSeeds(
   pool: Pool,
-  first: number,
-  count: number,
+  seeds: Iterable<number>,
   overrides: Overrides = {},
 ): Promise<Judgement> {
   const summary = new Summary();
   const themes = new ThemeFloors();
   const violations: string[] = [];
   const traces = new Map<number, string>();
-  await pool.run(seedsFrom(first, count), overrides, (result) => {
+  await pool.run(seeds, overrides, (result) => {
     summary.add(result);
     themes.add(result);
     traces.set(result.seed, result.traceHash);
