@@ -113,18 +113,3 @@ it("a cluster whose data directories were rolled back rejects a client that saw 
   await using anew = await cluster.connect({ requestTimeoutMs: 20_000 });
   expect((await anew.get("/a"))?.text()).toBe("copied");
 });
-
-it("the history ID is stable across restarts and leader changes", async () => {
-  await using cluster = await startQuietCluster();
-  await using client = await cluster.connect({ session: false, requestTimeoutMs: 20_000 });
-  await client.put("/a", "1");
-  const history = await historyOf(client);
-  for (let i = 0; i < cluster.size; i++) {
-    await cluster.kill(i);
-    cluster.launch(i);
-    await cluster.waitForLeader();
-  }
-  await cluster.waitForAgreement();
-  for (const endpoint of cluster.endpoints) expect((await client.status(endpoint)).historyId).toBe(history);
-  expect((await client.get("/a", { history }))?.text()).toBe("1");
-});

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
-import { describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { waitForReadiness } from "./readiness.js";
@@ -35,29 +35,57 @@ async function roleOf(quorate: Quorate, name: string): Promise<string | undefine
   return member === undefined ? undefined : member.learner ? "learner" : "voter";
 }
 
-describe("an initial member that lost its disk", () => {
-  it("an initial member that lost its disk cannot rejoin, either as itself or as a duplicate member", async () => {
-    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
-    await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
-    const lost = await loseDisk(cluster);
-    const { name, dataDir } = cluster.node(lost);
-    const { code, stderr } = await runServer(joining(cluster, lost));
-    expect(stderr).toMatch(
-      /is one of the first members of the cluster, which may have voted already.*quorate member replace/,
-    );
+it("an initial member that lost its disk can return only as a new member, and its failed starts do not prevent that", async () => {
+  await using cluster = await LocalCluster.start();
+  await using quorate = await cluster.connect();
+  const lost = await loseDisk(cluster);
+  const { name, dataDir } = cluster.node(lost);
+
+  // It cannot rejoin as itself, nor as a duplicate member.
+  const rejoined = await runServer(joining(cluster, lost));
+  expect(rejoined.stderr).toMatch(
+    /is one of the first members of the cluster, which may have voted already.*quorate member replace/,
+  );
+  expect(rejoined.code).toBe(2);
+  expect(readdirSync(dataDir)).toEqual([]);
+  await expect(quorate.addMember(name, cluster.peerAddress(lost))).rejects.toThrow(
+    /a member .* already exists/,
+  );
+  expect(await roleOf(quorate, name)).toBe("voter");
+
+  // After its removal, a supervisor keeps restarting the node with its old flags. The directory stays empty.
+  await quorate.removeMember(name);
+  for (let round = 0; round < 2; round++) {
+    const { code, stderr } = await runServer(cluster.flags(lost));
     expect(code).toBe(2);
-    expect(readdirSync(dataDir)).toEqual([]);
-    await expect(quorate.addMember(name, cluster.peerAddress(lost))).rejects.toThrow(
-      /a member .* already exists/,
+    expect(stderr).toMatch(
+      new RegExp(`member "${name}" .* was removed from the cluster.*quorate member add ${name}`),
     );
-    expect(await roleOf(quorate, name)).toBe("voter");
+    expect(stderr).toContain(dataDir);
+    expect(readdirSync(dataDir)).toEqual([]);
+  }
+
+  // With unreachable peers, it stores an identity that never joins the cluster. A join discards that.
+  let port = 0;
+  const nowhere = withFlags(cluster.flags(lost), {
+    "initial-cluster":
+      cluster.flags(lost)[5]?.replace(/127\.0\.0\.1:\d+/g, () => `127.0.0.1:${++port}`) ?? "",
   });
+  {
+    await using waiting = new ServerRun(nowhere);
+    await waiting.says(/a new cluster needs all its members/);
+  }
+  expect(readdirSync(dataDir)).toContain("identity.json");
+  await quorate.addMember(name, cluster.peerAddress(lost));
+  await using node = new ServerRun(joining(cluster, lost));
+  await node.says(new RegExp(`forgetting member .*${name}.*, which never joined the cluster`));
+  await eventually(async () => (await cluster.tryStatus(lost))?.role === "learner", "the learner to join");
 });
 
 describe("the sole founder of a cluster that has grown", () => {
   it("a cluster's only initial member, once wiped, is rejected at startup with --join, or else on first peer contact", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
-    await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
+    await using quorate = await cluster.connect({ session: false, requestTimeoutMs: 20_000 });
     for (let added = 0; added < 2; added++) {
       const index = await cluster.newNode();
       const { name } = cluster.node(index);
@@ -98,82 +126,10 @@ describe("the sole founder of a cluster that has grown", () => {
   });
 });
 
-it("a node that missed its removal is unready while it reaches no member, and exits once it does", async () => {
-  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
-  await cluster.waitForAgreement();
-  await cluster.shutDown(2);
-  {
-    await using quorate = await cluster.connect({ session: false, requestTimeoutMs: 20_000 });
-    await quorate.put("/a", "1");
-    await quorate.removeMember("n3");
-  }
-  await cluster.shutDown(0);
-  await cluster.shutDown(1);
-  cluster.launch(2);
-  await eventually(async () => (await cluster.tryStatus(2)) !== undefined, "n3 to start");
-  const { term } = await cluster.answer(2);
-  {
-    await using quorate = await cluster.connectTo(2, { session: false, requestTimeoutMs: 3_000 });
-    const results = await Promise.allSettled([quorate.put("/a", "2"), quorate.get("/a")]);
-    expect(results.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
-  }
-  expect((await fetch(`http://127.0.0.1:${cluster.node(2).httpPort}/readyz`)).status).toBe(503);
-  expect((await cluster.answer(2)).term).toBe(term);
-  cluster.launch(0);
-  cluster.launch(1);
-  expect(await cluster.waitForEnd(2)).toBe(0);
-});
-
-describe("the old command line of a member that was removed", () => {
-  it("starting with a removed member's flags leaves the data directory empty, so that its replacement can use it", async () => {
-    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
-    await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
-    const lost = await loseDisk(cluster);
-    const { name, dataDir } = cluster.node(lost);
-    await quorate.removeMember(name);
-    // A supervisor keeps restarting the node with its old flags.
-    for (let round = 0; round < 2; round++) {
-      const { code, stderr } = await runServer(cluster.flags(lost));
-      expect(code).toBe(2);
-      expect(stderr).toMatch(
-        new RegExp(`member "${name}" .* was removed from the cluster.*quorate member add ${name}`),
-      );
-      expect(stderr).toContain(dataDir);
-      expect(readdirSync(dataDir)).toEqual([]);
-    }
-    await quorate.addMember(name, cluster.peerAddress(lost));
-    await using _node = new ServerRun(joining(cluster, lost));
-    await eventually(async () => (await cluster.tryStatus(lost))?.role === "learner", "the learner to join");
-  });
-
-  it("a joining node discards a stored identity that never joined the cluster", async () => {
-    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
-    await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
-    const lost = await loseDisk(cluster);
-    const { name, dataDir } = cluster.node(lost);
-    await quorate.removeMember(name);
-    // Start the node with unreachable peers, and stop it while it waits.
-    let port = 0;
-    const nowhere = withFlags(cluster.flags(lost), {
-      "initial-cluster":
-        cluster.flags(lost)[5]?.replace(/127\.0\.0\.1:\d+/g, () => `127.0.0.1:${++port}`) ?? "",
-    });
-    {
-      await using waiting = new ServerRun(nowhere);
-      await waiting.says(/a new cluster needs all its members/);
-    }
-    expect(readdirSync(dataDir)).toContain("identity.json");
-    await quorate.addMember(name, cluster.peerAddress(lost));
-    await using node = new ServerRun(joining(cluster, lost));
-    await node.says(new RegExp(`forgetting member .*${name}.*, which never joined the cluster`));
-    await eventually(async () => (await cluster.tryStatus(lost))?.role === "learner", "the learner to join");
-  });
-});
-
 describe("a node started with --join", () => {
   it("a rejected join leaves no files, and succeeds once the member is added", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
-    await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
+    await using cluster = await LocalCluster.start({ nodes: 1 });
+    await using quorate = await cluster.connect();
     const index = await cluster.newNode();
     const { name, dataDir } = cluster.node(index);
     const first = await runServer(cluster.flags(index));
@@ -224,8 +180,13 @@ function identityOf(dataDir: string): { memberId: number; starts: number; standi
 }
 
 describe("a copy of a data directory", () => {
+  let cluster: LocalCluster;
+  beforeAll(async () => {
+    cluster = await LocalCluster.start({ defaultTimeouts: true });
+  });
+  afterAll(() => cluster?.[Symbol.asyncDispose]());
+
   it("a copied data directory cannot run alongside its original, however often it is started", async () => {
-    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await cluster.kill(1);
     const copy = join(cluster.dir, "copy");
     cpSync(cluster.node(1).dataDir, copy, { recursive: true });
@@ -245,9 +206,8 @@ describe("a copy of a data directory", () => {
   });
 
   it("a stale copy cannot replace a newer data directory, even after the other nodes restart", async () => {
-    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await cluster.kill(2);
-    const copy = join(cluster.dir, "copy");
+    const copy = join(cluster.dir, "stale");
     const { dataDir } = cluster.node(2);
     cpSync(dataDir, copy, { recursive: true });
     for (let round = 0; round < 2; round++) {

@@ -134,3 +134,19 @@ it("a node's leadership history reports a period without a leader as leaderless"
     const { leaderships } = await client.report(cluster.endpoint(survivor));
     expect(leaderships[0]).toMatchObject({ leader: undefined, cause: expect.stringMatching(/^[a-z]+$/) });
   }));
+
+it("the history ID is stable across restarts and leader changes", () =>
+  scenario(async ({ cluster, connect }) => {
+    const client = await connect();
+    await client.put("/a", "1");
+    const history = client.historyId;
+    expect(history).toBeDefined();
+    for (const names of [cluster.leader, ...cluster.names, cluster.names]) {
+      cluster.kill(names);
+      cluster.start(names);
+      await client.put("/b", "1");
+      await cluster.settled();
+    }
+    for (const name of cluster.names) expect((await cluster.status(name)).historyId).toBe(history);
+    expect((await client.get("/a", { history })).text()).toBe("1");
+  }));

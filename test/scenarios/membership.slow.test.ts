@@ -119,3 +119,24 @@ it("a node rejoins after all its peers changed addresses while it was down", () 
     cluster.start("n4");
     expect((await (await connect({ at: "n4" })).get("/meanwhile")).text()).toBe("1");
   }));
+
+it("a node that missed its removal is unready while it reaches no member, and exits once it does", () =>
+  scenario(async (scene) => {
+    const { cluster, connect, advance, until } = scene;
+    const admin = await connect({ session: false });
+    await cluster.stop("n3");
+    await accepted(scene, () => admin.removeMember("n3").then(() => true));
+    for (const name of ["n1", "n2"]) await cluster.stop(name);
+
+    cluster.expectRemoval("n3");
+    cluster.start("n3");
+    await advance(500);
+    const { term } = await cluster.status("n3");
+    const local = await connect({ at: "n3", session: false });
+    const results = await Promise.allSettled([local.put("/a", "2"), local.get("/a")]);
+    expect(results.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
+    expect(await cluster.status("n3")).toMatchObject({ term, unreadyReason: expect.any(String) });
+
+    cluster.start(["n1", "n2"]);
+    await until(() => cluster.leader !== undefined && !cluster.followers.includes("n3"), 10_000);
+  }));

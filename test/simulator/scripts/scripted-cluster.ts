@@ -139,6 +139,16 @@ export class ScriptedCluster {
     return this.#stage.network.blockLanes(lanes);
   }
 
+  /** Makes a connection hang at its first write above `bytesMax`, as a wrong MTU does. Healing ends all such faults. */
+  narrow(from: string, to: Hosts, bytesMax: number): Heal {
+    const { network } = this.#stage;
+    network.narrow(
+      [to].flat().map((other) => [from, other]),
+      bytesMax,
+    );
+    return () => network.widen();
+  }
+
   /** Resets the connections that one host has dialled to others. */
   reset(from: string, to: Hosts): void {
     for (const other of [to].flat()) this.#stage.network.reset(from, other);

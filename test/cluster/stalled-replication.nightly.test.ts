@@ -13,6 +13,7 @@ async function page(cluster: LocalCluster, index: number, path: string): Promise
   return `${response.status} ${await response.text()}`;
 }
 
+// The script of the same name in test/scenarios, on real connections.
 // The nodes use different peer transports. Long timeouts prevent spurious elections on a busy machine.
 it("a follower that gets heartbeats but no entries stops serving, and a leader without a majority is replaced", async () => {
   await using cluster = await LocalCluster.start({
