@@ -3,8 +3,10 @@ import { expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { collectWarnings } from "../../../test/warnings.js";
 import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { HistoryChanged, Unavailable } from "../errors/quorate-error.js";
 
+steadyClock();
 const { startNode, open } = scriptedCluster();
 const [old, later] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
 const schemas = {

@@ -1,6 +1,7 @@
+import assert from "node:assert";
 import fc from "fast-check";
 import * as v from "valibot";
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { allowWarnings } from "../../../test/warnings.js";
 import { nonsense, type Place, placesOf, replacedAt } from "../../test-support/places.js";
 import { scriptedCluster } from "../../test-support/scripted-cluster.js";
@@ -218,9 +219,11 @@ async function attempt(call: PublicCall, place: Place, value: unknown): Promise<
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error;
     if (!refused) return;
-    expect(["INVALID_ARGUMENT", "TOO_LARGE"], error.message).toContain(error.code);
-    expect(error.message).toContain(`: ${place.name}`);
-    expect(asked(), `${call.name} was sent`).toBe(before);
+    // These run tens of thousands of times, and `expect` is slow.
+    const what = `${call.name}, ${place.name}: ${error.code}: ${error.message}`;
+    assert(["INVALID_ARGUMENT", "TOO_LARGE"].includes(error.code), `wrong code: ${what}`);
+    assert(error.message.includes(`: ${place.name}`), `the place is not named: ${what}`);
+    assert(asked() === before, `a request was sent: ${what}`);
   }
 }
 
@@ -347,6 +350,12 @@ describe("argument validation of public calls", () => {
   });
 
   it("every call rejects each invalid argument by name, sends nothing, and leaves the client usable", async () => {
+    // Stack traces would take most of the time, and a failure names its call and place.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
+    onTestFinished(() => {
+      Error.stackTraceLimit = stackTraceLimit;
+    });
     for (const call of calls) {
       for (const place of placesOf(call.parameters)) {
         // Every validator must reject at least a symbol.

@@ -1,62 +1,23 @@
-import * as v from "valibot";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { collectWarnings } from "../../../test/warnings.js";
-import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import {
+  alternateClusters,
+  missing,
+  moved,
+  rejected,
+  replaceableClusters,
+  required,
+  schemas,
+  token,
+} from "../../test-support/replaceable-clusters.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
-import type { ConnectOptions } from "../options/options.js";
 
 steadyClock();
-const { startStore, startNode, open } = scriptedCluster();
-
-const schemas = { url: v.optional(v.string(), "default"), extra: v.optional(v.string(), "default") };
-const [ignored, recognized, required] = [
-  { enabled: false, user: "" },
-  { enabled: false, user: "app" },
-  { enabled: true, user: "app" },
-] as const;
-const token = "quorate_0123456789abcdef";
-const [moved, rejected, missing] = [
-  "QUORATE_HISTORY_MOVED",
-  "QUORATE_HISTORY_REJECTED",
-  "QUORATE_DOCUMENT_MISSING",
-];
-
-/** A cluster whose history ID repeats `digit`. `keys` are stored as JSON below /c, and as text elsewhere. */
-async function cluster(
-  digit: string,
-  keys: Record<string, string>,
-  identity: { enabled: boolean; user: string } = ignored,
-) {
-  const historyId = digit.repeat(16);
-  const store = await startStore(historyId);
-  const node = await startNode(store);
-  const operator = await open(node, { sessionTtlMs: 3_600_000 });
-  const put = (path: string, value: string) =>
-    operator.put(path, path.startsWith("/c/") ? JSON.stringify(value) : value);
-  for (const [path, value] of Object.entries(keys)) await put(path, value);
-  return { store, historyId, identity, put, operator };
-}
-
-type Cluster = Awaited<ReturnType<typeof cluster>>;
-
-/** The applications' only address, which leads to one cluster at a time. */
-async function addressOf(first: Cluster) {
-  const serve = ({ store, historyId, identity }: Cluster, port: number) =>
-    startNode(store, { historyId, identity, port });
-  let node = await serve(first, 0);
-  return {
-    node: () => node,
-    connect: (options: ConnectOptions = {}) =>
-      open(node, { onStateChange: () => undefined, followLeader: false, ...options }),
-    async leadTo(next: Cluster) {
-      node.stop();
-      node = await serve(next, node.port);
-    },
-  };
-}
+const clusters = replaceableClusters();
+const { cluster, addressOf } = clusters;
 
 describe("a registration in a new history", () => {
   const calls: Record<string, (client: Quorate) => Promise<unknown>> = {
@@ -290,65 +251,7 @@ describe("a reader in a new history", () => {
   });
 });
 
-it.for([1, 2, 3, 4, 5, 6])(
+it.for([1, 2])(
   "no client with credentials or `history` uses a stranger or registers there (seed %i)",
-  async (seed) => {
-    let state = seed * 7_919;
-    const below = (count: number): number => {
-      state = (state * 48_271) % 2_147_483_647;
-      return Math.floor((state / 2_147_483_647) * count);
-    };
-    const warnings = collectWarnings();
-    const keysOf = (name: string) => ({ "/c/url": name, [`/s/${name}`]: `${name}:1` });
-    const own = await cluster("a", keysOf("own"), required);
-    const successor = await cluster("b", keysOf("successor"), required);
-    // A copy of the cluster with authentication disabled still recognizes its users.
-    const stranger = await cluster("c", keysOf("stranger"), below(2) === 0 ? ignored : recognized);
-    const address = await addressOf(own);
-    const start = async (options: ConnectOptions) => {
-      const client = await address.connect({ session: below(2) === 0, ...options });
-      const [config, service] = [await client.config("/c", schemas), await client.discover("/s")];
-      const seen = new Set<string>();
-      config.onChange(({ documents }) => seen.add(documents.url));
-      service.onChange(() => service.available.map(({ id }) => seen.add(id)));
-      const { path } = await client.register("/r", "app:1");
-      const uses = (name: string) => config.documents.url === name && service.instances[0]?.id === name;
-      return { seen, path, uses };
-    };
-    const [checked, pinned, anonymous] = [
-      await start({ token }),
-      await start({ history: own.historyId }),
-      await start({}),
-    ];
-    const names = new Map([
-      [own, "own"],
-      [successor, "successor"],
-      [stranger, "stranger"],
-    ]);
-    const others = below(2) === 0 ? [stranger, successor] : [successor, stranger];
-    for (const next of [...others.flatMap((each) => (below(2) === 0 ? [each] : [each, own])), own]) {
-      // Sometimes the stranger responds only briefly, at any point of the clients' decisions.
-      if (below(2) === 0) {
-        await address.leadTo(stranger);
-        const untilMs = performance.now() + below(8_000);
-        await eventually(() => performance.now() >= untilMs);
-      }
-      await address.leadTo(next);
-      const beganMs = performance.now();
-      const followers = next === stranger ? [anonymous] : [anonymous, checked];
-      await eventually(() =>
-        followers.every(({ uses, path }) => uses(names.get(next) ?? "") && next.store.entries.has(path)),
-      );
-      if (next === own) expect(performance.now() - beganMs).toBeLessThan(30_000);
-      // The pinned client and the one with credentials each reject the stranger.
-      const rejections = () =>
-        warnings.messages().filter((each) => each.includes(`${stranger.historyId} responds`));
-      if (next === stranger) await eventually(() => rejections().length >= 2);
-      expect([...checked.seen]).not.toContain("stranger");
-      expect([...pinned.seen].filter((name) => name !== "own")).toEqual([]);
-      for (const { path } of [checked, pinned]) expect(stranger.store.applied).not.toContain(path);
-      expect(successor.store.applied).not.toContain(pinned.path);
-    }
-    expect(new Set(warnings.codes())).toEqual(new Set([moved, rejected, "HISTORY_CHANGED"]));
-  },
+  (seed) => alternateClusters(clusters, seed),
 );
