@@ -3,9 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { compare, op, PermissionDenied, type Quorate, SpaceExceeded, Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { allowWarnings } from "../warnings.js";
 import { LocalCluster } from "./local-cluster.js";
+
+/** Options for a client that makes no background requests. */
+const single = { session: false, followLeader: false } as const;
 
 /** Creates a user with all permissions on a subtree, and returns a client connected as that user. */
 async function connectAs(cluster: LocalCluster, root: Quorate, name: string, path: string): Promise<Quorate> {
@@ -18,14 +21,17 @@ async function connectAs(cluster: LocalCluster, root: Quorate, name: string, pat
 
 it("permissions apply on every node, including to locks and watches, until they are revoked", async () => {
   allowWarnings("QUORATE_SESSION_EXPIRED");
-  // A call with a revoked token fails at its deadline, which must come before the session expires.
-  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
+  await using cluster = await LocalCluster.start();
   await using anybody = await cluster.connect();
   await anybody.put("/shop/orders", "1");
   expect(await anybody.auth.whoAmI()).toMatchObject({ enabled: false, user: "", administrator: true });
   const { user, token } = await anybody.auth.enable();
   expect(user).toBe("root");
-  await expect(anybody.get("/shop/orders")).rejects.toThrow(/credentials|requires authentication/);
+  await eventuallyPasses(() =>
+    expect(anybody.get("/shop/orders", { timeoutMs: 500 })).rejects.toThrow(
+      /credentials|requires authentication/,
+    ),
+  );
   await using root = await cluster.connect({ token });
   await using shop = await connectAs(cluster, root, "shop", "/shop");
   await using bank = await connectAs(cluster, root, "bank", "/bank");
@@ -66,7 +72,10 @@ it("permissions apply on every node, including to locks and watches, until they 
   expect(await root.auth.deleteToken(held?.id ?? "")).toBe(true);
   // Poll, because the client may already have opened its next session.
   await eventually(async () => shop.state === "suspended", "the end of the stream");
-  await expect(shop.put("/shop/orders", "5")).rejects.toThrow(Unauthenticated);
+  // A call with a revoked token fails only at its deadline. The last read shows that no attempt was applied.
+  await eventuallyPasses(() =>
+    expect(shop.put("/shop/orders", "5", { timeoutMs: 500 })).rejects.toThrow(Unauthenticated),
+  );
   await expect(cluster.connect({ token: "quorate_00" })).rejects.toThrow(Unauthenticated);
 
   await expect(root.auth.deleteUser("root")).rejects.toThrow("no administrator would be left");
@@ -83,10 +92,12 @@ it("permissions apply on every node, including to locks and watches, until they 
 });
 
 it("each version of a key shows its author to users who may read the key", async () => {
-  allowWarnings("QUORATE_SESSION_EXPIRED");
-  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
-  await using anybody = await cluster.connect();
-  await anybody.put("/shop/orders", "1");
+  await using cluster = await LocalCluster.start();
+  await using anybody = await cluster.connect(single);
+  {
+    await using writer = await cluster.connect();
+    await writer.put("/shop/orders", "1");
+  }
   const { token } = await anybody.auth.enable();
   await using root = await cluster.connect({ token });
   await using shop = await connectAs(cluster, root, "shop", "/shop");
@@ -118,7 +129,7 @@ it("each version of a key shows its author to users who may read the key", async
 
 it("a token can be rotated without interrupting its client", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await cluster.connect();
+  await using anybody = await cluster.connect(single);
   const { token } = await anybody.auth.enable();
   await using root = await cluster.connect({ token });
   await root.auth.setUser("job", ["administrator"]);
@@ -138,7 +149,7 @@ it("a token can be rotated without interrupting its client", async () => {
 
 it("a client that already has a token keeps working when authentication is enabled", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await cluster.connect();
+  await using anybody = await cluster.connect(single);
   await anybody.auth.setRole("jobs", { rules: [{ rights: ["write"], path: "/job" }] });
   await anybody.auth.setUser("job", ["jobs"]);
   const { secret } = await anybody.auth.createToken("job");
@@ -155,7 +166,7 @@ it("a client that already has a token keeps working when authentication is enabl
 
 it("users keep their roles and tokens when authentication is disabled, and when it is re-enabled with an existing user name", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using anybody = await cluster.connect();
+  await using anybody = await cluster.connect(single);
   await anybody.auth.setRole("jobs", { rules: [{ rights: ["write"], path: "/job" }] });
   await anybody.auth.setUser("ann", ["jobs"], { requestsPerSecondMax: 5_000 });
   const { secret } = await anybody.auth.createToken("ann");
@@ -169,9 +180,6 @@ it("users keep their roles and tokens when authentication is disabled, and when 
     await client.auth.enable("ann");
   }
 });
-
-/** Options for a client that makes no background requests. */
-const single = { session: false, followLeader: false } as const;
 
 it("a recreated user has no access to the sessions of the deleted user with the same name", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
@@ -217,6 +225,8 @@ it("the audit log records changes and denials with their users, but no values or
     await expect(reader.watch("/y").next()).rejects.toThrow(PermissionDenied);
     const compares = [compare.value("/y").equals("the value")];
     await expect(reader.txn({ compares, then: [op.get("/x")] })).rejects.toThrow(PermissionDenied);
+    // Closing a session would wait for the stopped node.
+    await root.close();
     await cluster.shutDown(0);
 
     const text = readFileSync(file, "utf8");

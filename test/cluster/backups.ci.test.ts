@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, eventuallyPasses, sleep } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { SmallDisk } from "./small-disk.js";
 
@@ -35,7 +35,6 @@ it("the leader takes scheduled backups, which the command line can verify and re
     flags: (name) => [
       ...["--backup-dir", join(folder, name), "--backup-every-ms", "1000", "--backups-kept", "2"],
     ],
-    defaultTimeouts: true,
   });
   await using client = await cluster.connect();
   await Promise.all(Array.from({ length: 200 }, (_, i) => client.put(`/a/${i}`, Buffer.from([i, 0, 255]))));
@@ -55,7 +54,8 @@ it("the leader takes scheduled backups, which the command line can verify and re
   expect(readdirSync(folder)).toEqual([cluster.node(leader).name]);
   expect(await metric(cluster, leader, "quorate_backup_age_seconds")).toBeLessThan(10);
   expect(await metric(cluster, (leader + 1) % 3, "quorate_backup_age_seconds")).toBeUndefined();
-  await sleep(2_500);
+  const first = backupsIn(own).sort()[0];
+  await eventually(() => !backupsIn(own).includes(first), "the oldest backup to be deleted");
   expect(backupsIn(own).length).toBeLessThanOrEqual(3);
 
   const next = (leader + 1) % 3;

@@ -20,7 +20,6 @@ beforeAll(async () => {
   cluster = await LocalCluster.start({
     flags: old.flagsOf,
     tls: trustingBoth("ann", old),
-    defaultTimeouts: true,
   });
 });
 
@@ -89,9 +88,7 @@ it("rotates certificates, CAs and revocation lists without failing a request", a
     for (const folder of [old, next]) await folder.run("revoke", "eve");
     appendFileSync(old.file("ca.crl"), next.read("ca.crl"));
   });
-  for (const folder of [old, next]) {
-    await expect(entering("eve", folder, 2_000)).rejects.toThrow();
-  }
+  await Promise.all([old, next].map((folder) => expect(entering("eve", folder, 2_000)).rejects.toThrow()));
 
   const logs = (): string => nodes.map((_, index) => cluster.log(index)).join("");
   await eventually(() => /CN=eve".*certificate is revoked/.test(logs()), "the logs to tell of eve");

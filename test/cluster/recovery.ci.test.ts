@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { HistoryChanged, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** The fields of `quorate inspect` that the test uses. */
@@ -18,13 +18,13 @@ async function inspect(directory: string): Promise<Inspected> {
   return JSON.parse(stdout) as Inspected;
 }
 
-/** Puts keys sequentially until the cluster goes down. Returns the revisions of the acknowledged puts. */
+/** Puts keys sequentially until the client is closed. Returns the revisions of the acknowledged puts. */
 async function write(client: Quorate, prefix: string): Promise<Map<string, number>> {
   const acknowledged = new Map<string, number>();
   for (let i = 0; ; i++) {
     const key = `${prefix}/${i}`;
     try {
-      acknowledged.set(key, (await client.put(key, key, { timeoutMs: 2_000 })).revision);
+      acknowledged.set(key, (await client.put(key, key, { timeoutMs: 60_000 })).revision);
     } catch {
       return acknowledged;
     }
@@ -65,7 +65,7 @@ function contentOf(directory: string): Map<string, string> {
 
 it("recovery from one survivor keeps acknowledged writes, notifies old clients, and excludes old members", async () => {
   await using cluster = await LocalCluster.start({ defaultTimeouts: true });
-  await using session = await cluster.connect({ requestTimeoutMs: 12_000, sessionTtlMs: 15_000 });
+  await using session = await cluster.connect({ requestTimeoutMs: 20_000, sessionTtlMs: 60_000 });
   await session.put("/services/a", "here", { lease: "session" });
   // A single-endpoint client gets HistoryChanged immediately. Others would try their remaining endpoints for
   // 30 seconds.
@@ -77,8 +77,8 @@ it("recovery from one survivor keeps acknowledged writes, notifies old clients, 
   const writing = clients.map((client, at) => write(client, `/writes/${at}`));
   await eventually(async () => (await session.get("/writes/3/50")) !== undefined, "some writes");
   await Promise.all([0, 1, 2].map((index) => cluster.kill(index)));
-  const acknowledged = new Map((await Promise.all(writing)).flatMap((each) => [...each]));
   await Promise.all(clients.map((client) => client.close()));
+  const acknowledged = new Map((await Promise.all(writing)).flatMap((each) => [...each]));
 
   const survivor = await newest(cluster);
   const [lost = 0, other = 0] = [0, 1, 2].filter((index) => index !== survivor);
@@ -106,7 +106,6 @@ it("recovery from one survivor keeps acknowledged writes, notifies old clients, 
   expect(acknowledged.size).toBeGreaterThan(100);
   expect((await client.get("/services/a"))?.lease).toBe(session.sessionId);
   expect(client.historyId).not.toBe(history);
-  const refused = session.put("/late", "x").catch((error: unknown) => error);
 
   // Grow the cluster in the usual way.
   for (const added of [await cluster.newNode(), await cluster.newNode()]) {
@@ -126,7 +125,10 @@ it("recovery from one survivor keeps acknowledged writes, notifies old clients, 
 
   // Check the old clients before starting an old member. They may fail only after their outage timeout, and
   // would keep waiting if they could reach that member.
-  expect(await refused).toBeInstanceOf(HistoryChanged);
+  await eventuallyPasses(() =>
+    expect(session.put("/late", "x", { timeoutMs: 1_000 })).rejects.toBeInstanceOf(HistoryChanged),
+  );
+  expect(await client.get("/late")).toBeUndefined();
   expect(await watched[survivor]).toBeInstanceOf(HistoryChanged);
   await Promise.all(watchers.map((client) => client.close()));
 

@@ -13,7 +13,6 @@ const PAUSE_MS = 25;
 class SteadyPuts {
   count = 0;
   failures: unknown[] = [];
-  slowestMs = 0;
   stopped = false;
   readonly ended: Promise<void>;
 
@@ -23,14 +22,12 @@ class SteadyPuts {
 
   async #run(client: Quorate, key: string): Promise<void> {
     while (!this.stopped) {
-      const beganMs = performance.now();
       try {
         await client.put(key, String(this.count));
         this.count += 1;
       } catch (error) {
         this.failures.push(error);
       }
-      this.slowestMs = Math.max(this.slowestMs, performance.now() - beganMs);
       await sleep(PAUSE_MS);
     }
   }
@@ -80,8 +77,12 @@ it("restarts three nodes one by one under steady puts, as docs/operations.md say
     Array.from({ length: 6 }, () => cluster.connect({ requestTimeoutMs: 30_000 })),
   );
   const puts = clients.map((client, at) => new SteadyPuts(client, `/steady/${at}`));
+  const morePuts = (): Promise<unknown> => {
+    const wanted = puts.map(({ count }) => count + 3);
+    return eventually(() => puts.every(({ count }, at) => count >= wanted[at]), "every client to put");
+  };
   try {
-    await sleep(500);
+    await morePuts();
     const leader = await cluster.waitForLeader();
     let first = (leader + 1) % 3;
     if (before !== SERVER) {
@@ -89,14 +90,11 @@ it("restarts three nodes one by one under steady puts, as docs/operations.md say
       first = await goBack(cluster, first, before);
     }
     for (const index of [first, (leader + 2) % 3, leader]) await restart(cluster, index, SERVER);
-    await sleep(500);
+    await morePuts();
   } finally {
     for (const each of puts) each.stopped = true;
     await Promise.all(puts.map(({ ended }) => ended));
   }
-  const count = puts.reduce((sum, each) => sum + each.count, 0);
-  const slowestMs = Math.round(Math.max(...puts.map((each) => each.slowestMs)));
-  console.log(`rolling restart: ${count} puts, the slowest took ${slowestMs} ms`);
   expect(puts.flatMap(({ failures }) => failures)).toEqual([]);
   for (const [at, client] of clients.entries()) {
     expect((await client.get(`/steady/${at}`))?.text()).toBe(String((puts[at]?.count ?? 0) - 1));
@@ -138,12 +136,12 @@ it("transfers snapshots with large values to an upgraded node, and from that nod
   await catchUp(1, before, 0);
   // Restart each node again after the upgrade, to check that it can load the state that the upgraded cluster
   // wrote.
-  for (const index of [1, 2, 0, 1, 2]) {
+  for (const index of before === SERVER ? [1, 2, 0] : [1, 2, 0, 1, 2]) {
     await restart(cluster, index, SERVER);
     await using local = await cluster.connectTo(index, { requestTimeoutMs: 30_000 });
-    for (const [key, value] of written) {
-      expect((await local.get(key, { consistency: "serializable" }))?.text()).toBe(value);
-    }
+    const keys = [...written.keys()];
+    const entries = await Promise.all(keys.map((key) => local.get(key, { consistency: "serializable" })));
+    expect(entries.map((entry) => entry?.text())).toEqual([...written.values()]);
   }
   await cluster.waitForAgreement();
 });

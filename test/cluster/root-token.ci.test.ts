@@ -9,6 +9,8 @@ import { InitCluster } from "./init-cluster.js";
 
 const NOT_ALLOWED = 8;
 const withoutRootToken = ["--root-token-file", ""];
+/** Otherwise a node without data first listens for surviving members. */
+const foundingAtOnce = ["--auto-replace", "off"];
 
 /** A stopped cluster that has the user shop and the key /a, but has never had authentication. */
 let open: InitCluster;
@@ -31,7 +33,7 @@ async function authFindings(cluster: InitCluster) {
 
 async function leftOpen(): Promise<InitCluster> {
   const cluster = await InitCluster.write();
-  cluster.start("n1", withoutRootToken);
+  cluster.start("n1", [...withoutRootToken, ...foundingAtOnce]);
   await succeeds(cluster.admin("put", "/a", "kept"));
   await succeeds(cluster.admin("snapshot", "save", cluster.path("no-users.snapshot")));
   await succeeds(cluster.admin("user", "set", "shop"));
@@ -65,7 +67,9 @@ it.each([
   const token = readFileSync(cluster.path("n1/root-token"));
   rmSync(cluster.path("n1/root-token"));
   await cluster.start().says(/cannot turn authentication on/);
-  expect((await cluster.admin("doctor")).stdout).toMatch(/cannot\s+be\s+read/);
+  await eventuallyPasses(async () =>
+    expect((await cluster.admin("doctor", "--timeout", "1s")).stdout).toMatch(/cannot\s+be\s+read/),
+  );
   const ca = readFileSync(cluster.path("admin/ca.crt"));
   const [metrics] = await once(get(`https://${cluster.address("n1", "http")}/metrics`, { ca }), "response");
   expect(await text(metrics)).toMatch(/^quorate_ready 0$/m);
@@ -97,8 +101,8 @@ it("a cluster that was left open keeps serving, reports that, and is closed by t
 it("the administrator of a new cluster keeps access after a restore, and can tell the tokens apart", async () => {
   await using old = await InitCluster.write();
   await using cluster = await InitCluster.write();
-  old.start();
-  cluster.start();
+  old.start("n1", foundingAtOnce);
+  cluster.start("n1", foundingAtOnce);
   await succeeds(old.admin("put", "/a", "kept"));
   const spare = await old.admin("token", "create", "root");
   await succeeds(old.admin("backup", "create", old.path("backup")));

@@ -4,7 +4,7 @@ import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 it("a quota is enforced on every node and after a full restart, and deletes free it up", async () => {
-  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
+  await using cluster = await LocalCluster.start();
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   await client.quota.set("/tenant", { keysMax: 3, bytesMax: 1_000 });
   for (const name of ["a", "b", "c"]) await client.put(`/tenant/${name}`, "value");

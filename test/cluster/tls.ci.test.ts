@@ -21,7 +21,6 @@ beforeAll(async () => {
   cluster = await LocalCluster.start({
     flags: flags.split(/[\s\\]+/).filter(Boolean),
     tls: ann(),
-    defaultTimeouts: true,
   });
 });
 
@@ -42,18 +41,23 @@ function ann(): Required<Pick<TlsOptions, "ca" | "cert" | "key">> {
   return { ca: pem("ca.crt"), cert: pem("client-ann.crt"), key: pem("client-ann.key") };
 }
 
-it("serves all client features over TLS to a client with a valid certificate", async () => {
+// These tests mostly wait, the longest for the handshake timeout.
+it.concurrent("serves all client features over TLS to a client with a valid certificate", async () => {
   await using quorate = await cluster.connect();
   await using lock = await quorate.lock("/lock");
   const changes = quorate.watch("/a", { initial: true });
   await quorate.put("/a", "1", { fence: lock });
   expect((await changes.next()).value).toMatchObject({ path: "/a" });
-  await using lease = await quorate.lease(1_000);
-  await new Promise((resolve) => setTimeout(resolve, 1_500));
-  expect(await quorate.leaseStatus(lease.id)).toBeDefined();
+  await using lease = await quorate.lease(15_000);
+  let lastMs = Number.POSITIVE_INFINITY;
+  await eventually(async () => {
+    const beforeMs = lastMs;
+    lastMs = (await quorate.leaseStatus(lease.id)).remainingMs;
+    return lastMs > beforeMs + 1_000;
+  }, "a renewal");
 });
 
-it("rejects a client with no certificate, an untrusted certificate, or no TLS", async () => {
+it.concurrent("rejects a client with no certificate, an untrusted certificate, or no TLS", async () => {
   const { ca } = ann();
   const other = mkdtempSync(join(dir, "other-"));
   await cli(["cert", "init", "--dir", other]);
@@ -73,13 +77,13 @@ it("rejects a client with no certificate, an untrusted certificate, or no TLS", 
   await expect(wrong).rejects.toMatchObject({ code: "UNAVAILABLE" });
 });
 
-it("a client certificate is not accepted as a peer certificate", async () => {
+it.concurrent("a client certificate is not accepted as a peer certificate", async () => {
   const port = `127.0.0.1:${cluster.node(0).peerPort}`;
   const refused = connect(port, { tls: ann(), connectTimeoutMs: 1_000 });
   await expect(refused).rejects.toMatchObject({ code: "UNAVAILABLE" });
 });
 
-it("closes silent and non-TLS connections, while still serving other clients", async () => {
+it.concurrent("closes silent and non-TLS connections, while still serving other clients", async () => {
   const { clientPort, peerPort } = cluster.node(0);
   const said = ["", "\x16\x03\x01\x02", "GET / HTTP/1.1\r\n\r\n", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"];
   const closed = [clientPort, peerPort].flatMap((port) =>
@@ -96,7 +100,7 @@ it("closes silent and non-TLS connections, while still serving other clients", a
   await quorate.put("/meanwhile", "2");
 });
 
-it("the command line connects over TLS with options or a context", async () => {
+it.concurrent("the command line connects over TLS with options or a context", async () => {
   const { endpoints } = cluster;
   const tls = ["--tls-ca", join(dir, "ca.crt"), "--tls-cert", join(dir, "client-ann.crt")];
   const all = [...tls, "--tls-key", join(dir, "client-ann.key")];

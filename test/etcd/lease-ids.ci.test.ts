@@ -18,7 +18,8 @@ let dir: string;
 
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), "quorate-lease-ids-"));
-  cluster = await LocalCluster.start({ nodes: 1, etcd: true });
+  // The election timeout sets the shortest TTL. A single node loses no election.
+  cluster = await LocalCluster.start({ nodes: 1, etcd: true, flags: ["--election-timeout-ms", "500"] });
   etcd = new EtcdClient(cluster.etcdEndpoint(0));
   for (const ID of ids.toReversed()) {
     expect(await etcd.call("leaseGrant", { ID, TTL: 3_600n })).toMatchObject({ ID });

@@ -3,7 +3,7 @@ import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
 it("a linearizable etcd read on a lagging follower returns the latest acknowledged write", async () => {
-  await using cluster = await LocalCluster.start({ etcd: true, defaultTimeouts: true });
+  await using cluster = await LocalCluster.start({ etcd: true });
   const leader = await cluster.waitForLeader();
   const follower = (leader + 1) % cluster.size;
   await using writer = await cluster.connectTo(leader, { session: false, requestTimeoutMs: 30_000 });

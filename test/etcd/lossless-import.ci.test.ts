@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { Permission_Type } from "@quorate/proto/etcd";
 import { connect } from "@quorate/sdk";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
-import { CliProcess, cliProcess } from "../cli/cli-run.js";
+import { CliProcess, cli } from "../cli/cli-run.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
 import { EtcdClient } from "./etcd-client.js";
@@ -172,7 +172,7 @@ it("importing a subtree does not interrupt existing watches, and preserves revis
   const watch = here.watch();
   watch.send({ case: "createRequest", value: { key: bytes("/app/a") } });
   await watch.until((responses) => responses.length > 0);
-  const subtree = (...flags: string[]) => cliProcess(command("/app", "--until-caught-up", ...flags), cluster);
+  const subtree = (...flags: string[]) => cli(command("/app", "--until-caught-up", ...flags), cluster);
   expect(JSON.parse((await subtree()).stdout)).toMatchObject({ preserved: false });
   expect((await watch.until((responses) => responses.length > 1))[1]?.events).toHaveLength(1);
   watch.end();
@@ -187,13 +187,13 @@ it("importing a subtree does not interrupt existing watches, and preserves revis
 
 it("an import reports a key that exceeds a quota, and keys skipped because the argument is not a prefix", async () => {
   await put("svc-1");
-  const prefix = await cliProcess(command("svc-", "--until-caught-up"), cluster);
+  const prefix = await cli(command("svc-", "--until-caught-up"), cluster);
   expect(prefix.stderr).toContain("not a prefix: etcd:svc-1 was not copied");
   await using client = await connect(cluster.endpoints);
   await client.quota.set("/app", { bytesMax: 100 });
   await put("/app/a");
   await put("/app/large", 0n, "x".repeat(200));
-  const { code, stderr } = await cliProcess(command("--until-caught-up"), cluster);
+  const { code, stderr } = await cli(command("--until-caught-up"), cluster);
   expect([code === 0, stderr]).toEqual([
     false,
     expect.stringContaining("cannot copy /app/large (200 bytes)"),
@@ -210,7 +210,7 @@ it("an imported lease can be used by every user with write permission on its key
   for (const name of users) await there.call("userAdd", { name, password: "password1" });
   await there.call("userGrantRole", { user: "root", role: "root" });
   await there.call("userGrantRole", { user: "ann", role: "app" });
-  expect((await cliProcess(command("--until-caught-up"), cluster)).code).toBe(0);
+  expect((await cli(command("--until-caught-up"), cluster)).code).toBe(0);
   for (const name of users) await here.call("userChangePassword", { name, password: "password1" });
   await here.call("authEnable", {});
   const login = async (name: string): Promise<EtcdClient> =>
@@ -231,9 +231,9 @@ it("imports values above the default limit once the cluster's limit is raised", 
   await large.call("put", { key: bytes("/large"), value: randomBytes(LIMIT - 1_024) });
   await large.call("put", { key: bytes("/small") });
   const args = ["import", "etcd", "--from", raised.endpoint, "--until-caught-up", "--timeout", "120s"];
-  expect((await cliProcess(args, cluster)).stderr).toMatch(/cannot copy \/large .*--value-bytes-max/);
+  expect((await cli(args, cluster)).stderr).toMatch(/cannot copy \/large .*--value-bytes-max/);
   await using target = await LocalCluster.start({ nodes: 1, flags: [`--value-bytes-max=${LIMIT}`] });
-  expect(await cliProcess(args, target)).toMatchObject({
+  expect(await cli(args, target)).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/^2 keys.*\nrevisions, versions/),
   });

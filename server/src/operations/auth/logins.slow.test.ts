@@ -124,6 +124,13 @@ describe("a login", () => {
     expect(await login("anna", "correct horse", undefined, "anna")).toMatch(/too many/);
   });
 
+  it("logins of a user that does not exist are limited in the same way", async () => {
+    for (let i = 0; i < bounds.loginFailuresMax; i += 1)
+      expect(await login("nobody", `guess ${i}`)).toBe(wrong);
+    expect(await login("nobody", "correct horse")).toMatch(/too many wrong passwords: try again in \d+ s/);
+    expect(await login("anna", "correct horse")).toBe("in");
+  });
+
   it("a login from a user's known address is not blocked by guesses from elsewhere or for other users", async () => {
     const [home, elsewhere] = ["10.0.0.1:5000", "10.0.9.9:5000"];
     expect(await login("anna", "correct horse", home)).toBe("in");
