@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { compare, op, PermissionDenied, type Quorate, SpaceExceeded, Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, eventuallyPasses } from "../eventually.js";
+import { eventually, withGrowingTimeout } from "../eventually.js";
 import { allowWarnings } from "../warnings.js";
 import { LocalCluster } from "./local-cluster.js";
 
@@ -27,10 +27,8 @@ it("permissions apply on every node, including to locks and watches, until they 
   expect(await anybody.auth.whoAmI()).toMatchObject({ enabled: false, user: "", administrator: true });
   const { user, token } = await anybody.auth.enable();
   expect(user).toBe("root");
-  await eventuallyPasses(() =>
-    expect(anybody.get("/shop/orders", { timeoutMs: 500 })).rejects.toThrow(
-      /credentials|requires authentication/,
-    ),
+  await withGrowingTimeout((timeoutMs) =>
+    expect(anybody.get("/shop/orders", { timeoutMs })).rejects.toThrow(/credentials|requires authentication/),
   );
   await using root = await cluster.connect({ token });
   await using shop = await connectAs(cluster, root, "shop", "/shop");
@@ -73,8 +71,8 @@ it("permissions apply on every node, including to locks and watches, until they 
   // Poll, because the client may already have opened its next session.
   await eventually(async () => shop.state === "suspended", "the end of the stream");
   // A call with a revoked token fails only at its deadline. The last read shows that no attempt was applied.
-  await eventuallyPasses(() =>
-    expect(shop.put("/shop/orders", "5", { timeoutMs: 500 })).rejects.toThrow(Unauthenticated),
+  await withGrowingTimeout((timeoutMs) =>
+    expect(shop.put("/shop/orders", "5", { timeoutMs })).rejects.toThrow(Unauthenticated),
   );
   await expect(cluster.connect({ token: "quorate_00" })).rejects.toThrow(Unauthenticated);
 

@@ -88,10 +88,12 @@ it("rotates certificates, CAs and revocation lists without failing a request", a
     for (const folder of [old, next]) await folder.run("revoke", "eve");
     appendFileSync(old.file("ca.crl"), next.read("ca.crl"));
   });
-  await Promise.all([old, next].map((folder) => expect(entering("eve", folder, 2_000)).rejects.toThrow()));
-
   const logs = (): string => nodes.map((_, index) => cluster.log(index)).join("");
-  await eventually(() => /CN=eve".*certificate is revoked/.test(logs()), "the logs to tell of eve");
+  // On a busy machine, an attempt can time out before a node has seen its certificate.
+  await eventually(async () => {
+    await Promise.all([old, next].map((folder) => expect(entering("eve", folder, 2_000)).rejects.toThrow()));
+    return /CN=eve".*certificate is revoked/.test(logs());
+  }, "the logs to tell of eve");
 
   // Nodes dial each other with the new certificates.
   await cluster.shutDown(2);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { connect } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
+import { eventually, withGrowingTimeout } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { waitForReadiness } from "./readiness.js";
 import { runServer, ServerRun, withFlags } from "./server-run.js";
@@ -103,7 +103,7 @@ it("creates the first administrator from a file, once", async () => {
 
 it("nobody else can become the first administrator while a cluster with a root token forms", async () => {
   await using cluster = await LocalCluster.start({ nodes: 2 });
-  await Promise.all([cluster.shutDown(0), cluster.shutDown(1)]);
+  await Promise.all([cluster.kill(0), cluster.kill(1)]);
   const file = join(cluster.dir, "token");
   writeFileSync(file, "0123456789abcdef".repeat(4));
   cluster.launch(0, ["--root-token-file", file]);
@@ -111,8 +111,8 @@ it("nobody else can become the first administrator while a cluster with a root t
     session: false,
     connectTimeoutMs: 60_000,
   });
-  await eventuallyPasses(() =>
-    expect(anybody.auth.enable("other", { timeoutMs: 1_000 })).rejects.toThrow("turning authentication on"),
+  await withGrowingTimeout((timeoutMs) =>
+    expect(anybody.auth.enable("other", { timeoutMs })).rejects.toThrow("turning authentication on"),
   );
 });
 

@@ -1,10 +1,10 @@
 import { Overloaded, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** Keeps the given number of puts in flight until stopped. */
-function flood(client: Quorate, path: string, inFlight: number): () => Promise<readonly unknown[]> {
-  const errors: unknown[] = [];
+/** Keeps the given number of puts in flight until stopped, and collects their errors. */
+function flood(client: Quorate, path: string, inFlight: number, errors: unknown[]): () => Promise<void> {
   let isOver = false;
   const lanes = Array.from({ length: inFlight }, async (_, lane) => {
     while (!isOver) {
@@ -14,7 +14,6 @@ function flood(client: Quorate, path: string, inFlight: number): () => Promise<r
   return async () => {
     isOver = true;
     await Promise.all(lanes);
-    return errors;
   };
 }
 
@@ -30,15 +29,17 @@ it("a user who floods a node is throttled, while other users are served", async 
   await using greedy = await clientOf("greedy");
   await using also = await clientOf("greedy");
   await using modest = await clientOf("modest");
-  const ends = [flood(greedy, "/greedy", 600), flood(also, "/also", 600)];
+  const errors: unknown[] = [];
+  const ends = [flood(greedy, "/greedy", 600, errors), flood(also, "/also", 600, errors)];
 
   // Each request succeeds without throttling, since this user is far below the limits.
   for (let i = 0; i < 8; i += 1) {
     await modest.put(`/modest/${i}`, "1");
     expect((await modest.get(`/modest/${i}`))?.text()).toBe("1");
   }
-  const errors = (await Promise.all(ends.map((end) => end()))).flat();
-  const told = errors.find((error) => error instanceof Overloaded);
+  const told = await eventually(() => errors.find((error) => error instanceof Overloaded)).finally(() =>
+    Promise.all(ends.map((end) => end())),
+  );
   expect(told).toMatchObject({
     message: expect.stringMatching(/greedy has reached the limit of (1000|500) requests/),
   });

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually } from "../eventually.js";
+import { eventually, withGrowingTimeout } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 let cluster: LocalCluster;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ flags: ["--slow-request-ms", "1"], defaultTimeouts: true });
+  cluster = await LocalCluster.start({ flags: ["--slow-request-ms", "1"] });
 });
 
 afterAll(async () => {
@@ -40,14 +40,17 @@ it("logs slow requests with their caller and what they waited for", async () => 
 
 it("logs leader changes with their reasons, and expired leases", async () => {
   await using client = await cluster.connect();
-  const { id } = await client.grantLease(1_000);
-  await client.put("/leased", "x", { lease: id });
-  await eventually(
-    () => lines("leases expired because they were not renewed in time").length > 0,
-    "the lease's end",
-  );
-  const [lost] = lines("leases expired because they were not renewed in time");
-  expect(lost?.leases).toEqual([{ lease: id, keys: 1, ttlMs: 1_000, silentMs: expect.any(Number) }]);
+  let granted = { id: 0, ttlMs: 0 };
+  // On a busy machine, a short lease can expire before it has its key.
+  await withGrowingTimeout(async (timeoutMs) => {
+    const ttlMs = 2 * timeoutMs;
+    granted = { id: (await client.grantLease(ttlMs)).id, ttlMs };
+    await client.put("/leased", "x", { lease: granted.id });
+  });
+  const expired = () =>
+    lines("leases expired because they were not renewed in time").flatMap(({ leases }) => leases);
+  const lost = await eventually(() => expired().find(({ lease }) => lease === granted.id), "the lease's end");
+  expect(lost).toEqual({ lease: granted.id, keys: 1, ttlMs: granted.ttlMs, silentMs: expect.any(Number) });
 
   const before = await cluster.killLeader();
   const next = await cluster.waitForLeader(before);

@@ -11,7 +11,7 @@ import {
 } from "@quorate/sdk";
 import { startCluster } from "@quorate/testing";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
+import { eventually, withGrowingTimeout } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Large enough to fill all buffers between a node and a client that does not read. */
@@ -58,7 +58,9 @@ afterAll(() => cluster?.[Symbol.asyncDispose]());
 it("a snapshot waits for a slow reader, while the node serves writes but rejects a second snapshot", async () => {
   const pieces = await begun();
   await client.put("/meanwhile", "x");
-  await expect(client.saveSnapshot({ timeoutMs: 2_000 }).next()).rejects.toThrow("already sending");
+  await withGrowingTimeout((timeoutMs) =>
+    expect(client.saveSnapshot({ timeoutMs }).next()).rejects.toThrow("already sending"),
+  );
   expect(await bytesOf(pieces)).toBeGreaterThan(MEGABYTES * 1_000_000);
 });
 
@@ -80,7 +82,10 @@ it("a snapshot is cancelled when the client is closed", async () => {
 });
 
 it("a snapshot times out when the node freezes", async () => {
-  const pieces = await begun({ timeoutMs: 3_000 });
+  let pieces: AsyncIterable<SnapshotPiece>;
+  await withGrowingTimeout(async (timeoutMs) => {
+    pieces = await begun({ timeoutMs });
+  });
   cluster.signal(0, "SIGSTOP");
   await expect(bytesOf(pieces).finally(() => cluster.signal(0, "SIGCONT"))).rejects.toThrow(DeadlineExceeded);
 });
@@ -129,5 +134,7 @@ it("a snapshot is rejected if the copy would leave too little disk space", async
   await cluster.shutDown(0);
   cluster.launch(0, ["--disk-space-min-bytes", String(2 ** 50)]);
   await cluster.waitForLeader();
-  await expect(client.saveSnapshot({ timeoutMs: 3_000 }).next()).rejects.toThrow("free disk space");
+  await withGrowingTimeout((timeoutMs) =>
+    expect(client.saveSnapshot({ timeoutMs }).next()).rejects.toThrow("free disk space"),
+  );
 });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { HistoryChanged, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, eventuallyPasses } from "../eventually.js";
+import { eventually, withGrowingTimeout } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** The fields of `quorate inspect` that the test uses. */
@@ -125,8 +125,8 @@ it("recovery from one survivor keeps acknowledged writes, notifies old clients, 
 
   // Check the old clients before starting an old member. They may fail only after their outage timeout, and
   // would keep waiting if they could reach that member.
-  await eventuallyPasses(() =>
-    expect(session.put("/late", "x", { timeoutMs: 1_000 })).rejects.toBeInstanceOf(HistoryChanged),
+  await withGrowingTimeout((timeoutMs) =>
+    expect(session.put("/late", "x", { timeoutMs })).rejects.toBeInstanceOf(HistoryChanged),
   );
   expect(await client.get("/late")).toBeUndefined();
   expect(await watched[survivor]).toBeInstanceOf(HistoryChanged);

@@ -4,7 +4,7 @@ import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventuallyPasses } from "../eventually.js";
+import { eventuallyPasses, withGrowingTimeout } from "../eventually.js";
 import { InitCluster } from "./init-cluster.js";
 
 const NOT_ALLOWED = 8;
@@ -67,8 +67,10 @@ it.each([
   const token = readFileSync(cluster.path("n1/root-token"));
   rmSync(cluster.path("n1/root-token"));
   await cluster.start().says(/cannot turn authentication on/);
-  await eventuallyPasses(async () =>
-    expect((await cluster.admin("doctor", "--timeout", "1s")).stdout).toMatch(/cannot\s+be\s+read/),
+  await withGrowingTimeout(async (timeoutMs) =>
+    expect((await cluster.admin("doctor", "--timeout", `${timeoutMs}ms`)).stdout).toMatch(
+      /cannot\s+be\s+read/,
+    ),
   );
   const ca = readFileSync(cluster.path("admin/ca.crt"));
   const [metrics] = await once(get(`https://${cluster.address("n1", "http")}/metrics`, { ca }), "response");

@@ -136,11 +136,13 @@ it("a node's leadership history reports a period without a leader as leaderless"
   }));
 
 it("the history ID is stable across restarts and leader changes", () =>
-  scenario(async ({ cluster, connect }) => {
+  scenario(async ({ cluster, connect, advance }) => {
     const client = await connect();
     await client.put("/a", "1");
     const history = client.historyId;
     expect(history).toBeDefined();
+    // Lets the nodes store their states, so that they restart from those and not only from their logs.
+    await advance(2_000);
     for (const names of [cluster.leader, ...cluster.names, cluster.names]) {
       cluster.kill(names);
       cluster.start(names);

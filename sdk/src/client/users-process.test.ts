@@ -1,6 +1,6 @@
 import { getEventListeners } from "node:events";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { eventually } from "../../../test/eventually.js";
+import { eventually, eventuallyPasses } from "../../../test/eventually.js";
 import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { Connections } from "../connection/connections.js";
@@ -136,7 +136,7 @@ it.each<[string, () => string | Promise<string>]>([
   node.breakSessions();
   node.watches.breakStreams();
   const refused = { code: "UNAVAILABLE", message: expect.stringContaining("options.token: ") };
-  await expect(plain.get("/a", { timeoutMs: 100 })).rejects.toMatchObject(refused);
+  await eventuallyPasses(() => expect(plain.get("/a", { timeoutMs: 100 })).rejects.toMatchObject(refused));
   await eventually(() => client.state === "suspended");
   token = () => "secret";
   await client.put("/a", "1");

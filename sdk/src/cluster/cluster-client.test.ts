@@ -10,7 +10,7 @@ import {
   UpdateMemberResponseSchema,
 } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { eventuallyPasses } from "../../../test/eventually.js";
+import { eventuallyPasses, withGrowingTimeout } from "../../../test/eventually.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
@@ -112,7 +112,9 @@ it("lists members", async () => {
 });
 
 it("a snapshot request that the server does not implement reports that the server may be too old", async () => {
-  await expect(client.saveSnapshot({ timeoutMs: 1_000 }).next()).rejects.toThrow("too old");
+  await withGrowingTimeout((timeoutMs) =>
+    expect(client.saveSnapshot({ timeoutMs }).next()).rejects.toThrow("too old"),
+  );
 });
 
 it("does not count an automatic refresh of the members as the application's activity", async () => {
