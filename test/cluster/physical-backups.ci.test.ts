@@ -13,6 +13,8 @@ import { startCluster } from "@quorate/testing";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { eventually, withGrowingTimeout } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
+import { longClientTimeouts } from "./long-timeouts.js";
+import { PeerProxy } from "./peer-proxy.js";
 
 /** Large enough to fill all buffers between a node and a client that does not read. */
 const MEGABYTES = 30;
@@ -81,13 +83,20 @@ it("a snapshot is cancelled when the client is closed", async () => {
   await expect(bytesOf(pieces)).rejects.toThrow(Closed);
 });
 
-it("a snapshot times out when the node freezes", async () => {
+it("a snapshot times out when the node stops responding", async () => {
+  using proxy = await PeerProxy.start(cluster.node(0).clientPort);
+  await client.close();
+  client = await connect(`127.0.0.1:${proxy.port}`, {
+    ...longClientTimeouts,
+    session: false,
+    followLeader: false,
+  });
   let pieces: AsyncIterable<SnapshotPiece>;
   await withGrowingTimeout(async (timeoutMs) => {
     pieces = await begun({ timeoutMs });
   });
-  cluster.signal(0, "SIGSTOP");
-  await expect(bytesOf(pieces).finally(() => cluster.signal(0, "SIGCONT"))).rejects.toThrow(DeadlineExceeded);
+  proxy.freeze();
+  await expect(bytesOf(pieces)).rejects.toThrow(DeadlineExceeded);
 });
 
 it.each(["kill", "shutDown"] as const)(
