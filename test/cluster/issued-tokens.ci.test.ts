@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2_048 });
@@ -33,10 +34,10 @@ it("an OIDC issuer's tokens authenticate users, and streams survive a token refr
     await using root = await cluster.connect({ token: (await anybody.auth.enable()).token });
     await expect(cluster.connect({ token: tokenOf("shop", 60) })).rejects.toThrow(/its user does not exist/);
     await root.auth.setUser("shop", ["administrator"]);
-    let issued = 0;
+    const expiriesMs: number[] = [];
     await using shop = await cluster.connect({
       token: async () => {
-        issued += 1;
+        expiriesMs.push(Date.now() + 3_000);
         return tokenOf("shop", 3);
       },
     });
@@ -45,14 +46,16 @@ it("an OIDC issuer's tokens authenticate users, and streams survive a token refr
     await using watch = shop.watch("/x", { fromRevision: 1 });
     await shop.put("/x", "0");
     expect((await watch.next()).value?.entry?.text()).toBe("0");
-    // Keep running until two tokens have expired.
-    const before = issued;
-    for (let i = 1; i <= 70; i += 1) {
+    // Keep running until the current token and the next have expired.
+    const next = expiriesMs.length;
+    let i = 0;
+    await eventually(async () => {
+      const hasExpired = Date.now() > expiriesMs[next];
+      i += 1;
       await shop.put("/x", `${i}`);
       expect((await watch.next()).value?.entry?.text()).toBe(`${i}`);
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-    expect(issued).toBeGreaterThan(before);
+      return hasExpired;
+    }, "a refreshed token to expire");
     expect(await root.get("/held")).toBeDefined();
 
     const ended = cluster.connect({ token: tokenOf("shop", -1) });

@@ -41,7 +41,7 @@ async function bytesOf(pieces: AsyncIterable<SnapshotPiece>): Promise<number> {
 }
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
+  cluster = await LocalCluster.start({ nodes: 1 });
   await using writer = await cluster.connect();
   for (let i = 0; i < MEGABYTES; i++) await writer.put(`/large/${i}`, new Uint8Array(1_000_000));
 });

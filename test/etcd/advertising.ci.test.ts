@@ -3,7 +3,7 @@ import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventuallyPasses } from "../eventually.js";
 
 it("does not advertise a wildcard address or a disabled etcd port", async () => {
-  await using cluster = await LocalCluster.start({ etcd: true, defaultTimeouts: true });
+  await using cluster = await LocalCluster.start({ etcd: true });
   const advertised = async (): Promise<string[]> => {
     const url = `http://${cluster.etcdEndpoint(0)}/v3/cluster/member/list`;
     const response = await fetch(url, { method: "POST", body: "{}" });

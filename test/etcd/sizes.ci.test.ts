@@ -29,7 +29,7 @@ describe("a node with large ranges", () => {
   let etcd: EtcdClient;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ nodes: 1, etcd: true, defaultTimeouts: true });
+    cluster = await LocalCluster.start({ nodes: 1, etcd: true });
     etcd = new EtcdClient(cluster.etcdEndpoint(0));
     for (const key of large) await etcd.call("put", { key: bytes(key), value });
     for (let at = 0; at < many.length; at += 125)
@@ -156,7 +156,7 @@ describe("a cluster with raised limits", () => {
 
   beforeAll(async () => {
     const flags = (name: string): string[] => [...valueFlags, "--txn-operations-max", `${name.slice(-1)}200`];
-    cluster = await LocalCluster.start({ etcd: true, flags, defaultTimeouts: true });
+    cluster = await LocalCluster.start({ etcd: true, flags });
     clients = cluster.etcdEndpoints.map((endpoint) => new EtcdClient(endpoint));
   });
 
