@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 
 /**
- * Returns how many random cases a test tries: `sample` in CI, and `full` if a nightly file has imported the
+ * Returns how many cases a test tries: `sample` in CI, and `full` if a nightly file has imported the
  * test's file.
  */
 export function volume(sample: number, full: number): number {

@@ -18,6 +18,7 @@ import {
   writeExample,
 } from "../readme/examples.js";
 import { readmeExample } from "../readme/readme-example.js";
+import { volume } from "../volume.js";
 import { loaders } from "./loaders.js";
 import { installQuorate } from "./quorate-package.js";
 import { sqlitePackages } from "./sqlite.js";
@@ -111,8 +112,8 @@ describe("the manuals' examples", () => {
     [readmeExample(readme), tourExample(join(docs, "sdk.md")), recipesExample(docs)].flatMap((example) =>
       loaders.map((loader) => ({ example, loader })),
     );
-  const released = releasedVersions().flatMap(({ version, folder }) => {
-    if (version === early[0]) return [];
+  const versions = releasedVersions().filter(({ version }) => version !== early[0]);
+  const released = versions.slice(0, volume(2, versions.length)).map(({ version, folder }) => {
     unpack(join(folder, "interface.tar.gz"), join(project, version));
     const docs = join(project, version, "docs");
     if (!early.includes(version)) return { version, programs: programsOf(join(docs, "README.md"), docs) };

@@ -1,0 +1,2 @@
+// Runs these tests with the examples of every release.
+import "./installed.ci.test.js";
