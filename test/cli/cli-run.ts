@@ -36,6 +36,8 @@ export interface CliOptions {
   /** Data for stdin. Empty by default. */
   readonly input?: string | Uint8Array;
   readonly env?: NodeJS.ProcessEnv;
+  /** Gives a child process its own process group, so that resuming the tests does not resume it. */
+  readonly detached?: boolean;
 }
 
 function environmentOf({ endpoints, env }: CliOptions): NodeJS.ProcessEnv {
@@ -63,6 +65,7 @@ export class CliProcess implements AsyncDisposable {
     this.#child = spawn(process.execPath, [CLI, ...args], {
       stdio: ["pipe", "pipe", "pipe"],
       env: environmentOf(options),
+      detached: options.detached ?? false,
     });
     // A command that ignores stdin may exit before the input is written.
     this.#child.stdin.on("error", () => undefined);

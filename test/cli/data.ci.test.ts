@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { op, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { CLI, type CliEnd, type CliOptions, CliProcess, cli, cliProcess } from "./cli-run.js";
 
 let cluster: LocalCluster;
@@ -306,11 +306,15 @@ describe("watch -- command", () => {
   });
 });
 
+// Completion offers no keys if the cluster does not respond at once, so these tests try again.
 describe("completion", () => {
+  const words = async (typed: string): Promise<string[]> =>
+    (await eventually(() => output(["complete", "--", "get", typed]))).trimEnd().split("\n");
+
   it("completion offers the cluster's keys, and prints nothing without a cluster", async () => {
     await client.put("/complete/key", "");
-    expect(await output(["complete", "--", "get", "/comp"])).toBe("/complete/\n");
-    expect(await output(["complete", "--", "get", "/complete/"])).toBe("/complete/key\n");
+    expect(await words("/comp")).toEqual(["/complete/"]);
+    expect(await words("/complete/")).toEqual(["/complete/key"]);
     const nowhere = await cli(["complete", "--", "get", "/comp"], { endpoints: ["127.0.0.1:1"] });
     expect(nowhere).toMatchObject({ code: 0, stdout: "", stderr: "" });
     await client.put("/complete/a folder/key", "");
@@ -318,10 +322,12 @@ describe("completion", () => {
     const script = `${await output(["completion", "bash"])}
 quorate() { "${process.execPath}" "${CLI}" "$@"; }
 for COMP_LINE in ${lines}; do COMP_POINT=\${#COMP_LINE}; _quorate; echo "\${COMPREPLY[@]}"; done`;
-    const bash = await quorate(["lock", "/locks/completion", "--", "bash", "-c", script]);
-    expect(bash).toMatchObject({
-      code: 0,
-      stdout: "/complete/key\n/complete/a\\ folder/key\nbash zsh fish\n",
+    await eventuallyPasses(async () => {
+      const bash = await quorate(["lock", "/locks/completion", "--", "bash", "-c", script]);
+      expect(bash).toMatchObject({
+        code: 0,
+        stdout: "/complete/key\n/complete/a\\ folder/key\nbash zsh fish\n",
+      });
     });
   });
 
@@ -330,8 +336,6 @@ for COMP_LINE in ${lines}; do COMP_POINT=\${#COMP_LINE}; _quorate; echo "\${COMP
     for (const part of [names.slice(0, 120), names.slice(120), ["b", "b-2", "b/below"]]) {
       await client.txn({ then: part.map((name) => op.put(`/many/${name}`, "")) });
     }
-    const words = async (typed: string): Promise<string[]> =>
-      (await output(["complete", "--", "get", typed])).trimEnd().split("\n");
     expect(await words("/many/b")).toEqual(["/many/b/", "/many/b-2"]);
     expect(await words("/many/b-2")).toEqual(["/many/b-2"]);
     expect(await words("/many/a-23")).toEqual(names.slice(230).map((name) => `/many/${name}`));

@@ -6,13 +6,17 @@ import { sleep } from "../eventually.js";
 /** Enough connections to fill the accept backlog. */
 const CONNECTIONS = 8;
 
-/** A port that appears to drop every packet, because its process is stopped and its accept queue is full. */
+/** A port that appears to drop every packet, because its process is blocked and its accept queue is full. */
 export async function droppingPort(): Promise<{ readonly port: number } & AsyncDisposable> {
-  const program = `const s = require("node:net").createServer().listen({ host: "127.0.0.1", port: 0, backlog: 1 }, () => console.log(s.address().port))`;
+  const program = `
+    const server = require("node:net").createServer();
+    server.listen({ host: "127.0.0.1", port: 0, backlog: 1 }, () => {
+      require("node:fs").writeSync(1, String(server.address().port));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    });`;
   const child = spawn(process.execPath, ["-e", program], { stdio: ["ignore", "pipe", "inherit"] });
   const [line] = (await once(child.stdout, "data")) as [Buffer];
   const port = Number(line);
-  child.kill("SIGSTOP");
   const killAtExit = (): unknown => child.kill("SIGKILL");
   process.on("exit", killAtExit);
   const sockets: Socket[] = [];

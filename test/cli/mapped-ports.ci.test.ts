@@ -5,7 +5,7 @@ import { cli } from "./cli-run.js";
 
 it("does not confuse a member with a different node that responds at its advertised address", async () => {
   // In every container of compose.yaml, q1's advertised address points to that container's own node.
-  await using cluster = await LocalCluster.start({ nodes: 3, defaultTimeouts: true });
+  await using cluster = await LocalCluster.start({ flags: ["--election-timeout-ms", "2000"] });
   const [first = ""] = cluster.endpoints;
   await cluster.kill(1);
   cluster.launch(1, ["--client-advertise", first]);
@@ -21,6 +21,7 @@ it("does not confuse a member with a different node that responds at its adverti
   expect((await run("log", "level")).stdout).toMatch(/n1 +info\nn2 +debug\n/);
 
   await cluster.kill(1);
+  await cluster.waitForLeader();
   const reason = "its address leads to n1 from here";
   expect((await run("status")).stderr).toContain(`n2 cannot be reached: ${reason}`);
   expect(JSON.parse((await run("doctor", "-o", "json")).stdout).findings).toContainEqual(

@@ -239,10 +239,9 @@ describe("lock KEY -- command", () => {
   });
 
   it("kills the command and exits 5 when the lock expired while the process was suspended", async () => {
-    await using held = start(
-      ...["lock", "/locks/slept", "--ttl", SHORT_TTL, "--", "sh", "-c"],
-      'echo "$$"; while :; do sleep 0.05; done',
-    );
+    const work = 'echo "$$"; while :; do sleep 0.05; done';
+    const args = ["lock", "/locks/slept", "--ttl", SHORT_TTL, "--", "sh", "-c", work];
+    await using held = new CliProcess(args, { endpoints: cluster.endpoints, detached: true });
     await held.prints(/^\d+\n$/);
     const command = Number(held.stdout);
     held.signal("SIGSTOP");

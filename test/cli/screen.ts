@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { installCommand } from "./cli-run.js";
 
 /** Whether tmux, which these tests use as their terminal, is installed. */
@@ -13,6 +13,8 @@ export const hasLess = spawnSync("less", ["--version"], { stdio: "ignore" }).sta
 
 /** Time for a shell to start on a busy machine. */
 const PROMPT_WITHIN_MS = 60_000;
+/** Time after which a completion is tried again. */
+const COMPLETION_WITHIN_MS = 10_000;
 
 /**
  * The shells that `quorate completion` writes scripts for: how to start each interactively, and how to load
@@ -82,6 +84,20 @@ export class Screen implements Disposable {
       return pattern.test(seen.join("\n"));
     }, `the screen to have ${pattern}`);
     return seen;
+  }
+
+  /**
+   * Types a line anew and presses Tab, until the screen matches. Completion offers no keys if the cluster
+   * does not respond at once.
+   */
+  async completes(line: string, pattern: RegExp): Promise<void> {
+    const matches = async (): Promise<boolean> => pattern.test(this.lines().join("\n"));
+    await eventuallyPasses(async () => {
+      this.key("C-u");
+      this.write(line);
+      this.key("Tab");
+      await eventually(matches, `the screen to have ${pattern}`, COMPLETION_WITHIN_MS);
+    });
   }
 
   [Symbol.dispose](): void {

@@ -33,8 +33,8 @@ const failure = (code: number, text: string): CliEnd => ({
 });
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ flags: ["--audit-log", auditLog], defaultTimeouts: true });
-  await using anybody = await cluster.connect();
+  cluster = await LocalCluster.start({ flags: ["--audit-log", auditLog] });
+  await using anybody = await cluster.connect({ session: false });
   rootToken = (await anybody.auth.enable()).token;
   root = await cluster.connect({ token: rootToken });
   await root.auth.setRole("reader", { rules: [{ path: "/", recursive: true, rights: ["read"] }] });
@@ -68,7 +68,7 @@ it("snapshot save writes an owner-only file that includes the last acknowledged 
 });
 
 it("restores keys, leases, quotas and users into a new cluster, which can grow", async () => {
-  await using fresh = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
+  await using fresh = await LocalCluster.start({ nodes: 1 });
   await fresh.kill(0);
   const to = join(fresh.dir, "restored");
   expect(await cli(restoring(file, to, fresh.peerAddress(0)))).toMatchObject({ code: 0, stderr: "" });

@@ -1,8 +1,9 @@
+import { TcpProxy } from "@quorate/testing/network";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { withGrowingTimeout } from "../eventually.js";
-import { cli, cliProcess } from "./cli-run.js";
+import { type CliOptions, cli, cliProcess } from "./cli-run.js";
 import { droppingPort } from "./dropping-port.js";
 
 let certificates: CertificateFolder;
@@ -26,11 +27,7 @@ afterAll(async () => {
 });
 
 /** Checks that both JSON and text output give this reason for the only node. */
-async function expectReason(
-  cluster: LocalCluster,
-  options: readonly string[],
-  reason: RegExp,
-): Promise<void> {
+async function expectReason(cluster: CliOptions, options: readonly string[], reason: RegExp): Promise<void> {
   await withGrowingTimeout(async (ms) => {
     const args = ["status", "--output", "json", "--timeout", `${ms}ms`, ...options];
     const { code, stdout, stderr } = await cli(args, cluster);
@@ -60,9 +57,9 @@ it("status explains why a server or client certificate is rejected", async () =>
 });
 
 it("status distinguishes a hung node, a stopped node, and one that requires authentication", async () => {
-  plain.signal(0, "SIGSTOP");
-  await expectReason(plain, [], /^no (?:connection|response) within/);
-  plain.signal(0, "SIGCONT");
+  using hung = await TcpProxy.open(plain.node(0).clientPort);
+  hung.hold("inbound");
+  await expectReason({ endpoints: [hung.address] }, [], /^no (?:connection|response) within/);
   await using anybody = await plain.connect({ session: false });
   await anybody.auth.enable();
   const unknown = await cli(["status"], plain);

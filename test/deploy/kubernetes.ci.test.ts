@@ -87,7 +87,7 @@ it("recovery creates a one-node cluster from a volume, and keeps the original da
   const pod = parse(readFileSync(deployed("kubernetes/recover.yaml"), "utf8")) as Pod & KubernetesObject;
   validate(pod);
   const [{ args = [], env: [member] = [] } = {}] = pod.spec?.containers ?? [];
-  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
+  await using cluster = await LocalCluster.start();
   await using client = await cluster.connect({ session: false });
   await client.put("/kept", "value");
   await cluster.shutDown(0);

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { freePorts } from "../../cluster/free-ports.js";
 import { InitCluster } from "../../cluster/init-cluster.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
-import { eventually } from "../../eventually.js";
+import { eventually, eventuallyPasses } from "../../eventually.js";
 import { cli, root } from "../cli-run.js";
 import { onFastMachine } from "../doctor-report.js";
 import { hasShell } from "../screen.js";
@@ -85,7 +85,9 @@ async function createSampleData(): Promise<void> {
 describe("examples in the command help, on a cluster from init", () => {
   it.each(commands)("the help example works: %s", async (command) => {
     for (const { line } of examples.filter((example) => example.command === command)) {
-      await shown(line, runs[line] ?? {});
+      const show = () => shown(line, runs[line] ?? {});
+      // On a busy machine, doctor may meet an election or a follower that lags.
+      await (command === "doctor" ? eventuallyPasses(show) : show());
     }
   });
 
