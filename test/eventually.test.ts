@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { eventually, eventuallyPasses } from "./eventually.js";
+import { eventually, eventuallyPasses, withGrowingTimeout } from "./eventually.js";
 
 it("resolves with the first truthy value", async () => {
   const values = [undefined, false, 0, "ready"];
@@ -35,4 +35,11 @@ it.each([
   let count = 0;
   await eventuallyPasses(() => assertion(++count));
   expect(count).toBe(3);
+});
+
+it("withGrowingTimeout doubles the timeout until the assertions pass, and otherwise reports the last error", async () => {
+  const tried = [];
+  await withGrowingTimeout(async (ms) => expect(tried.push(ms)).toBe(3));
+  expect(tried).toEqual([500, 1_000, 2_000]);
+  await expect(withGrowingTimeout((ms) => Promise.reject(new Error(`at ${ms}`)))).rejects.toThrow("at 16000");
 });
