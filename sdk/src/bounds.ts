@@ -56,6 +56,24 @@ const values = {
   dialIntervalMs: 50,
   /** A client that has been served for this long without a failure opens a spare connection. */
   quietMs: 2_000,
+  /** The largest factor by which timeouts lengthen a client's waits. A silent node then gets 16 s. */
+  patienceMax: 32,
+  /** The same once the client is served again, so that it notices a further fault within 8 s. */
+  servedPatienceMax: 8,
+  /** How long a node without a quorum holds a hello. It reports meanwhile, so a long time does no harm. */
+  helloHoldMs: 600_000,
+  /** The same behind a balancer, where each further hello needs a connection of its own. */
+  balancerHelloHoldMs: 4_000,
+  /**
+   * How long a response shows that its connection works. gRPC's pings keep a connection open in a NAT, but
+   * not while the process is frozen, as between the invocations of a serverless function.
+   */
+  evidenceMs: 20_000,
+  /**
+   * How many calls a client cancels on one connection. A node closes the connection after about a thousand
+   * in quick succession, to defend itself against floods of resets.
+   */
+  connectionCancellationsMax: 500,
   /** The longest pause between the dials of spares that fail or are lost. */
   sparePauseMaxMs: 120_000,
   /** Maximum number of host names whose addresses a process caches. */
@@ -79,8 +97,8 @@ const values = {
    * the distance between the zones of a region, and above the noise of a busy machine.
    */
   nearMs: 10,
-  /** How many sessions of a cluster measure the distance to its nodes, or open a spare, in one second. */
-  surveysPerSecond: 20,
+  /** How many sessions of a cluster open a spare in one second. */
+  sparesPerSecond: 20,
   /**
    * Minimum number of responses from a different cluster before a client concludes that its cluster was
    * replaced.

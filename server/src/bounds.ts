@@ -280,6 +280,9 @@ const values = {
    */
   sessionLeaderWaitMs: 500,
   sessionLeaderRetryMs: 10,
+  /** The same for a hello or a ping whose client has asked for a longer wait, and tries other nodes meanwhile. */
+  quorumHoldMaxMs: 600_000,
+  quorumHoldRetryMs: 50,
   /**
    * Maximum number of committed but unapplied entries for a node to count as ready. A busy node always has
    * some; more than this means it is seconds behind.

@@ -7,7 +7,7 @@ import { bounds } from "../bounds.js";
  */
 export class MemberRefresh {
   readonly #listMembers: (endpoint: string) => Promise<unknown>;
-  #dueAtMs = Number.NEGATIVE_INFINITY;
+  #learnedAtMs = Number.NEGATIVE_INFINITY;
   #isRefreshing = false;
 
   /** `listMembers` fetches the member list from an endpoint, and updates the known endpoints. */
@@ -17,12 +17,15 @@ export class MemberRefresh {
 
   /** Records that the members were listed, automatically or by the application. */
   learned(nowMs: number): void {
-    this.#dueAtMs = nowMs + bounds.membersRefreshMs;
+    this.#learnedAtMs = nowMs;
   }
 
-  /** Called when the node at `endpoint` has responded to a call or delivered a watch message. */
-  served(endpoint: string, nowMs: number): void {
-    if (this.#isRefreshing || nowMs < this.#dueAtMs) return;
+  /**
+   * Called when the node at `endpoint` has responded to a call or delivered a watch message. `patience` is the
+   * factor of the client's waits.
+   */
+  served(endpoint: string, nowMs: number, patience = 1): void {
+    if (this.#isRefreshing || nowMs - this.#learnedAtMs < patience * bounds.membersRefreshMs) return;
     this.#isRefreshing = true;
     this.learned(nowMs);
     this.#listMembers(endpoint).then(

@@ -29,6 +29,8 @@ export class Dial implements Handshake {
   sockets = 0;
   isAccepted = false;
   roundTripMs = 0;
+  /** How long the node took for the handshake, apart from the round trips. */
+  durationMs = 0;
   onDistant: (() => void) | undefined;
   /** Whether a node has worked on a handshake that then failed. */
   hasCost = false;
@@ -79,6 +81,7 @@ export class Dial implements Handshake {
         // TCP's handshake may include a retransmission. The rest of the dial takes a round trip too.
         if (this.roundTripMs >= bounds.redialMs / 2)
           this.roundTripMs = Math.min(this.roundTripMs, elapsedMs(openedAtMs) - this.roundTripMs);
+        this.durationMs = Math.max(0, elapsedMs(openedAtMs) - 3 * this.roundTripMs);
         return undefined;
       }
       // The error of an address that has accepted says more than a refusal.

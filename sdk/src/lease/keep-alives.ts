@@ -1,4 +1,5 @@
 import type { Connections } from "../connection/connections.js";
+import type { SessionSearch } from "../connection/session-search.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { prefetchNames } from "../endpoints/name-resolver.js";
 import { Closed } from "../errors/quorate-error.js";
@@ -41,6 +42,7 @@ interface Waiting {
  */
 export class KeepAlives implements Renewer {
   readonly #pool: EndpointPool;
+  readonly #sessionSearch: SessionSearch;
   readonly #backoff: BackoffOptions;
   readonly #stream: RenewingStream | undefined;
   readonly #calls: KeepAliveCalls;
@@ -59,6 +61,7 @@ export class KeepAlives implements Renewer {
     stream?: RenewingStream,
   ) {
     this.#pool = connections.pool;
+    this.#sessionSearch = connections.sessionSearch;
     this.#backoff = backoff;
     this.#stream = stream;
     this.#calls = new KeepAliveCalls(connections, backoff, sessionSecret);
@@ -71,6 +74,7 @@ export class KeepAlives implements Renewer {
       const renewing = new Renewing(options, {
         pacing: this.#pool.pacing,
         backoff: this.#backoff,
+        sessionSearch: this.#sessionSearch,
         onStream: this.#stream && (() => this.#renewOnStream(id)),
         byCall: (renewal) => this.#calls.renew(id, renewal),
         settled: (result) => {

@@ -1,6 +1,7 @@
 import { bounds } from "../bounds.js";
 import { mostInformativeError } from "../errors/most-informative-error.js";
 import type { HistoryChanged, QuorateError } from "../errors/quorate-error.js";
+import { elapsedMs } from "../process/elapsed.js";
 import { LeaseClock, type SharedValidity } from "./lease-clock.js";
 import type { Renewer } from "./renewer.js";
 
@@ -49,7 +50,7 @@ export interface LeaseKeeperOptions {
 export class LeaseKeeper {
   readonly #options: LeaseKeeperOptions;
   readonly #clock: LeaseClock;
-  readonly #timer: NodeJS.Timeout;
+  #timer: NodeJS.Timeout | undefined;
   #cancellation = new AbortController();
   #stopped = false;
   /**
@@ -58,6 +59,8 @@ export class LeaseKeeper {
    */
   #renewing = false;
   #renewingSinceMs = 0;
+  /** When the latest successful request was sent. A node may have held it for seconds. */
+  #renewedAtMs = Number.NEGATIVE_INFINITY;
   /** Why keepalives have failed since the last successful one. */
   #lastError: QuorateError | undefined;
 
@@ -66,7 +69,20 @@ export class LeaseKeeper {
     const { sentAtMs, ttlMs, shared } = options;
     shared?.markResponsive();
     this.#clock = new LeaseClock(sentAtMs, ttlMs, () => options.onLapse(this.#lastError), undefined, shared);
-    this.#timer = setInterval(() => this.renew(), Math.max(1, options.ttlMs / KEEP_ALIVES_PER_TTL));
+    this.#scheduleKeepAlive(performance.now());
+  }
+
+  /** The next keepalive is due a third of the TTL after the previous one was sent. */
+  #scheduleKeepAlive(sentAtMs: number): void {
+    const delayMs = this.#options.ttlMs / KEEP_ALIVES_PER_TTL - elapsedMs(sentAtMs);
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(
+      () => {
+        this.#scheduleKeepAlive(performance.now());
+        this.renew();
+      },
+      Math.max(1, delayMs),
+    );
   }
 
   /** Whether the lease may have expired. */
@@ -86,6 +102,8 @@ export class LeaseKeeper {
     const hadLapsed = this.#clock.lapsed;
     this.#clock.renew(sentAtMs, ttlMs);
     this.#lastError = undefined;
+    this.#renewedAtMs = Math.max(this.#renewedAtMs, sentAtMs);
+    this.#scheduleKeepAlive(this.#renewedAtMs);
     if (this.#renewing && sentAtMs >= this.#renewingSinceMs && !this.#clock.lapsed) {
       // The keepalive in progress is redundant, and would go on dialling other nodes.
       this.#cancellation.abort();
@@ -135,7 +153,7 @@ export class LeaseKeeper {
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
     // Cancel in-flight keepalives, so that they cannot renew the lease again.
     this.#cancellation.abort();
     this.#clock.stop();

@@ -18,6 +18,7 @@ import {
 import type { ClientOptions } from "../options/options.js";
 import type { CallOptions, WithdrawOptions } from "../process/call-options.js";
 import { DeadlineTicks } from "../process/deadline.js";
+import { elapsedMs } from "../process/elapsed.js";
 import { immediately } from "../process/immediate.js";
 import { cancelOnAbort } from "./abort.js";
 import { OperationQueue } from "./operation-queue.js";
@@ -31,6 +32,8 @@ export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestT
   readonly stream: () => SessionStream | undefined;
   /** Returns the error that currently prevents the session from working, if any. */
   readonly lastError: () => QuorateError | undefined;
+  /** Returns the shortest interval at which rejected operations are sent again, in milliseconds. */
+  readonly retryIntervalMs: () => number;
   /** Called when no operation is pending any more. */
   readonly onDrained: () => void;
 }
@@ -45,6 +48,7 @@ export class OperationSender {
   #flushScheduled = false;
   /** Bytes of values in the results of writes since the session was last idle. */
   #retainedBytes = 0;
+  #retriedAtMs = Number.NEGATIVE_INFINITY;
   #ticker: NodeJS.Timeout | undefined;
 
   constructor(options: SenderOptions) {
@@ -169,7 +173,10 @@ export class OperationSender {
     const judgedMs = ticks.tick(nowMs);
     // Deferred, so that responses already waiting in the sockets are read first.
     if (queue.mayExpire(judgedMs)) immediately(() => queue.expire(judgedMs, this.#options.lastError()));
-    queue.releaseRetries(nowMs);
+    if (elapsedMs(this.#retriedAtMs) >= this.#options.retryIntervalMs()) {
+      this.#retriedAtMs = nowMs;
+      queue.releaseRetries(nowMs);
+    }
     if (queue.hasReady) this.flush();
     if (queue.size > 0) return;
     if (this.#retainedBytes > bounds.idleResultBytesMax)

@@ -9,6 +9,7 @@ import { isSerializable } from "../calls/operation.js";
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
 import type { Connections } from "../connection/connections.js";
+import type { Patience } from "../endpoints/patience.js";
 
 /** What {@link SessionHealth} needs from its stream. */
 export interface JudgedStream {
@@ -28,6 +29,7 @@ export interface JudgedStream {
  */
 export class SessionHealth extends ConnectionHealth {
   readonly #stream: JudgedStream;
+  readonly #patience: Patience;
   /** Whether the welcome has promised heartbeats. */
   #hasHeartbeats = false;
   #isStalled = false;
@@ -48,6 +50,7 @@ export class SessionHealth extends ConnectionHealth {
       onChange: () => stream.onChange(),
     });
     this.#stream = stream;
+    this.#patience = connections.pool.patience;
   }
 
   /** Whether the node has reported that it completes none of the stream's operations. */
@@ -87,7 +90,11 @@ export class SessionHealth extends ConnectionHealth {
     // Heartbeats also arrive over a link that works in only one direction.
     const receivesRequests = heartbeat.hasRequests || this.#inFlight === 0;
     this.heartbeat(heartbeat, !this.#isRejected && receivesRequests);
-    this.#setStalled(heartbeat.stalled);
+    // The node reports this after a second, but a slow cluster is as slow at every node.
+    const patience = this.#patience;
+    if (heartbeat.stalled) patience.wasNeeded();
+    const hasWaited = patience.factor === 1 || this.waitingForMs >= patience.verdictMs;
+    this.#setStalled(heartbeat.stalled && hasWaited);
   }
 
   receivedReply({ welcome, results }: SessionReply, receivedAtMs: number): void {

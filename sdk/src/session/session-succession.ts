@@ -154,9 +154,10 @@ export class SessionSuccession {
     this.#recheck = setTimeout(check, jitteredMs(meanMs)).unref();
   }
 
-  async #openOnce(): Promise<void> {
+  async #openOnce(connectTimeoutMs = this.#options.connectTimeoutMs): Promise<void> {
     const { signal } = this.#closing;
-    const { session, subscribe } = await open(this.#connections, this.#options, signal, (lastError) => {
+    const options = { ...this.#options, connectTimeoutMs };
+    const { session, subscribe } = await open(this.#connections, options, signal, (lastError) => {
       this.#lastError = lastError;
     });
     if (signal.aborted) {
@@ -173,7 +174,9 @@ export class SessionSuccession {
     const backoff = new RejectionBackoff();
     for (;;) {
       try {
-        return await this.#openOnce();
+        // No caller waits for this timeout. Starting again would throw a slow node's work away.
+        const { factor } = this.#connections.pool.patience;
+        return await this.#openOnce(factor * this.#options.connectTimeoutMs);
       } catch (error) {
         if (signal.aborted) throw signal.reason;
         if (isFinal(error)) throw error;

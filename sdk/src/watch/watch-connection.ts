@@ -23,6 +23,8 @@ const RESTART_MS = 50;
  * Multiplexes watches on one stream. When the stream is replaced, each watch resumes after its last event.
  */
 export class WatchConnection implements WatchFeed, StreamUser {
+  /** Whether it carries the application's watches, rather than those of locks. */
+  readonly mayFlood: boolean;
   readonly #parts: WatchParts;
   readonly #stream: WatchStream;
   /** Active watches by their id on the stream; a watch gets a new id each time it is started. */
@@ -44,9 +46,10 @@ export class WatchConnection implements WatchFeed, StreamUser {
   #closed = false;
   #nextId = 1n;
 
-  constructor(parts: WatchParts) {
+  constructor(parts: WatchParts, mayFlood: boolean) {
+    this.mayFlood = mayFlood;
     this.#parts = parts;
-    this.#stream = new WatchStream(parts, this);
+    this.#stream = new WatchStream(parts, mayFlood, this);
   }
 
   /** The number of open watches, including paused ones. */
@@ -63,16 +66,10 @@ export class WatchConnection implements WatchFeed, StreamUser {
     return false;
   }
 
-  get mayFlood(): boolean {
-    for (const watcher of this.#wanted) if (watcher.mayFlood) return true;
-    return false;
-  }
-
   get prefersLeader(): boolean {
     let awaitsTurn = false;
     for (const watcher of this.#wanted) {
-      // Move the stream to the leader only if all its watches belong to locks, so that application watches
-      // are not interrupted.
+      // Other watches gain nothing at the leader, and a move would interrupt them.
       if (!watcher.isOfLock) return false;
       awaitsTurn ||= watcher.awaitsTurn;
     }
@@ -124,11 +121,9 @@ export class WatchConnection implements WatchFeed, StreamUser {
     clearTimeout(this.#idle);
     // The error is stale, since no connection was attempted after the last watch ended.
     if (this.#wanted.size === 0) this.#lastError = undefined;
-    const isFirstToFlood = watcher.mayFlood && !this.mayFlood;
     this.#wanted.add(watcher);
-    watcher.unserved(this.#lastError);
+    watcher.unserved(this.#lastError ?? this.#parts.connections.sessionSearch.lastError);
     if (watcher.awaitsTurn) this.#stream.followLeader();
-    if (isFirstToFlood) this.#stream.leaveSharedConnection();
     if (this.#stream.isOpen) this.#start(watcher);
     else this.#stream.update();
   }

@@ -6,7 +6,9 @@ import type { WatchParts } from "./watch-stream.js";
 import type { Watcher } from "./watcher.js";
 
 /**
- * Distributes the client's watches over as many streams as the server's per-stream limit requires.
+ * Distributes the client's watches over streams. Those of locks and their queues have few and small events,
+ * and stay apart from the application's, whose events would delay a grant or the notice of a loss. Each kind
+ * has as many streams as the server's per-stream limit requires.
  */
 export class WatchConnections {
   readonly #parts: WatchParts;
@@ -18,7 +20,8 @@ export class WatchConnections {
   }
 
   watch(path: string, options: WatcherOptions): Watcher {
-    return this.#withCapacity().watch(path, options);
+    const mayFlood = options.isOfLock !== true && options.isOfQueue !== true;
+    return this.#withCapacity(mayFlood).watch(path, options);
   }
 
   /** Ends every watch with `reason`. */
@@ -27,10 +30,12 @@ export class WatchConnections {
     for (const connection of this.#connections) connection.close(reason);
   }
 
-  #withCapacity(): WatchConnection {
-    const found = this.#connections.find(({ size }) => size < bounds.connectionWatchesMax);
+  #withCapacity(mayFlood: boolean): WatchConnection {
+    const found = this.#connections.find(
+      (each) => each.mayFlood === mayFlood && each.size < bounds.connectionWatchesMax,
+    );
     if (found !== undefined) return found;
-    const opened = new WatchConnection(this.#parts);
+    const opened = new WatchConnection(this.#parts, mayFlood);
     if (this.#closed !== undefined) opened.close(this.#closed);
     this.#connections.push(opened);
     return opened;

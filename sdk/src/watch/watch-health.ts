@@ -45,7 +45,6 @@ export class WatchHealth extends ConnectionHealth {
     if (!heartbeats) return;
     this.#unconfirmed = watchId;
     this.#awaited.add(watchId);
-    this.shortenIfSuspect();
   }
 
   received({ watchId, reply }: WatchReply): void {

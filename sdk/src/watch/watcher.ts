@@ -114,11 +114,6 @@ export class Watcher extends Handle implements Watch<Delivered> {
     return { path: this.#path, revision: this.revision, history: this.history };
   }
 
-  /** Whether any amount of events may arrive. Those of a lock's queue are few and small. */
-  get mayFlood(): boolean {
-    return !this.isOfLock && this.#options.isOfQueue !== true;
-  }
-
   get isOfLock(): boolean {
     return this.#options.isOfLock === true;
   }

@@ -1,3 +1,4 @@
+import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
 import { errorOf } from "./errors.js";
 
@@ -41,6 +42,24 @@ export class QuorumCheck {
       this.#latest = { untilMs: nowMs + SHARED_MS, result };
     }
     return this.#latest.result;
+  }
+
+  /**
+   * Resolves as soon as the node can serve a linearizable read, so that a client need not poll. Rejects with
+   * the read's error after `holdMs`, or once the client no longer waits.
+   */
+  waitForQuorum(holdMs: number, isWanted: () => boolean): Promise<void> {
+    const untilMs = performance.now() + Math.min(holdMs, bounds.quorumHoldMaxMs);
+    return new Promise((resolve, reject) => {
+      const read = (): void =>
+        this.#node.read((failure) => {
+          const mayWait = failure?.code === "NO_QUORUM" && performance.now() < untilMs && isWanted();
+          if (failure === undefined) resolve();
+          else if (mayWait) setTimeout(read, bounds.quorumHoldRetryMs);
+          else reject(errorOf(failure));
+        }, true);
+      read();
+    });
   }
 
   #listen(): void {

@@ -109,7 +109,7 @@ export class ClientSocket extends EventEmitter implements Handle {
       if (isProxy) {
         spend("proxyHandshake");
         answer();
-      } else currentNetwork().handshakes.add(answer);
+      } else currentNetwork().handshakes.add({ hasLeft: () => connection.broken, done: answer });
     });
   }
 

@@ -2,14 +2,28 @@ import { spend } from "../world/cpu.js";
 import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 
+interface Caller {
+  readonly hasLeft: () => boolean;
+  readonly done: () => void;
+}
+
+/** The callers that wait for one node. */
+interface Queue {
+  callers: Caller[];
+  isWorking: boolean;
+  /** Whether the newest callers go first, because the oldest has given up. */
+  isReversed: boolean;
+}
+
 /**
- * The nodes' capacity for the handshakes of SDK clients. A node does one at a time, in order of arrival. It
- * also pays for those whose caller has left, so a client cannot rely on a node to skip them.
+ * The nodes' capacity for the handshakes of SDK clients. A node does one at a time, in order of arrival.
+ *
+ * A node with limited CPU time skips the callers that have left, as `server/src/ports/handshake-queue.ts`
+ * does. Any other pays for them too, so that a client cannot rely on that.
  */
 export class Handshakes {
   readonly #costMs: number;
-  /** For each node, what completes its handshakes. It is working on the first. */
-  readonly #queues = new WeakMap<Process, (() => void)[]>();
+  readonly #queues = new WeakMap<Process, Queue>();
   begun = 0;
 
   constructor(costMs: number) {
@@ -17,18 +31,30 @@ export class Handshakes {
   }
 
   /** Queues a handshake in the current process. */
-  add(done: () => void): void {
+  add(caller: Caller): void {
     const node = currentProcess();
-    const queue = this.#queues.get(node) ?? [];
+    const queue = this.#queues.get(node) ?? { callers: [], isWorking: false, isReversed: false };
     this.#queues.set(node, queue);
     this.begun += 1;
-    const work = (): void => {
-      spend("handshake");
-      currentWorld().after(this.#costMs, node, "handshake", () => {
-        queue.shift()?.();
-        if (queue.length > 0) work();
-      });
-    };
-    if (queue.push(done) === 1) work();
+    queue.callers.push(caller);
+    if (!queue.isWorking) this.#work(node, queue);
+  }
+
+  #work(node: Process, queue: Queue): void {
+    if (node.cores < Number.POSITIVE_INFINITY) {
+      queue.isReversed ||= queue.callers[0]?.hasLeft() === true;
+      queue.callers = queue.callers.filter(({ hasLeft }) => !hasLeft());
+    }
+    const caller = queue.isReversed ? queue.callers.pop() : queue.callers.shift();
+    queue.isWorking = caller !== undefined;
+    if (caller === undefined) {
+      queue.isReversed = false;
+      return;
+    }
+    spend("handshake");
+    currentWorld().after(this.#costMs, node, "handshake", () => {
+      caller.done();
+      this.#work(node, queue);
+    });
   }
 }

@@ -2,6 +2,7 @@ import { status as grpcStatus, Metadata } from "@grpc/grpc-js";
 import { spend } from "../world/cpu.js";
 import { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
+import { currentProcess } from "../world/world.js";
 import { Connection } from "./connection.js";
 import type { RemoteClientCall, RemoteServerCall } from "./grpc/frames.js";
 import { acceptCall, acceptCallsOn } from "./grpc/server.js";
@@ -26,8 +27,6 @@ export type Readiness = "ready" | "lagging" | "unready";
 
 /** The proxy of one client host. It runs on that host, so the host's network faults affect it too. */
 export class ClientProxy {
-  /** Whether it omits the `server` header, as ingress-nginx does. */
-  hidesName = false;
   readonly process: Process;
   readonly #network: Network;
   /** Returns the client address of each node, and its current state. */
@@ -37,6 +36,8 @@ export class ClientProxy {
   readonly #statuses = new Map<string, { isUp: boolean; contradictions: number }>();
   /** How many times in a row each client was sent to a failed node. */
   readonly #misses = new WeakMap<Process, number>();
+  /** For each node, how many streams could reuse an idle connection. The others need a handshake. */
+  readonly #kept = new Map<string, number>();
   #correctSinceMs: number | undefined;
 
   constructor(
@@ -76,8 +77,7 @@ export class ClientProxy {
     const isShared = SHARED_ADDRESSES.includes(address);
     const choose = (): string | undefined => (isShared ? this.#choose(client) : address);
     if (path === "proxyPorts" || (path === "proxy" && isShared)) {
-      const server = path === "proxyPorts" && !this.hidesName ? "nginx" : undefined;
-      answer("connected", () => done(this.#terminate(client, choose, server), ""));
+      answer("connected", () => done(this.#terminate(client, choose), ""));
       return;
     }
     if (path === "twoBalancers" && isShared) answer("connected", accepted);
@@ -88,6 +88,26 @@ export class ClientProxy {
 
   get #choices(): string[] {
     return [...this.#statuses].flatMap(([address, { isUp }]) => (isUp ? [address] : []));
+  }
+
+  #reuseOrShakeHands(connection: Connection, address: string, done: () => void): void {
+    const kept = this.#keptAt(address);
+    if (kept > 0) {
+      this.#kept.set(address, kept - 1);
+      done();
+      return;
+    }
+    spend("proxyHandshake");
+    connection.send(this.process, "handshake", () =>
+      this.#network.handshakes.add({
+        hasLeft: () => connection.broken,
+        done: () => connection.send(currentProcess(), "handshake done", done),
+      }),
+    );
+  }
+
+  #keptAt(address: string): number {
+    return this.#kept.get(address) ?? 0;
   }
 
   #choose(client: Process): string | undefined {
@@ -117,8 +137,7 @@ export class ClientProxy {
     this.#network.world.after(CHECKS.intervalMs, undefined, "health checks", () => this.#check());
   }
 
-  /** `server`: the name that the proxy adds to the headers of each response. */
-  #terminate(client: Process, choose: () => string | undefined, server: string | undefined): Connection {
+  #terminate(client: Process, choose: () => string | undefined): Connection {
     const connection = new Connection(this.#network, client, this.process, undefined, undefined);
     const streams = new Set<() => void>();
     connection.handle(this.process, {
@@ -128,7 +147,7 @@ export class ClientProxy {
     });
     acceptCallsOn(connection, {
       accept: (_, method, metadata, _host, caller) =>
-        this.#relay(connection, choose(), { method, metadata, caller }, streams, server),
+        this.#relay(connection, choose(), { method, metadata, caller }, streams),
     });
     return connection;
   }
@@ -141,9 +160,10 @@ export class ClientProxy {
     address: string | undefined,
     { method, metadata, caller }: { method: string; metadata: Metadata; caller: RemoteClientCall },
     streams: Set<() => void>,
-    server: string | undefined,
   ): RemoteServerCall {
     const proxy = this.process;
+    let opened: Connection | undefined;
+    /** Set once the connection can carry the stream. */
     let upstream: Connection | undefined;
     let call: RemoteServerCall | undefined;
     let isOver = false;
@@ -155,41 +175,44 @@ export class ClientProxy {
     const down = (deliver: () => void): void => downstream.send(proxy, `proxied from ${method}`, deliver);
     const end = (): void => {
       isOver = true;
-      upstream?.close(proxy, "the stream has ended");
+      opened?.close(proxy, "the stream has ended");
       streams.delete(end);
     };
     streams.add(end);
     const relayed: RemoteClientCall = {
       isSlow: false,
-      initial: (received) => {
-        const headers = received.clone();
-        if (server !== undefined) headers.set("server", server);
-        down(() => caller.initial(headers));
-      },
+      initial: (headers) => down(() => caller.initial(headers)),
       message: (message, taken) => {
         taken();
         down(() => caller.message(message, () => undefined));
       },
       trailers: (status) => {
         down(() => caller.trailers(status));
+        // A completed call leaves its connection for the next.
+        if (address !== undefined) this.#kept.set(address, this.#keptAt(address) + 1);
         end();
       },
     };
-    const fail = (details: string): void =>
+    const fail = (details: string): void => {
       relayed.trailers({ code: grpcStatus.UNAVAILABLE, details, metadata: new Metadata() });
+      // The node's other connections have broken too.
+      if (address !== undefined) this.#kept.delete(address);
+    };
     if (address === undefined) fail("no node is ready");
     else
       this.#network.dial(proxy, address, undefined, (connection, problem) => {
         if (isOver) return connection?.close(proxy, "not wanted");
         if (connection === undefined) return fail(problem);
-        upstream = connection;
         connection.handle(proxy, { broken: fail });
-        spend("proxyHandshake");
-        up(() => {
-          spend("handshake");
-          call = acceptCall(connection, method, metadata, proxy.host, relayed);
-        });
-        for (const deliver of unsent.splice(0)) up(deliver);
+        opened = connection;
+        const forward = (): void => {
+          upstream = connection;
+          up(() => {
+            call = acceptCall(connection, method, metadata, proxy.host, relayed);
+          });
+          for (const deliver of unsent.splice(0)) up(deliver);
+        };
+        this.#reuseOrShakeHands(connection, address, forward);
       });
     return {
       message: (message) => up(() => call?.message(message)),

@@ -69,6 +69,13 @@ export class ScriptedCluster {
     });
   }
 
+  /** Whether a node follows the leader, and has applied what the leader has. */
+  isCurrent(name: string): boolean {
+    const led = this.#stage.cluster.leader?.view;
+    const view = this.#nodes(name)[0]?.view;
+    return led !== undefined && view?.leader === led.id && view.appliedIndex >= led.appliedIndex;
+  }
+
   /** Ends the processes, as SIGKILL does. */
   kill(names: Hosts): void {
     for (const node of this.#nodes(names)) this.#stage.cluster.kill(node, false);
@@ -170,6 +177,13 @@ export class ScriptedCluster {
   limitCpu(cores: number): void {
     this.#cores = cores;
     for (const { process } of this.#nodes(this.names)) if (process !== undefined) process.cores = cores;
+  }
+
+  /** Starts to count CPU time, and returns a function that reads the milliseconds of the busiest node. */
+  countWork(): () => number {
+    const { workMs } = this.#stage.world;
+    workMs.clear();
+    return () => Math.max(...this.names.map((name) => workMs.get(name) ?? 0));
   }
 
   #nodes(names: Hosts): SimulatedNode[] {

@@ -3,7 +3,7 @@ import type { Network } from "../network/network.js";
 
 /** What the nodes have received from clients. */
 export interface Traffic {
-  /** Handshakes of clients that connect directly. */
+  /** Handshakes of clients and of their proxy. */
   readonly handshakes: number;
   /** Messages of all calls and streams. */
   readonly requests: number;

@@ -1,6 +1,5 @@
 import { connect, type Quorate } from "@quorate/sdk";
 import { EndpointPool } from "../../../sdk/src/endpoints/endpoint-pool.js";
-import { Proximity } from "../../../sdk/src/endpoints/proximity.js";
 import { currentNetwork } from "../network/ambient.js";
 import { Footprint } from "../world/footprint.js";
 import { Process } from "../world/process.js";
@@ -20,20 +19,6 @@ const FLEET_TTLS_MS = [10_000, 60_000] as const;
 const FINISH_MS = 1_250;
 /** Milliseconds after `close` in which a client may still close a session that it had started to open. */
 const CLOSE_MS = 4_250;
-
-/**
- * Milliseconds for which measuring the distance to a hung node may keep a process alive: a ping and a dial.
- */
-const SURVEY_MS = 16_000;
-
-/** When each process last started to measure the distance to the nodes. */
-const surveysMs = new WeakMap<Process, number>();
-const { claimSurvey } = Proximity.prototype;
-Proximity.prototype.claimSurvey = function (this: Proximity, ...call) {
-  const starts = claimSurvey.apply(this, call);
-  if (starts) surveysMs.set(currentProcess(), currentWorld().nowMs);
-  return starts;
-};
 
 const { learnMembers } = EndpointPool.prototype;
 EndpointPool.prototype.learnMembers = function (this: EndpointPool, endpoints) {
@@ -123,8 +108,7 @@ async function runOne(
     if (await inProcess(process, () => client.get(key).then(() => true, failed))) {
       await sleep(FINISH_MS);
       const handles = footprint.describe(({ keepsAlive }) => keepsAlive);
-      const maySurvey = recorder.trueMs - (surveysMs.get(process) ?? -SURVEY_MS) < SURVEY_MS;
-      if (!maySurvey) recorder.tell({ kind: "probeLeft", probe, after: "its last call", handles });
+      recorder.tell({ kind: "probeLeft", probe, after: "its last call", handles });
     }
   }
   await inProcess(process, async () => client?.close());

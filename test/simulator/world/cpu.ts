@@ -20,6 +20,7 @@ export type Work = keyof typeof COSTS_MS;
  */
 export function spend(work: Work): void {
   const process = currentProcess();
-  if (process.cores < Number.POSITIVE_INFINITY)
-    currentWorld().occupy(process, COSTS_MS[work] / process.cores);
+  const world = currentWorld();
+  world.workMs.set(process.host, (world.workMs.get(process.host) ?? 0) + COSTS_MS[work]);
+  if (process.cores < Number.POSITIVE_INFINITY) world.occupy(process, COSTS_MS[work] / process.cores);
 }

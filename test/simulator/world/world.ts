@@ -31,6 +31,8 @@ const drainCallbacks = (process as unknown as { _tickCallback(): void })._tickCa
  * clock, randomness, disk and network.
  */
 export class World {
+  /** The milliseconds of CPU time that each host has spent on clients, whatever its limit. */
+  readonly workMs = new Map<string, number>();
   readonly trace = new Trace();
   /** The process whose code is running. */
   current: Process | undefined;

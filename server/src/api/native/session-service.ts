@@ -328,11 +328,18 @@ class SessionCall implements Client, WaitingStream {
         isWanted: () => this.#state === "opening",
         opened: (id, ttlMs) => this.#welcome(id, ttlMs),
         failed: (failure) => this.#fail(failure),
+        holdMs: hello.holdMs ?? 0,
+        held: (nextMs) => this.#reportNoQuorum(nextMs),
       });
       opening.begin(toSessionId(hello.sessionId), hello.ttlMs);
     } catch (thrown) {
       this.#fail(problemOf(thrown));
     }
+  }
+
+  #reportNoQuorum(nextMs: number): void {
+    const heartbeat = { nextMs, noQuorum: true, hasRequests: true, stalled: false };
+    this.sendHeartbeat({ $typeName: "quorate.v1.StreamHeartbeat", ...heartbeat }, () => undefined);
   }
 
   #welcome(sessionId: number, ttlMs: number): void {

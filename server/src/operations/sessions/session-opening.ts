@@ -29,13 +29,19 @@ export interface SessionOpeningParts {
   /** Called when the session has been attached to the stream. `ttlMs` is the session's TTL. */
   readonly opened: (id: number, ttlMs: number) => void;
   readonly failed: (problem: Problem) => void;
+  /** How long the client lets a node without a quorum hold its hello, in milliseconds. */
+  readonly holdMs: number;
+  /** Tells the client that its hello is held, and that the next report is due within `nextMs`. */
+  readonly held: (nextMs: number) => void;
 }
 
 /** Opens a new session on a stream, or resumes an existing one. */
 export class SessionOpening {
   readonly #parts: SessionOpeningParts & { readonly node: OpeningNode; readonly audit: Audit | undefined };
-  /** When resuming the session first failed, in monotonic milliseconds. */
-  #leaderlessSinceMs: number | undefined;
+  readonly #beganAtMs = performance.now();
+  /** When the client is next told that there is no quorum. Undefined until resuming has first failed. */
+  #reportAtMs: number | undefined;
+  #isHeld = false;
 
   constructor(node: OpeningNode, audit: Audit | undefined, parts: SessionOpeningParts) {
     this.#parts = { ...parts, node, audit };
@@ -130,20 +136,28 @@ export class SessionOpening {
 
   /**
    * During an election, no node can confirm that the session is alive. Holding the request until there is a
-   * leader saves the client from polling all nodes. The wait is short, because other nodes may already have a
-   * leader.
+   * leader saves the client from polling all nodes. The client is soon told, because other nodes may already
+   * have a leader. That ends the request unless the client has asked the node to hold it.
    */
   #resumeLater(id: number, failure: Failure): void {
-    const { isWanted, failed } = this.#parts;
+    const { isWanted, failed, holdMs, held } = this.#parts;
     const nowMs = performance.now();
-    this.#leaderlessSinceMs ??= nowMs;
-    const waitedMs = nowMs - this.#leaderlessSinceMs;
-    if (failure.code !== "NO_QUORUM" || waitedMs >= bounds.sessionLeaderWaitMs) failed(failure);
-    else {
-      setTimeout(() => {
-        if (isWanted()) this.#resume(id);
-      }, bounds.sessionLeaderRetryMs);
+    this.#reportAtMs ??= nowMs + bounds.sessionLeaderWaitMs;
+    const isReportDue = nowMs >= this.#reportAtMs;
+    const mayHold = nowMs - this.#beganAtMs < Math.min(holdMs, bounds.quorumHoldMaxMs);
+    if (failure.code !== "NO_QUORUM" || (isReportDue && !mayHold)) {
+      failed(failure);
+      return;
     }
+    if (isReportDue && isWanted()) {
+      this.#isHeld = true;
+      this.#reportAtMs = nowMs + bounds.sessionLeaderWaitMs;
+      held(bounds.sessionLeaderWaitMs);
+    }
+    const retryMs = this.#isHeld ? bounds.quorumHoldRetryMs : bounds.sessionLeaderRetryMs;
+    setTimeout(() => {
+      if (isWanted()) this.#resume(id);
+    }, retryMs);
   }
 }
 

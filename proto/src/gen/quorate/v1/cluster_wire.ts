@@ -141,6 +141,9 @@ export function readTimelineMark(r: WireReader, end: number): TimelineMark {
 
 export function writePingRequest(w: WireWriter, m: Written<PingRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.holdMs !== undefined) {
+    w.uint32(m.holdMs, 16);
+  }
   if (m.confirm !== false) {
     w.bool(m.confirm, 8);
   }
@@ -155,6 +158,9 @@ export function readPingRequest(r: WireReader, end: number): PingRequest {
     switch (r.tag()) {
       case 8:
         m.confirm = r.bool();
+        break;
+      case 16:
+        m.holdMs = r.uint32();
         break;
       default:
         r.leave();

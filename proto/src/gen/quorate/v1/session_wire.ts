@@ -143,6 +143,9 @@ export function readSessionRequest(r: WireReader, end: number): SessionRequest {
 
 export function writeSessionHello(w: WireWriter, m: Written<SessionHello>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.holdMs !== undefined) {
+    w.uint32(m.holdMs, 56);
+  }
   if (m.heartbeats !== undefined) {
     w.bool(m.heartbeats, 48);
   }
@@ -193,6 +196,9 @@ export function readSessionHello(r: WireReader, end: number): SessionHello {
         break;
       case 48:
         m.heartbeats = r.bool();
+        break;
+      case 56:
+        m.holdMs = r.uint32();
         break;
       default:
         r.leave();

@@ -78,8 +78,10 @@ export function addClusterService(
     return await state.afterApply((view) => statusOf(node, identity, view, mayHave ? view.hash : ""));
   };
 
-  const ping: Method<typeof ClusterService.method.ping> = async ({ request }) => {
-    if (request.confirm) await quorum.confirm();
+  const ping: Method<typeof ClusterService.method.ping> = async ({ request, client }) => {
+    const { confirm, holdMs = 0 } = request;
+    if (confirm && holdMs > 0) await quorum.waitForQuorum(holdMs, () => !client.isGone);
+    else if (confirm) await quorum.confirm();
     return create(PingResponseSchema, { clients: BigInt(clientCount()) });
   };
 

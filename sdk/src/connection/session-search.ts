@@ -1,0 +1,67 @@
+import type { Patience } from "../endpoints/patience.js";
+import type { QuorateError } from "../errors/quorate-error.js";
+
+/** A search that waits for the session's. */
+export interface Follower {
+  /** Called with each error of the session's search. */
+  onError(error: QuorateError): void;
+  /**
+   * Called when the session's search has ended. `delayMs` is how long its successful handshake took, and 0
+   * if it needed none. Other sessions are probably still waiting for theirs, so a dial should wait that long.
+   */
+  onEnd(delayMs: number): void;
+}
+
+/**
+ * Makes a client run one search at a time: while its session looks for a node to replace a failed one, its
+ * watches wait for the result. They would only compete with the session, whose locks have a deadline.
+ */
+export class SessionSearch {
+  readonly #patience: Patience;
+  readonly #followers = new Set<Follower>();
+  #isRunning = false;
+  #lastError: QuorateError | undefined;
+
+  constructor(patience: Patience) {
+    this.#patience = patience;
+  }
+
+  /**
+   * The shortest interval at which a request is repeated on the stream that the session is leaving, in
+   * milliseconds. The search finds a quorum sooner, but this stream may be the only one that can be had.
+   */
+  get retryIntervalMs(): number {
+    return this.#isRunning ? this.#patience.repeatMs : 0;
+  }
+
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
+  /** The latest error of the running search. */
+  get lastError(): QuorateError | undefined {
+    return this.#lastError;
+  }
+
+  /** A follower stays registered for as long as its client. */
+  addFollower(follower: Follower): void {
+    this.#followers.add(follower);
+  }
+
+  started(): void {
+    this.#isRunning = true;
+  }
+
+  failed(error: QuorateError): void {
+    if (!this.#isRunning) return;
+    this.#lastError = error;
+    for (const follower of this.#followers) follower.onError(error);
+  }
+
+  ended(delayMs = 0): void {
+    if (!this.#isRunning) return;
+    this.#isRunning = false;
+    this.#lastError = undefined;
+    for (const follower of this.#followers) follower.onEnd(delayMs);
+  }
+}

@@ -1,0 +1,107 @@
+import { bounds } from "../bounds.js";
+import { elapsedMs } from "../process/elapsed.js";
+import type { FleetPacing } from "./fleet-pacing.js";
+
+/** The milliseconds in which a client usually gives up on a node: for a response, and then for any data. */
+const VERDICT_MS = 2 * bounds.silenceTimeoutMs;
+
+/**
+ * How long a client waits for a node before it tries something else.
+ *
+ * A client cannot tell a hung node from a slow one, and whatever it tries next is more work for a slow
+ * cluster. So it treats the first timeout as a fault, and each further one as a sign of load, which doubles
+ * all its waits, as in TCP. They return to normal once it has been served for a while.
+ *
+ * Invariant: the slower the nodes are, the less often the client repeats anything.
+ */
+export class Patience {
+  readonly #pacing: FleetPacing;
+  /** The factor since the latest timeout; undefined if there has been none. */
+  #factor: number | undefined;
+  #timedOutAtMs = Number.NEGATIVE_INFINITY;
+  /** When the client was first served after its latest timeout. */
+  #servedAtMs: number | undefined;
+
+  constructor(pacing: FleetPacing) {
+    this.#pacing = pacing;
+  }
+
+  /**
+   * Called when a wait or a round that began at `sinceMs` has achieved nothing. Those that overlap count
+   * once, and so do those in quick succession, since a round of refused dials takes no time.
+   */
+  timedOut(sinceMs: number): void {
+    const nowMs = performance.now();
+    const previousAgoMs = elapsedMs(this.#timedOutAtMs);
+    if (previousAgoMs < Math.max(nowMs - sinceMs, this.#intervalMinMs)) return;
+    const before = this.#factorAt(sinceMs);
+    this.#factor = before === undefined ? 1 : Math.min(2 * before, bounds.patienceMax);
+    this.#timedOutAtMs = nowMs;
+    this.#servedAtMs = undefined;
+  }
+
+  /** Called for each response that a user of a connection wanted. */
+  served(nowMs: number): void {
+    if (this.#factor === undefined || this.#servedAtMs !== undefined) return;
+    this.#factor = Math.min(this.#factor, bounds.servedPatienceMax);
+    this.#servedAtMs = nowMs;
+  }
+
+  /** Called for a message that only a patient client would have waited for. The quiet period starts again. */
+  wasNeeded(): void {
+    if (this.#factorAt(performance.now()) !== undefined) this.#servedAtMs = undefined;
+  }
+
+  /** The milliseconds that the client waits for a node that does not serve it. */
+  get verdictMs(): number {
+    return this.factor * VERDICT_MS;
+  }
+
+  /** The factor of all waits. It depends on the clock, because an idle client has no further responses. */
+  get factor(): number {
+    return this.#factorAt(performance.now()) ?? 1;
+  }
+
+  /** The milliseconds within which a response is due. They include the client's turn among the sessions. */
+  get responseMs(): number {
+    return this.factor * bounds.silenceTimeoutMs + this.#pacing.turnMs;
+  }
+
+  /** How long a dial or a request runs alone before the next node is tried too, in milliseconds. */
+  get headStartMs(): number {
+    return this.#waitMs(bounds.dialHeadStartMs);
+  }
+
+  /** After how many milliseconds without any response to a ping its connection is assumed to be lost. */
+  get silenceMs(): number {
+    return this.#waitMs(bounds.silenceTimeoutMs);
+  }
+
+  /** After how many milliseconds a slow attempt is pinged, or an address of unknown kind is dialled again. */
+  get repeatMs(): number {
+    return this.#waitMs(bounds.redialMs);
+  }
+
+  /** The timeout of a ping or a hello, in milliseconds. It limits the pending attempts at a node. */
+  get attemptTimeoutMs(): number {
+    return 8 * this.repeatMs;
+  }
+
+  /** The other sessions of a failed node may be ahead of this client. */
+  #waitMs(usualMs: number): number {
+    return this.factor * usualMs + this.#pacing.reconnectWindowMs;
+  }
+
+  /** The longest waits are for a cluster that has served nobody for as long as they take. */
+  get #intervalMinMs(): number {
+    const { factor } = this;
+    return factor * (factor < bounds.servedPatienceMax ? bounds.dialHeadStartMs / 2 : VERDICT_MS);
+  }
+
+  /** Returns undefined after a quiet period, which is at least as long as a verdict on a silent node takes. */
+  #factorAt(atMs: number): number | undefined {
+    if (this.#factor === undefined || this.#servedAtMs === undefined) return this.#factor;
+    const quietMs = Math.max(bounds.quietMs, this.#factor * VERDICT_MS);
+    return atMs - this.#servedAtMs >= quietMs ? undefined : this.#factor;
+  }
+}
