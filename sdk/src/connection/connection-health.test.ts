@@ -30,7 +30,7 @@ function waiting(bytesBeforePing?: number, needsQuorum = true) {
   const beat = (nextMs: number, { noQuorum = false, isService = true } = {}): void =>
     health.heartbeat(create(StreamHeartbeatSchema, { nextMs, noQuorum }), isService);
   const failsAfter = (ms: number): boolean => vi.advanceTimersByTime(ms) && health.isFailing;
-  return { connection, health, sent, pool, beat, failsAfter };
+  return { connection, health, sent, beat, failsAfter };
 }
 
 it("reports a silent node after a second, and its recovery, without a ping", () => {
@@ -113,17 +113,11 @@ it("waits for a heartbeat that queues behind a large download", () => {
   expect(failsAfter(500)).toBe(true);
 });
 
-it.each([true, false])(
-  "after another connection has failed, a request waits less if urgent: %s",
-  (isUrgent) => {
-    const { health, pool, failsAfter } = waiting();
-    vi.advanceTimersByTime(10);
-    pool.suspect("b:1", performance.now());
-    if (isUrgent) health.shortenIfSuspect();
-    expect(failsAfter(100)).toBe(isUrgent);
-    expect(pool.isSuspect({ respondedAtMs: performance.now() - 50 })).toBe(false);
-  },
-);
+it("waits for an upload, during which nothing can be read, but not for longer than the slowest link needs", () => {
+  const { connection, failsAfter } = waiting();
+  connection.unsentBytes = 900_000;
+  expect([6_900, 100].map(failsAfter)).toEqual([false, true]);
+});
 
 describe("without heartbeats", () => {
   it("sends no ping while the node serves", () => {

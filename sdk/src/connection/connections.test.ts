@@ -3,7 +3,6 @@ import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js
 import * as channels from "../endpoints/channel.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { NoQuorum, Unavailable } from "../errors/quorate-error.js";
-import { ConnectionHealth } from "./connection-health.js";
 import { Connections } from "./connections.js";
 import { traffic } from "./traffic.js";
 
@@ -69,7 +68,7 @@ describe("dials", () => {
     expect(network.dials.length).toBeLessThanOrEqual(max);
   });
 
-  it("dials again for a renewal that a call has joined only if the connection is congested", async () => {
+  it("does not dial again for a renewal that a call has joined", async () => {
     const { network, connections, get } = owner();
     const connection = get(NODE, traffic.renewals);
     await run(10);
@@ -78,9 +77,6 @@ describe("dials", () => {
     const tried = { attempts: new Map([[connection, { sinceMs: performance.now() }]]) };
     connections.get(NODE, traffic.renewals, tried);
     expect(network.dials).toHaveLength(1);
-    connection.markCongested();
-    connections.get(NODE, traffic.renewals, tried);
-    expect(network.dials).toHaveLength(2);
   });
 
   it("keeps a call off the dial of a renewal, since both would be sent together", async () => {
@@ -220,73 +216,6 @@ describe("the spare", () => {
     const serve = (ms) => repeat(ms, 500, () => parts.connections.served(used, performance.now()));
     return { ...parts, used, serve };
   }
-
-  /** A client that renews its session every 3.3 s, or that only waits for the node's messages. */
-  async function judged(isStandingBy = false) {
-    const { network, connections, used } = await served();
-    // A distant client would also dial to measure the other nodes.
-    vi.spyOn(connections.pool.proximity, "claimSurvey").mockReturnValue(false);
-    let isPending = false;
-    const health = new ConnectionHealth(used, connections, {
-      isWaiting: () => isPending || isStandingBy,
-      needsQuorum: () => false,
-      bytesBeforePing: () => undefined,
-      onChange: () => undefined,
-    });
-    async function renew(latencyMs) {
-      await run(3_300 - latencyMs);
-      isPending = true;
-      health.expectResponse();
-      await run(latencyMs);
-      isPending = false;
-      health.markServing();
-    }
-    health.markServing();
-    return { network, connections, used, health, renew };
-  }
-
-  it.each([
-    ["prompt responses", [5, 5], 0, [2, 2]],
-    ["a distant node's responses", [400, 400], 300, [2, 2]],
-    ["one slow response", [400, 5], 0, [1, 2]],
-    ["slow responses only", [400, 400], 0, [1, 2]],
-  ])("waits one more period at most, with %s", async (_, latenciesMs, roundTripMs, expected) => {
-    const { network, used, renew } = await judged();
-    vi.spyOn(used, "roundTripMs", "get").mockReturnValue(roundTripMs);
-    const dials = [];
-    for (const latencyMs of latenciesMs) {
-      await renew(latencyMs);
-      await run(10);
-      dials.push(network.dials.length);
-    }
-    expect(dials).toEqual(expected);
-  });
-
-  it("is postponed again if another user's connection has served as the spare meanwhile", async () => {
-    const { network, connections, renew } = await judged();
-    await renew(400);
-    const other = connections.get(MEMBERS[1], traffic.smallCalls);
-    await renew(5);
-    other.close();
-    await renew(400);
-    await run(10);
-    expect(network.dials).toEqual([NODE, MEMBERS[1]]);
-  });
-
-  it.each([
-    [0, 2],
-    [400, 1],
-  ])("after a heartbeat that is %i ms late, the client has %i connections", async (lateMs, count) => {
-    const { network, health } = await judged(true);
-    health.heartbeat({ nextMs: 3_000 }, true);
-    await run(1_000);
-    // An event does not make the heartbeat due any sooner.
-    health.markServing({ nextMs: 0 });
-    await run(2_000 + lateMs);
-    health.heartbeat({ nextMs: 3_000 }, true);
-    await run(10);
-    expect(network.dials).toHaveLength(count);
-  });
 
   it("is opened to another node after two quiet seconds, kept, and replaced when it is lost", async () => {
     const { network, serve } = await served();

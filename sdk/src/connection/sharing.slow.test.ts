@@ -31,6 +31,17 @@ it("a session, its lock's watch and small calls use one connection", async () =>
   expect(link.connections).toBe(1);
 });
 
+it("the watches of locks use another stream and connection than the application's", async () => {
+  const node = await startNode();
+  const link = await FakeLink.to(node);
+  const client = await open(link.endpoint, { followLeader: false });
+  await using _watch = client.watch("/data");
+  await eventually(() => node.watches.count === 1);
+  await client.lock("/lock");
+  await eventually(() => node.watches.count === 2);
+  expect([node.watches.opened, link.connections]).toEqual([2, 2]);
+});
+
 it("a failover needs no handshake, whichever node fails", async () => {
   for (const failed of [0, 1]) {
     const first = await startNode();

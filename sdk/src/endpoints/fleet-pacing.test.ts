@@ -1,10 +1,11 @@
 import { expect, it } from "vitest";
 import { FleetPacing } from "./fleet-pacing.js";
+import { Patience } from "./patience.js";
 
 function suspicionMs(sessions: number, place: number): number {
   const pacing = new FleetPacing();
   pacing.joined({ nodeSessions: sessions, clusterSessions: sessions }, 10_000, place);
-  return pacing.responseMs - 500;
+  return pacing.turnMs;
 }
 
 it("delays a session by at most 2 ms for each session of its node, whatever its TTL", () => {
@@ -21,7 +22,6 @@ it.each([3_000, 10_000])("lets every session fail over from a frozen node within
   const [first, last] = [new FleetPacing(), new FleetPacing()];
   first.joined(fleet, ttlMs, 0);
   last.joined(fleet, ttlMs, 1);
-  expect(last.reconnectMs(ttlMs) + last.headStartMs(ttlMs)).toBeLessThan((2 / 3) * fleet.ttlMs);
+  expect(last.reconnectMs(ttlMs) + new Patience(last).headStartMs).toBeLessThan((2 / 3) * fleet.ttlMs);
   expect(last.reconnectMs(0)).toBeLessThan(first.reconnectMs(ttlMs));
-  expect(first.holderDelayMs).toBeGreaterThanOrEqual(last.reconnectMs(ttlMs));
 });

@@ -29,3 +29,23 @@ it.each([1_000, 5_000, 60_000])("keeps a lease of %i ms although two nodes are s
   expect(onLapse).not.toHaveBeenCalled();
   keeper.stop();
 });
+
+it.each([
+  [2_000, 1_000],
+  [7_000, 1],
+])("after a hello that was held for %i ms, sends the next keepalive in %i ms", async (heldMs, dueMs) => {
+  const renew = vi.fn(() => new Promise(() => undefined));
+  const sentAtMs = performance.now();
+  const events = { onLapse: () => undefined, onGone: () => undefined };
+  const keeper = new LeaseKeeper({ renewer: { renew }, leaseId: 1, ttlMs: 9_000, sentAtMs, ...events });
+  await vi.advanceTimersByTimeAsync(5_500);
+  const helloSentAtMs = performance.now();
+  await vi.advanceTimersByTimeAsync(heldMs);
+  keeper.renewed(helloSentAtMs, 9_000);
+  renew.mockClear();
+  await vi.advanceTimersByTimeAsync(dueMs - 1);
+  expect(renew).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(1);
+  expect(renew).toHaveBeenCalledOnce();
+  keeper.stop();
+});

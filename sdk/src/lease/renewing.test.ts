@@ -17,6 +17,7 @@ async function renewingSession() {
       const renewing = new Renewing(limits, {
         pacing: new FleetPacing(),
         backoff: { baseMs: 20, maxMs: 1_000 },
+        sessionSearch: { isRunning: false, retryIntervalMs: 0 },
         onStream: () => new Promise((fail) => attempts.push({ endpoint: session.endpoint, fail })),
         byCall: ({ onResult }) => {
           attempts.push({ endpoint: "any node", fail: onResult });

@@ -51,3 +51,30 @@ it("confirms pings when an election reaches a new term, but only for a moment", 
   reads[2]?.(noQuorum);
   await expect(later).rejects.toMatchObject({ code: "NO_QUORUM" });
 });
+
+/** A ping with a hold of two seconds, at a node without a quorum. */
+function heldPing() {
+  vi.useFakeTimers();
+  const ping = { hasQuorum: false, isWanted: true, outcome: "held" };
+  const check = new QuorumCheck({ read: (fresh) => fresh(ping.hasQuorum ? undefined : noQuorum) });
+  check
+    .waitForQuorum(2_000, () => ping.isWanted)
+    .then(
+      () => Object.assign(ping, { outcome: "confirmed" }),
+      ({ code }) => Object.assign(ping, { outcome: code }),
+    );
+  return ping;
+}
+
+it.each([
+  ["there is a quorum", { hasQuorum: true }, 50, "confirmed"],
+  ["its client has gone", { isWanted: false }, 50, "NO_QUORUM"],
+  ["its time is up", {}, 500, "NO_QUORUM"],
+])("holds a ping until %s", async (_, change, afterMs, outcome) => {
+  const ping = heldPing();
+  await vi.advanceTimersByTimeAsync(1_500);
+  expect(ping.outcome).toBe("held");
+  Object.assign(ping, change);
+  await vi.advanceTimersByTimeAsync(afterMs);
+  expect([ping.outcome, vi.getTimerCount()]).toEqual([outcome, 0]);
+});

@@ -848,6 +848,50 @@ describe("a session stream", () => {
     expect(asked).toBeGreaterThan(1);
   });
 
+  describe("without a quorum, a hello that resumes a session", () => {
+    function resume(holdMs: number | undefined) {
+      vi.spyOn(bounds, "sessionLeaderWaitMs", "get").mockReturnValue(30);
+      const read = vi.spyOn(node, "read").mockImplementation((fresh) => fresh(noQuorum));
+      const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
+      const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+      const replies: SessionReply[] = [];
+      call.on("error", () => undefined);
+      call.on("data", (reply: SessionReply) => replies.push(reply));
+      const ended = new Promise<StatusObject>((resolve) => call.on("status", resolve));
+      call.write(create(SessionRequestSchema, { hello: { sessionId: 7n, heartbeats: true, holdMs } }));
+      return { call, read, replies, code: ended.then(({ metadata }) => metadata.get("quorate-error")[0]) };
+    }
+
+    it("is rejected without a heartbeat unless it asks for a hold", async () => {
+      const { replies, code } = resume(undefined);
+      expect([await code, replies]).toEqual(["NO_QUORUM", []]);
+    });
+
+    it("is held with heartbeats, and welcomed once there is a quorum", async () => {
+      vi.spyOn(node.machine, "leaseWithoutKeys").mockReturnValue({ isSession: true, secretHash: "" });
+      vi.spyOn(node, "renewLeases").mockImplementation((_ids, _isHeld, done) => done([10_000]));
+      const { call, read, replies } = resume(600_000);
+      await eventually(() => replies.length >= 3);
+      for (const { heartbeat } of replies) expect(heartbeat).toMatchObject({ noQuorum: true, nextMs: 30 });
+      read.mockRestore();
+      await eventually(() => replies.some(({ welcome }) => welcome?.sessionId === 7n));
+      call.cancel();
+    });
+
+    it("is rejected when its hold has passed", async () => {
+      const startedAtMs = performance.now();
+      expect(await resume(200).code).toBe("NO_QUORUM");
+      expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(200);
+    });
+
+    it("costs the node no more reads once its client has gone", async () => {
+      const { call, read, replies } = resume(600_000);
+      await eventually(() => replies.length > 0);
+      call.cancel();
+      await settled(() => read.mock.calls.length);
+    });
+  });
+
   it("a session stream sends the history id once, as soon as the node knows it", async () => {
     node.fill(1);
     const call = await openSession();

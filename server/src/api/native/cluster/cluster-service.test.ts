@@ -1,12 +1,13 @@
 import { ClusterService } from "@quorate/proto";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { RequestError } from "../../../operations/errors.js";
 import { addClusterService } from "./cluster-service.js";
 
-it("a node without a quorum fails the pings that request a confirmation, and only those", async () => {
+it("a node without a quorum fails the pings that request a confirmation, unless it may hold them", async () => {
   const noQuorum = new RequestError("NO_QUORUM", "no leader");
   const unused = {} as never;
-  const operations = { state: {}, cluster: {}, quorum: { confirm: () => Promise.reject(noQuorum) } } as never;
+  const quorum = { confirm: () => Promise.reject(noQuorum), waitForQuorum: vi.fn(async () => undefined) };
+  const operations = { state: {}, cluster: {}, quorum } as never;
   const methods = addClusterService(
     { addService: () => undefined },
     unused,
@@ -16,8 +17,10 @@ it("a node without a quorum fails the pings that request a confirmation, and onl
     unused,
     () => 7,
   );
-  const ping = (confirm: boolean) =>
-    new Map(methods).get(ClusterService.method.ping)?.({ request: { confirm } } as never);
+  const ping = (confirm: boolean, holdMs?: number) =>
+    new Map(methods).get(ClusterService.method.ping)?.({ request: { confirm, holdMs } } as never);
   expect(await ping(false)).toMatchObject({ clients: 7n });
   expect(await ping(true)?.catch((error: unknown) => error)).toBe(noQuorum);
+  expect(await ping(true, 2_000)).toMatchObject({ clients: 7n });
+  expect(quorum.waitForQuorum.mock.calls).toEqual([[2_000, expect.any(Function)]]);
 });

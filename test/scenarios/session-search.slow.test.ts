@@ -1,0 +1,37 @@
+import { expect, it } from "vitest";
+import { scenario } from "../simulator/scripts/scenario.js";
+
+it.each([
+  ["stays open", () => undefined],
+  ["breaks", (cluster) => cluster.reset("clients", cluster.names)],
+])("while a session whose stream %s finds no quorum, watches say so and other calls go on", (_, disturb) =>
+  scenario(async ({ cluster, connect, advance, until }) => {
+    const client = await connect();
+    await client.put("/a", "1");
+    const earlier = client.observe("/a", { unservedTimeoutMs: 4_000 });
+    await advance(1_000);
+    for (const name of cluster.names) cluster.cut(name);
+    disturb(cluster);
+    await until(() => earlier.error, 8_000);
+    const later = client.observe("/a", { unservedTimeoutMs: 1_000 });
+    await until(() => later.error, 1_100);
+    expect([earlier.error.code, later.error.code]).toEqual(["NO_QUORUM", "NO_QUORUM"]);
+    await client.status(undefined, { timeoutMs: 1_000 });
+    expect((await client.get("/a", { consistency: "serializable", timeoutMs: 1_000 })).text()).toBe("1");
+  }),
+);
+
+it("a session sends each node one hello during an outage, and the first with a quorum welcomes it", () =>
+  scenario(async ({ cluster, connect, advance, until, countTraffic }) => {
+    const client = await connect({ at: cluster.names, sessionTtlMs: 30_000 });
+    const heals = cluster.names.map((name) => cluster.cut(name));
+    await advance(2_000);
+    const traffic = countTraffic();
+    cluster.reset("clients", cluster.names);
+    await advance(12_000);
+    for (const heal of heals) heal();
+    await until(() => cluster.leader);
+    await until(() => client.state === "connected", 500);
+    expect(traffic().hellos).toBe(3);
+  }));
+
