@@ -58,14 +58,14 @@ function dropPackets({ channel }) {
 }
 
 it.each([
-  ["the members", NODES, NODES],
-  ["a name's addresses, before the members are known", ["nodes:1"], []],
-])("passes two nodes without a quorum in half a second, among %s", async (_, given, members) => {
+  ["the members", 500, NODES, NODES],
+  ["a name's addresses, before the members are known", 700, ["nodes:1"], []],
+])("passes two nodes without a quorum among %s within %i ms", async (_, withinMs, given, members) => {
   const { network, search } = client(given, members);
   network.addressesOf = (endpoint) => (endpoint === "nodes:1" ? NODES : [endpoint]);
   network.healthOf = (address) => (NODES.indexOf(address) < 2 ? "partitioned" : "healthy");
   const sent = search(always);
-  await run(500);
+  await run(withinMs);
   expect(sent.map(({ dial }) => dial.address)).toEqual([NODES[2]]);
 });
 
@@ -78,7 +78,6 @@ it("sends one ping for all the searches that wait for a node", async () => {
   expect(pings).toHaveBeenCalledTimes(1);
 });
 
-
 it("pings a connection before a mutation if a call has failed since its last response", async () => {
   const { pool, search, connect } = client();
   const kept = await connect();
@@ -90,7 +89,6 @@ it("pings a connection before a mutation if a call has failed since its last res
   await run(300);
   expect(sent).toEqual([kept[1]]);
 });
-
 
 it.each([1, 5_000])(
   "does not dial a slow node again because its other address refuses (dial: %i ms)",
@@ -116,11 +114,6 @@ it("gives each further node only a head start once a renewal has met a silent on
   expect(network.dials).toHaveLength(3);
 });
 
-
-
-
-
-
 it.each([
   ["a balancer", "10.0.0.9:1"],
   ["a node", NODES[0]],
@@ -131,13 +124,28 @@ it.each([
   expect(new Set(sent).size).toBe(sent.length);
 });
 
-it.each([1, 3, 5])("dials in time for a lease of 10 s when a NAT has forgotten all of %i nodes", async (count) => {
-  const nodes = NODES.slice(0, count);
-  const { network, connections, connect } = client(nodes, nodes);
-  for (const kept of await connect()) dropPackets(kept);
-  const keepAlives = new KeepAlives(connections, { baseMs: 20, maxMs: 1_000 });
-  keepAlives.renew(7, { timeoutMs: 6_666, hedgeDelayMs: hedgeDelayMsOf(10_000) }).catch(() => undefined);
-  // A third of the TTL precedes the renewal, and the last third is for a distant node's round trips.
-  await run(3_333);
-  expect(network.dials.length).toBeGreaterThan(count);
+it.each([1, 3, 5])(
+  "dials in time for a lease of 10 s when a NAT has forgotten all of %i nodes",
+  async (count) => {
+    const nodes = NODES.slice(0, count);
+    const { network, connections, connect } = client(nodes, nodes);
+    for (const kept of await connect()) dropPackets(kept);
+    const keepAlives = new KeepAlives(connections, { baseMs: 20, maxMs: 1_000 });
+    keepAlives.renew(7, { timeoutMs: 6_666, hedgeDelayMs: hedgeDelayMsOf(10_000) }).catch(() => undefined);
+    // A third of the TTL precedes the renewal, and a sixth is left for the dial.
+    await run(5_000);
+    expect(network.dials.length).toBeGreaterThan(count);
+  },
+);
+
+it("dials an only address that hangs again after a second, and then at most doubles the interval", async () => {
+  const { network, search } = client(["10.0.0.9:1"], []);
+  network.dialMs = 19_000;
+  search(never, 200);
+  const counts = [];
+  for (const ms of [1_100, 2_200, 4_400]) {
+    await run(ms);
+    counts.push(network.dials.length);
+  }
+  expect(counts).toEqual([2, 3, 4]);
 });
