@@ -34,4 +34,3 @@ it("a session sends each node one hello during an outage, and the first with a q
     await until(() => client.state === "connected", 500);
     expect(traffic().hellos).toBe(3);
   }));
-

@@ -36,7 +36,8 @@ describe("dials", () => {
   it("gives a node one handshake, however many users wait and however long it takes", async () => {
     const { network, get } = owner();
     network.dialMs = 19_000;
-    await repeat(20_000, 100, () => Object.values(traffic).map((user) => get(NODE, user)));
+    await repeat(19_000, 100, () => Object.values(traffic).map((user) => get(NODE, user)));
+    await run(1_000);
     expect([network.dials, get(NODE).isReady]).toEqual([[NODE], true]);
   });
 
@@ -255,7 +256,7 @@ describe("the spare", () => {
 
   it("is the only unused connection that stays open", async () => {
     const { network, get, serve } = await served();
-    for (const endpoint of MEMBERS) get(endpoint);
+    for (const endpoint of MEMBERS) get(endpoint, traffic.hellos);
     await serve(40_000);
     expect([network.dials.length, network.open.size]).toEqual([3, 2]);
   });

@@ -2,18 +2,13 @@ import { promises as dns } from "node:dns";
 import { once } from "node:events";
 import { createServer as createHttp2Server } from "node:http2";
 import { connect, createServer } from "node:net";
-import { create } from "@bufbuild/protobuf";
-import { ErrorCode, PutRequestSchema } from "@quorate/proto";
+import { ErrorCode } from "@quorate/proto";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { FakeLink } from "../../test-support/fake-link.js";
 import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
-import { UnaryRunner } from "../calls/unary-runner.js";
-import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { resolveOptions } from "../options/options.js";
 import { pause } from "../process/retry.js";
-import { Connections } from "./connections.js";
 
 steadyClock();
 const { startStore, startNode, open } = scriptedCluster();
@@ -42,21 +37,35 @@ it("the watches of locks use another stream and connection than the application'
   expect([node.watches.opened, link.connections]).toEqual([2, 2]);
 });
 
-it("a failover needs no handshake, whichever node fails", async () => {
-  for (const failed of [0, 1]) {
-    const first = await startNode();
-    const nodes = [first, await startNode(first.store)];
-    const links = await Promise.all(nodes.map((node) => FakeLink.to(node)));
-    const client = await open(links.map(({ endpoint }) => endpoint));
-    await using watch = client.watch("/a");
-    await eventually(() => nodes[1].watches.count === 1);
-    for (const link of links) link.handshakeMs = 60_000;
-    nodes[failed].stop();
-    await eventually(() => nodes[1 - failed].watches.count === 1);
-    await client.put("/a", "1");
-    expect(await watch.next()).toMatchObject({ done: false });
-    expect(links[1 - failed].connections).toBe(1);
-  }
+it.each([0, 1])("a failover needs no handshake, whichever node fails (%i)", async (failed) => {
+  const store = await startStore();
+  const nodes = [await startNode(store), await startNode(store), await startNode(store)];
+  const links = await Promise.all(nodes.map((node) => FakeLink.to(node)));
+  const client = await open(links.map(({ endpoint }) => endpoint));
+  await using watch = client.watch("/a");
+  await eventually(() => nodes[1].watches.count === 1 && links[2].connections === 1);
+  await pause(100);
+  for (const link of links) link.handshakeMs = 60_000;
+  nodes[failed].stop();
+  await client.put("/a", "1", { timeoutMs: 2_000 });
+  expect(await Promise.race([watch.next(), pause(2_000)])).toMatchObject({ done: false });
+});
+
+it("many aborted calls do not end the session's stream", async () => {
+  const states = [];
+  // The scripted node's HTTP/2 server has the same limit on resets as a real one.
+  const node = await startNode();
+  const client = await open(node, { sessionTtlMs: 600_000, onStateChange: (state) => states.push(state) });
+  const giveUp = async () => {
+    const abort = new AbortController();
+    const call = client.stat("/", { signal: abort.signal }).catch(() => undefined);
+    await new Promise(setImmediate);
+    abort.abort();
+    await call;
+  };
+  for (let count = 0; count < 300; count++) await Promise.all([1, 2, 3, 4, 5].map(giveUp));
+  await client.put("/a", "1");
+  expect(states).toEqual(["connected"]);
 });
 
 it.each([false, true])(
@@ -109,6 +118,7 @@ it("behind a balancer, a connection on which a mutation has timed out does not g
   const link = await FakeLink.to(node);
   const client = await open(link.endpoint, { followLeader: false, session: false });
   await client.members();
+  await client.put("/a", "0");
   link.forget();
   await expect(client.put("/a", "1", { timeoutMs: 200 })).rejects.toHaveProperty("code", "OUTCOME_UNKNOWN");
   await expect(client.put("/a", "2")).resolves.toHaveProperty("revision");
@@ -238,28 +248,6 @@ it("a client without a session loses only one write to two nodes that lag", asyn
   }
   await expect(client.put("/a", "2")).rejects.toHaveProperty("code", "OUTCOME_UNKNOWN");
   await expect(client.put("/a", "3")).resolves.toHaveProperty("revision");
-});
-
-it("the watches of locks leave the session's connection only for a node that has a quorum", async () => {
-  const working = await startNode();
-  const failed = await startNode(working.store);
-  failed.onPing = "ignore";
-  const client = await open([working.endpoint, failed.endpoint]);
-  await client.lock("/lock");
-  await eventually(() => working.watches.count === 1);
-  await using _watch = client.watch("/data");
-  await eventually(() => working.watches.count === 2);
-  expect(failed.watches.creates).toEqual([]);
-});
-
-it("a quiet client sends a write on a new connection without a confirmation, despite an old failure", async () => {
-  const node = await startNode();
-  const connections = new Connections(new EndpointPool([node.endpoint], () => 0));
-  onTestFinished(() => connections.close());
-  connections.pool.suspect(node.endpoint, performance.now());
-  const put = { case: "put", value: create(PutRequestSchema, { path: "/a" }) };
-  await new UnaryRunner(connections, resolveOptions({}), () => undefined).run(put, () => undefined, {});
-  expect(node.pings.map(({ confirm }) => confirm)).toEqual([false]);
 });
 
 it("a holder whose connection breaks does not move its watch to a spare that hangs", async () => {

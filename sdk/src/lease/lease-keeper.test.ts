@@ -34,7 +34,7 @@ it.each([
   [2_000, 1_000],
   [7_000, 1],
 ])("after a hello that was held for %i ms, sends the next keepalive in %i ms", async (heldMs, dueMs) => {
-  const renew = vi.fn(() => new Promise(() => undefined));
+  const renew = vi.fn(() => Promise.reject(new Error("no node")));
   const sentAtMs = performance.now();
   const events = { onLapse: () => undefined, onGone: () => undefined };
   const keeper = new LeaseKeeper({ renewer: { renew }, leaseId: 1, ttlMs: 9_000, sentAtMs, ...events });

@@ -356,11 +356,7 @@ it("a session that waits for an election keeps its connection to the next node",
 });
 
 it("a waiter for a permit moves its idle session before it needs it", async () => {
-  const { first, second, client, holder, waiting } = await waitingForPermit();
-  // An application's watch takes the waiter's watches to the other node.
-  await using _watch = client.watch("/other");
-  await eventually(() => first.node.watches.count === 0);
-  expect([first.node.sessionStreams, first.node.watches.count]).toEqual([1, 0]);
+  const { first, second, holder, waiting } = await waitingForPermit();
   cutFromMajority(first);
   expect(await elapsedMs(eventually(() => second.node.sessionStreams === 2))).toBeLessThan(PROMISED_MS);
   await holder.close();

@@ -20,8 +20,6 @@ async function largeFleetNodes() {
   return [first, second] as const;
 }
 
-
-
 it("with many sessions, a keepalive is retried on the same node during an election", async () => {
   const nodes = await largeFleetNodes();
   let rejections = 2;

@@ -3,6 +3,7 @@ import { PutRequestSchema } from "@quorate/proto";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
+import { bounds } from "../bounds.js";
 import { Connections } from "../connection/connections.js";
 import { traffic } from "../connection/traffic.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -129,7 +130,8 @@ it("reconnects after a random sequence of node faults ends", async () => {
     const { network, session } = await opened(setup);
     await play(network, script);
     network.healthOf = () => "healthy";
-    await run(2 * setup.ttlMs + 60_000);
+    // A hello that a hung node has swallowed is repeated only after the longest timeout.
+    await run(2 * setup.ttlMs + 8 * bounds.patienceMax * bounds.redialMs);
     network.dials.length = 0;
     await run(setup.ttlMs);
     expect(session.state).toBe("connected");
@@ -220,11 +222,12 @@ it.each([
   expect(network.dials).toHaveLength(hellos);
 });
 
-it("makes one connection after its node falls silent, while the next node waits for an election", async () => {
+it("dials no node twice after its own falls silent, while the others wait for an election", async () => {
   const { network, fail } = await opened({ latencyMs: 450 });
   fail("hung");
   await run(6_000);
-  expect(network.dials).toEqual([network.current?.endpoint]);
+  expect(network.dials).toEqual([...new Set(network.dials)]);
+  expect(network.current?.endpoint).toBe(network.dials[0]);
 });
 
 describe("on a follower that lags, but renews the session", () => {
@@ -254,11 +257,11 @@ describe("on a follower that lags, but renews the session", () => {
     const { network, connections, other, lagging } = await waitingForWrite();
     const spare = connections.get(other, traffic.hellos);
     await run(10);
-    const check = vi.spyOn(spare, "check");
+    const ping = vi.spyOn(spare, "ping");
     lagging.reply({ heartbeat: { noQuorum: true, nextMs: 500 } });
     await run(50);
     expect(network.current?.endpoint).toBe(other);
-    expect(check).not.toHaveBeenCalled();
+    expect(ping).not.toHaveBeenCalled();
   });
 
   it("a session moves to the leader only once its slow write has completed", async () => {

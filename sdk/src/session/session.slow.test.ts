@@ -312,7 +312,7 @@ describe("a session", () => {
     const onStream = (operation: Operation): boolean => operation.sequence > 0n;
     node.onOperation = (operation) => (onStream(operation) ? { kind: "ignore" } : serve);
     const client = await open(node.endpoint, { sessionTtlMs: 1_000 });
-    await eventually(() => node.keepAlives.length >= 6);
+    await eventually(() => node.requests.filter(({ hello }) => hello !== undefined).length > 6);
     expect(client.sessionSignal.aborted).toBe(false);
   });
 

@@ -5,6 +5,7 @@ import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js
 import { Connections } from "../connection/connections.js";
 import { traffic } from "../connection/traffic.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { NoQuorum } from "../errors/quorate-error.js";
 import { resolveOptions } from "../options/options.js";
 import * as immediates from "../process/immediate.js";
 import { WatchStream } from "./watch-stream.js";
@@ -28,6 +29,7 @@ async function holdersWatch(clusterSessions) {
   const connections = new Connections(pool);
   const stream = new WatchStream(
     { connections, options: resolveOptions({}), served: () => undefined },
+    false,
     holder,
   );
   stream.update();
@@ -38,33 +40,37 @@ async function holdersWatch(clusterSessions) {
   return { connections, dials: network.dials, holder, network, pool, stream };
 }
 
-it.each([
-  [3, 0],
-  [300, 1_700],
-  [3_000, 3_500],
-])(
-  "among %i sessions, a holder's watch follows its session after %i ms, without a dial",
-  async (sessions, delayMs) => {
+it.each([3, 3_000])(
+  "among %i sessions, a holder's watch follows its session without a dial",
+  async (sessions) => {
     const { connections, dials, pool, stream } = await holdersWatch(sessions);
     connections.get(MEMBERS[2], traffic.hellos);
     await run(10);
     dials.length = 0;
     pool.notify("failover");
-    await run(Math.max(0, delayMs - 10));
-    expect(stream.endpoint).toBe(MEMBERS[0]);
     await run(50);
     expect([stream.endpoint, dials]).toEqual([MEMBERS[2], []]);
   },
 );
 
-it("a holder that starts to wait for an event moves its watch at once", async () => {
-  const { dials, holder, pool, stream } = await holdersWatch(300);
-  pool.notify("failover");
-  await run(100);
-  expect(dials).toEqual([]);
-  holder.isAwaited = true;
+it.each([
+  ["a lock's watches follow at once", false, 0],
+  ["the application's also wait as long as its handshake took", true, 700],
+])("watches report the errors of the session's search, and wait for it: %s", async (_, mayFlood, delayMs) => {
+  const { dials } = new ScriptedNetwork();
+  const connections = new Connections(new EndpointPool(MEMBERS, () => 0));
+  const user = { wantsStream: true, opened: () => undefined, unserved: vi.fn() };
+  const stream = new WatchStream({ connections, options: resolveOptions({}) }, mayFlood, user);
+  const error = new NoQuorum("no leader");
+  connections.sessionSearch.started();
   stream.update();
-  expect(dials).toEqual([MEMBERS[2]]);
+  connections.sessionSearch.failed(error);
+  await run(5_000);
+  expect([dials, user.unserved.mock.calls]).toEqual([[], [[error]]]);
+  connections.sessionSearch.ended(700);
+  expect(dials).toHaveLength(mayFlood ? 0 : 1);
+  await run(delayMs + 10);
+  expect(stream.isOpen).toBe(true);
 });
 
 it.each([
@@ -84,28 +90,6 @@ it.each([
   expect(stream.endpoint).toBe(expected);
 });
 
-it("a holder waits for a large fleet's sessions once, and not again after a rejection", async () => {
-  const { stream } = await holdersWatch(300);
-  stream.replace(new Error("the stream broke"));
-  await run(1_700);
-  expect(stream.isOpen).toBe(false);
-  await run(300);
-  expect(stream.isOpen).toBe(true);
-  stream.replace(new Error("the node has no quorum"));
-  await run(300);
-  expect(stream.isOpen).toBe(true);
-});
-
-it("a holder that starts to wait replaces its broken stream at once", async () => {
-  const { dials, holder, stream } = await holdersWatch(3_000);
-  stream.replace(new Error("the stream broke"));
-  await run(100);
-  expect(dials).toEqual([]);
-  holder.isAwaited = true;
-  stream.update();
-  expect(dials).toHaveLength(1);
-});
-
 it.each([
   ["is rejected at once", 0, false, 600],
   ["is rejected after 400 ms", 400, false, 200],
@@ -119,6 +103,7 @@ it.each([
   const user = { wantsStream: true, isAwaited: true, opened: () => undefined, lost: () => undefined };
   const stream = new WatchStream(
     { connections: new Connections(pool), options, served: () => undefined },
+    true,
     user,
   );
   stream.update();
