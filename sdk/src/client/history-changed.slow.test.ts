@@ -160,7 +160,10 @@ describe("a session", () => {
     const strangers = nodes.filter((node) => node !== own);
     for (const node of strangers) node.historyId = b;
     const before = strangers.flatMap(({ keepAlives }) => keepAlives).length;
-    own.welcomeAfter = new Promise(() => undefined);
+    let welcome = (): void => undefined;
+    own.welcomeAfter = new Promise((resolve) => {
+      welcome = resolve;
+    });
     own.onOperation = () => ({ kind: "ignore" });
     await eventually(() => client.sessionSignal.aborted);
     expect(strangers.flatMap(({ keepAlives }) => keepAlives)).toHaveLength(before);
@@ -169,6 +172,7 @@ describe("a session", () => {
       message: expect.stringContaining("may have expired"),
     });
     own.onOperation = () => ({ kind: "serve" });
+    welcome();
     await client.put("/a", "1");
     expect(client.state).toBe("connected");
   });

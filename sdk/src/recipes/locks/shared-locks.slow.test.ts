@@ -211,9 +211,13 @@ describe("a semaphore", () => {
     await eventually(() => below(node, "/s/turn").length === 1);
     node.onOperation = (operation) =>
       operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
-    node.welcomeAfter = new Promise(() => undefined);
+    let welcome = (): void => undefined;
+    node.welcomeAfter = new Promise((resolve) => {
+      welcome = resolve;
+    });
     await eventually(() => waiting.sessionSignal.aborted);
     node.onOperation = () => ({ kind: "serve" });
+    welcome();
     await permit.release();
     const taken = await next;
     expect(below(node, "/s/held")).toEqual([taken.path]);
