@@ -1,6 +1,9 @@
 import type { Patience } from "../endpoints/patience.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 
+/** The errors of a node that would not serve a watch or a renewal either. */
+const unserved: ReadonlySet<string> = new Set(["NO_QUORUM", "UNAVAILABLE", "OUTCOME_UNKNOWN"]);
+
 /** A search that waits for the session's. */
 export interface Follower {
   /** Called with each error of the session's search. */
@@ -13,7 +16,7 @@ export interface Follower {
 }
 
 /**
- * Makes a client run one search at a time: while its session looks for a node to replace a failed one, its
+ * Makes a client run one search at a time: while its session looks for a node, its
  * watches wait for the result. They would only compete with the session, whose locks have a deadline.
  */
 export class SessionSearch {
@@ -52,7 +55,9 @@ export class SessionSearch {
     this.#isRunning = true;
   }
 
+  /** A node that rejects the session itself may still serve the others, so they stop waiting. */
   failed(error: QuorateError): void {
+    if (!unserved.has(error.code)) this.ended();
     if (!this.#isRunning) return;
     this.#lastError = error;
     for (const follower of this.#followers) follower.onError(error);

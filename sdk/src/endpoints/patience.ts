@@ -32,6 +32,7 @@ export class Patience {
    */
   timedOut(sinceMs: number): void {
     const nowMs = performance.now();
+    this.wasNeeded(sinceMs);
     const previousAgoMs = elapsedMs(this.#timedOutAtMs);
     if (previousAgoMs < Math.max(nowMs - sinceMs, this.#intervalMinMs)) return;
     const before = this.#factorAt(sinceMs);
@@ -47,9 +48,10 @@ export class Patience {
     this.#servedAtMs = nowMs;
   }
 
-  /** Called for a message that only a patient client would have waited for. The quiet period starts again. */
-  wasNeeded(): void {
-    if (this.#factorAt(performance.now()) !== undefined) this.#servedAtMs = undefined;
+  /** Called when the client has been kept waiting since `sinceMs`. The quiet period starts again. */
+  wasNeeded(sinceMs = performance.now()): void {
+    const isRunning = this.#servedAtMs !== undefined && this.#factorAt(sinceMs) !== undefined;
+    if (isRunning) this.#servedAtMs = performance.now();
   }
 
   /** The milliseconds that the client waits for a node that does not serve it. */
@@ -95,7 +97,7 @@ export class Patience {
   /** The longest waits are for a cluster that has served nobody for as long as they take. */
   get #intervalMinMs(): number {
     const { factor } = this;
-    return factor * (factor < bounds.servedPatienceMax ? bounds.dialHeadStartMs / 2 : VERDICT_MS);
+    return factor * (factor < bounds.servedPatienceMax ? bounds.dialHeadStartMs : VERDICT_MS);
   }
 
   /** Returns undefined after a quiet period, which is at least as long as a verdict on a silent node takes. */

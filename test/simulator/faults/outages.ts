@@ -1,4 +1,5 @@
 import type { SimulatedNode } from "../cluster/simulated-node.js";
+import { SINGLE_FAULT_AFTER_MS } from "../invariants/further-faults.js";
 import { stormMs } from "../run/outage-theme.js";
 import { lagFor } from "./lag.js";
 import { between } from "./links.js";
@@ -13,6 +14,9 @@ import type { Scene } from "./scene.js";
 const OUTAGES_MS = [6_000, 16_000] as const;
 /** Milliseconds between outages, in which the nodes catch up and the sessions return to the leader. */
 const REST_MS = 4_000;
+/** This share of outages may follow after that rest, while clients are still patient. The others wait. */
+const FURTHER_FAULT_SHARE = 0.3;
+const ELECTION_MS = 2_000;
 /** Where handshakes are slow, this share of outages is a restart, after which every client needs one. */
 const STORM_RESTART_SHARE = 0.4;
 
@@ -81,7 +85,11 @@ export function outage(scene: Scene): boolean {
   world.trace.note(world.nowMs, "nemesis", "outage", () => `${name} ${namesOf(zone)} ${durationMs} ms`);
   const hit = total.has(name) || name === "forgetfulNat" ? nodes : zone;
   const untilMs = world.nowMs + durationMs + (total.has(name) ? REST_MS + stormMs(scene.options) : 0);
-  freeAtMs.set(network, untilMs + REST_MS);
+  const servableMs = world.nowMs + (total.has(name) ? durationMs : 0);
+  const singleAtMs = random.chance(FURTHER_FAULT_SHARE)
+    ? 0
+    : servableMs + ELECTION_MS + SINGLE_FAULT_AFTER_MS;
+  freeAtMs.set(network, Math.max(untilMs + REST_MS, singleAtMs));
   scene.outageLog.began({ kind: name, nodes: namesOf(hit), hitsLeader: hit.includes(leader), untilMs });
   const clients = scene.clients().map(({ host }) => host);
   start({ scene, zone, others: namesOf(nodes.slice(size)), clients, durationMs });

@@ -88,7 +88,7 @@ export class ClientPromises {
         const [withinMs, hadMs] =
           what === "lease"
             ? [RENEWAL_SHARE * timeoutMs + this.#bounds.stormMs, nowMs - (status.ledSinceMs ?? nowMs)]
-            : [this.#bounds.waitMs(status, { isBalanced }), servableMs];
+            : [this.#bounds.waitMs(status, { isBalanced, plan }), servableMs];
         if (withinMs < Math.min(hadMs, timeoutMs))
           violated("CLIENT", `a ${what} times out although its client can be served`, {
             id,

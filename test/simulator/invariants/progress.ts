@@ -11,6 +11,8 @@ const unserved: ReadonlySet<string> = new Set([
 
 /** The promise in docs/guarantees.md, in milliseconds. These do not come from the code under test. */
 const PROMISED_MS = 2_000;
+/** The factor by which earlier faults may have lengthened a client's waits. */
+const PATIENCE = 8;
 const PROMISED_PER_SESSION_MS = 2;
 /** On links with longer round trips than this, the promise grows by a number of round trips. */
 const PROMISED_ROUND_TRIP_MS = 10;
@@ -69,10 +71,13 @@ export function progressBounds({
   const linksMs = roundTripMs > PROMISED_ROUND_TRIP_MS ? PROMISED_ROUND_TRIPS * roundTripMs : 0;
   return {
     /** Time until a client that can be served gets what it waits for. */
-    waitMs(status: ClientStatus, { isBalanced, addition }: Omit<WaitTerms, "sinceMs"> = {}): number {
+    waitMs(status: ClientStatus, { isBalanced, addition, plan }: Omit<WaitTerms, "sinceMs"> = {}): number {
       const addedMs = (isBalanced ? ADDED_MS.balanced : 0) + (addition ? ADDED_MS[addition] : 0);
       const sessions = addition === "holder" || addition === "move" ? status.fleetSessions : status.sessions;
-      return (PROMISED_MS + addedMs) * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs + stormMs;
+      // Nothing is promised behind a proxy that chooses a node for each stream, but a client must not hang.
+      const isPatient = status.isFurtherFault?.[isBalanced ? "balanced" : "direct"] || plan?.path === "proxy";
+      const promisedMs = (isPatient ? PATIENCE : 1) * PROMISED_MS;
+      return (promisedMs + addedMs) * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs + stormMs;
     },
     /** Time until a client reports that a session without renewals may have expired. */
     lapsedMs: (ttlMs: number): number => ttlMs * slowest + DELIVERY_MS,
@@ -108,6 +113,8 @@ export interface ClientStatus {
   readonly routedSinceMs: number | undefined;
   /** When the latest fault began. */
   readonly faultMs: number;
+  /** Whether it followed another fault closely, for clients that reach the nodes directly or by one address. */
+  readonly isFurtherFault?: { readonly direct: boolean; readonly balanced: boolean } | undefined;
   /** The number of the fleet's sessions that the failed nodes had, and their total. */
   readonly sessions: number;
   readonly fleetSessions: number;

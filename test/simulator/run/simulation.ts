@@ -3,6 +3,7 @@ import { Administrator } from "../cluster/administrator.js";
 import { Unexpected } from "../cluster/unexpected.js";
 import { watchesAt } from "../cluster/watch-taps.js";
 import { Nemesis } from "../faults/nemesis.js";
+import { FurtherFaults } from "../invariants/further-faults.js";
 import { InvariantViolated } from "../invariants/index.js";
 import type { Process } from "../world/process.js";
 import { abbreviate } from "./abbreviate.js";
@@ -27,6 +28,7 @@ export class Simulation {
   readonly #options: SimulationOptions;
   readonly #stage: Stage;
   readonly #administrator: Administrator;
+  readonly #furtherFaults = new FurtherFaults();
   readonly #nemesis: Nemesis;
   readonly #clients: Clients;
   readonly #convergence: Convergence;
@@ -150,12 +152,13 @@ export class Simulation {
       fleetSessions,
       lostSinceMs: reach.lostSince(process),
     }));
+    const marked = clients.map((status) => this.#furtherFaults.marked(status));
     const servers = cluster.live.map((node) => ({
       name: node.name,
       watches: node.process === undefined ? 0 : watchesAt(node.process),
       cutOffSinceMs: reach.cutOffSince(node),
     }));
-    outageLog.judged(observer.poll(clients, servers, world.nowMs), world.nowMs);
+    outageLog.judged(observer.poll(marked, servers, world.nowMs), world.nowMs);
   }
 
   #finish(): unknown {
