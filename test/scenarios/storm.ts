@@ -4,13 +4,15 @@ import type { Scene } from "../simulator/scripts/script-run.js";
 import type { Observed, ScriptedClient } from "../simulator/scripts/scripted-client.js";
 import type { Traffic } from "../simulator/scripts/traffic.js";
 
-export const CLIENTS = 100;
-export const TTL_MS = 10_000;
+const CLIENTS = 100;
+const TTL_MS = 10_000;
 /** A node's start takes 0.4 s of CPU time, for which it gets a quarter of a core. */
 const START_MS = 1_600;
 /** The clients have opened their spare connections by then. */
 const SETTLE_MS = 12_000;
-const OBSERVED_MS = 300_000;
+const OBSERVED_MS = 500_000;
+/** With a quarter of this, two nodes spend 40 % of their time on the keepalives alone. */
+const SLOW_CORES_MIN = 0.06;
 
 /** Each fault resolves when nothing further will fail. */
 export const faults = {
@@ -57,6 +59,11 @@ interface Holder {
   readonly held: { readonly signal: AbortSignal };
 }
 
+/** Returns the share of a core on which the work of a recovery on fast nodes takes half the TTL. */
+export function slowCoresFor(fast: Recovery): number {
+  return Math.max(SLOW_CORES_MIN, fast.workMs / (TTL_MS / 2));
+}
+
 /** Runs a storm on nodes that each have this share of a core from the fault on. */
 export async function runStorm(storm: Storm, cores: number): Promise<Recovery> {
   let recovery: Recovery | undefined;
@@ -89,11 +96,17 @@ export async function runStorm(storm: Storm, cores: number): Promise<Recovery> {
 /** Starts clients that each watch a key, and hold a lock or, without a session, a lease. */
 export async function startHolders(
   { connect, advance }: Scene,
-  { path, session }: Pick<Storm, "path" | "session">,
+  { path, session, followLeader = true }: Pick<Storm, "path" | "session"> & { followLeader?: boolean },
 ): Promise<Holder[]> {
   const fleet: Holder[] = [];
   for (let i = 0; i < CLIENTS; i++) {
-    const client = await connect({ path, session, sessionTtlMs: TTL_MS, onStateChange: () => undefined });
+    const client = await connect({
+      path,
+      session,
+      followLeader,
+      sessionTtlMs: TTL_MS,
+      onStateChange: () => undefined,
+    });
     const key = `/keys/${i}`;
     const watch = client.observe(key, { unservedTimeoutMs: Number.POSITIVE_INFINITY });
     const held = session ? await client.lock(`/locks/${i}`) : await client.lease(TTL_MS);

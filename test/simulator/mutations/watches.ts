@@ -16,7 +16,7 @@ export const watchMutations: readonly Mutation[] = [
     edits: [
       {
         file: client,
-        find: 'if (this.#sessions?.current.state !== "connected") this.cluster.served(endpoint);',
+        find: "if (!hasSession) this.cluster.served(endpoint);",
         replace: 'if (this.#sessions?.current.state === "suspended") this.cluster.served(endpoint);',
       },
     ],
