@@ -32,7 +32,8 @@ export function nginxConfiguration({ dir, endpoints, nodes, tls }: Site): string
     (name) => `${name}_temp_path ${join(dir, name)};`,
   );
   const edits = endpoints.flatMap((endpoint, i): Edit[] => [
-    [`74${i}0 10.0.0.${i + 1}:7400`, `${endpoint.split(":")[1]} ${nodes[i]?.endpoint}`],
+    [`server 10.0.0.${i + 1}:7400`, `server ${nodes[i]?.endpoint}`],
+    [` 74${i}0 n${i + 1};`, ` ${endpoint.split(":")[1]} n${i + 1};`],
     [`listen 74${i}0`, `listen ${endpoint}`],
   ]);
   edits.push(["http {", `http { access_log off; ${folders.join(" ")}`]);

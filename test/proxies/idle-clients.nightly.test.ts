@@ -6,10 +6,7 @@ import { DialCounter } from "./dial-counter.js";
 import { startProxiedCluster } from "./proxied-cluster.js";
 
 const CLIENTS = 150;
-/**
- * Time for new clients to measure their distance to the nodes. The fleet's last event repeats inconclusive
- * surveys: after their interval of 30 s, up to 30 s for each of three nodes, and each client's turn.
- */
+/** Time for new clients to open their spares in turn, and to repeat the dials that a busy machine has delayed. */
 const SETTLE_MS = 135_000;
 /** Five times HAProxy's idle timeouts, and nginx's default ones for a stream whose client sends nothing. */
 const IDLE_SECONDS = 300;

@@ -52,3 +52,13 @@ it.for([
     expect((await granted).token).toBeGreaterThan(held.token);
   },
 );
+
+it("nginx makes no handshake with a node for each call", async (context) => {
+  const proxy = { name: "nginx", hasTls: true, isCounted: true } as const;
+  const { endpoints, tls, dials } = await startProxiedCluster(proxy, context);
+  await using client = await connect(endpoints, { ...patient, tls, followLeader: false, session: false });
+  for (let i = 0; i < 100; i++) await client.get("/key");
+  // On a busy machine, the client also pings, and tries other nodes.
+  expect(dials().byProxy).toBeGreaterThan(0);
+  expect(dials().byProxy).toBeLessThan(20);
+});
