@@ -27,8 +27,8 @@ export interface ConnectOptions {
    */
   readonly session?: boolean | undefined;
   /**
-   * How long the session outlives a lost connection, in milliseconds, at most 24 hours; less than 1,000 is
-   * raised to 1,000. Default 10,000.
+   * How long the session survives without a keepalive, in milliseconds, at most 24 hours; less than 1,000 is
+   * raised to 1,000. The session and its locks outlast an outage of two thirds of that. Default 10,000.
    */
   readonly sessionTtlMs?: number | undefined;
   /**
