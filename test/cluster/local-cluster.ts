@@ -23,6 +23,8 @@ export interface LocalClusterOptions {
    * faults or timing must. Otherwise they get those of `long-timeouts.ts`.
    */
   readonly defaultTimeouts?: boolean;
+  /** Gives each node its own process group, so that resuming the tests does not resume a frozen node. */
+  readonly detached?: boolean;
   /** Whether the nodes serve etcd's API too. */
   readonly etcd?: boolean;
   /** Client TLS options, if the nodes require TLS. */
@@ -215,7 +217,8 @@ export class LocalCluster implements AsyncDisposable {
    */
   launch(index: number, flags: readonly string[] = []): void {
     if (this.#options.defaultTimeouts !== true) longTimeoutEndpoints.add(this.endpoints[index] ?? "");
-    this.node(index).start(this.program, [...this.flags(index), ...flags], this.#options.env);
+    const { env, detached } = this.#options;
+    this.node(index).start(this.program, [...this.flags(index), ...flags], env, detached);
   }
 
   /** Sends a signal to node `index`, if it is running. */

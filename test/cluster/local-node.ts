@@ -48,12 +48,17 @@ export class LocalNode {
   }
 
   /** Starts the node with the given server executable. It must not be running. */
-  start(program: string, flags: readonly string[], env: NodeJS.ProcessEnv | undefined): void {
+  start(
+    program: string,
+    flags: readonly string[],
+    env: NodeJS.ProcessEnv | undefined,
+    detached = false,
+  ): void {
     if (this.isRunning) throw new Error(`${this.name} runs already`);
     mkdirSync(this.dataDir, { recursive: true });
     const onStderr = (text: string): void => appendFileSync(this.#logFile, text);
     onStderr("");
-    const run = new ServerRun(flags, { program, env: { ...process.env, ...env }, onStderr });
+    const run = new ServerRun(flags, { program, env: { ...process.env, ...env }, detached, onStderr });
     this.#run = run;
     void run.ended.then(({ code, signal }) => {
       if (this.#ended.has(run)) return;

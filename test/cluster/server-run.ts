@@ -24,6 +24,8 @@ export interface ServerRunOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** A resource limit, as arguments for the shell's `ulimit`. */
   readonly limit?: string | undefined;
+  /** Gives the server its own process group, so that resuming the tests does not resume it. */
+  readonly detached?: boolean | undefined;
   /** Receives the server's stderr, which is then not buffered. */
   readonly onStderr?: (text: string) => void;
 }
@@ -45,13 +47,14 @@ export class ServerRun implements AsyncDisposable {
   #hasEnded = false;
   #stderr = "";
 
-  constructor(flags: readonly string[], { program = SERVER, env, limit, onStderr }: ServerRunOptions = {}) {
+  constructor(flags: readonly string[], options: ServerRunOptions = {}) {
+    const { program = SERVER, env, limit, detached = false, onStderr } = options;
     const node = [process.execPath, ...nodeFlags(env ?? process.env)];
     const command = [...node, "--import", FOLLOW_PARENT, program, ...flags];
     const [file = "", ...args] =
       limit === undefined ? command : ["sh", "-c", `ulimit ${limit}; exec "$@"`, "sh", ...command];
     // The server's stdin is a pipe that closes when this process exits for any reason.
-    this.#child = spawn(file, args, { stdio: ["pipe", "ignore", "pipe"], env });
+    this.#child = spawn(file, args, { stdio: ["pipe", "ignore", "pipe"], env, detached });
     const logFile = logFileOf(flags, this.#child.pid);
     this.#child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       if (logFile !== undefined) appendFileSync(logFile, text);

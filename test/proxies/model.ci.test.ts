@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect as connectHttp2 } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@quorate/sdk";
-import { expect, it } from "vitest";
+import { it } from "vitest";
 import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { startProxiedCluster } from "./proxied-cluster.js";
 
@@ -13,6 +13,7 @@ const models = [
   { path: "proxyPorts", name: "nginx", terminates: true, nodesOfConnection: 1 },
 ] as const;
 const options = { followLeader: false, connectTimeoutMs: WAIT_TIMEOUT_MS, requestTimeoutMs: WAIT_TIMEOUT_MS };
+const freezable = { hasTls: false, detached: true };
 /** Long enough for HAProxy's health checks to find a frozen node. */
 const FROZEN_MS = 10_000;
 
@@ -29,8 +30,16 @@ async function openStream(endpoint: string) {
   return { session, stream };
 }
 
-it.for(models)("$name treats hung and dead nodes as the simulator's $path does", async (model, context) => {
-  const { cluster, endpoints } = await startProxiedCluster({ name: model.name, hasTls: false }, context);
+// These tests mostly wait, so they run together.
+it.concurrent.for(models)("$name routes and fails as the simulator's $path does", async (model, context) => {
+  const { cluster, endpoints } = await startProxiedCluster({ ...freezable, name: model.name }, context);
+  await eventually(async () => {
+    await using client = await connect(endpoints[0], { ...options, session: false });
+    const names = new Set();
+    for (let call = 0; call < 12; call++) names.add((await client.status()).name);
+    return names.size === model.nodesOfConnection;
+  }, "a connection to reach as many nodes as in the model");
+
   const { session, stream } = await openStream(endpoints[0]);
   context.onTestFinished(() => session.destroy());
   for (let node = 0; node < cluster.size; node++) cluster.signal(node, "SIGSTOP");
@@ -40,25 +49,17 @@ it.for(models)("$name treats hung and dead nodes as the simulator's $path does",
   });
   await sleep(FROZEN_MS);
   if (model.terminates) await eventually(() => isAnswered);
-  expect({ isAnswered, isOpen: !stream.closed }).toEqual({ isAnswered: model.terminates, isOpen: true });
+  context
+    .expect({ isAnswered, isOpen: !stream.closed })
+    .toEqual({ isAnswered: model.terminates, isOpen: true });
   for (let node = 0; node < cluster.size; node++) await cluster.kill(node);
   await eventually(() => stream.closed || stream.readableEnded);
 });
 
-it.for(models)("$name chooses nodes as the simulator's $path does", async (model, context) => {
-  const { endpoints } = await startProxiedCluster({ name: model.name, hasTls: false }, context);
-  await eventually(async () => {
-    await using client = await connect(endpoints[0], { ...options, session: false });
-    const names = new Set();
-    for (let call = 0; call < 12; call++) names.add((await client.status()).name);
-    return names.size === model.nodesOfConnection;
-  });
-});
-
-it.for(models)(
+it.concurrent.for(models)(
   "behind $name, a holder whose node hangs learns that its lock is broken",
   async (model, context) => {
-    const { cluster, endpoints } = await startProxiedCluster({ name: model.name, hasTls: false }, context);
+    const { cluster, endpoints } = await startProxiedCluster({ ...freezable, name: model.name }, context);
     await using holder = await connect(endpoints, { ...options, sessionTtlMs: 10 * WAIT_TIMEOUT_MS });
     const lock = await holder.lock("/lock");
     const watchesAt = async (node: number): Promise<boolean> => {
@@ -73,7 +74,7 @@ it.for(models)(
     await using operator = await connect(cluster.endpoints.toSpliced(node, 1), options);
     await operator.delete(lock.path, { recursive: true });
     await eventually(() => lock.signal.aborted);
-    expect(lock.signal.reason).toMatchObject({ code: "FENCED" });
+    context.expect(lock.signal.reason).toMatchObject({ code: "FENCED" });
     cluster.signal(node, "SIGCONT");
   },
 );

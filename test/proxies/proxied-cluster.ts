@@ -25,6 +25,8 @@ interface Options {
   readonly hasTls: boolean;
   /** Whether relays on both sides of the proxy count its connections. They hide a refused connection. */
   readonly isCounted?: boolean;
+  /** For a test that freezes nodes; see `LocalClusterOptions`. */
+  readonly detached?: boolean;
   /** Path of the server program. Defaults to the production build. */
   readonly server?: string;
   /** Additional environment variables of the nodes. */
@@ -50,7 +52,7 @@ export interface ProxiedCluster {
 
 /** Runs three nodes behind a proxy from the manual until the test ends. Skips it if the proxy is missing. */
 export async function startProxiedCluster(
-  { name, hasTls, isCounted, server = SERVER, env = {} }: Options,
+  { name, hasTls, isCounted, detached = false, server = SERVER, env = {} }: Options,
   { onTestFinished, skip }: Scope,
 ): Promise<ProxiedCluster> {
   const program = proxyProgram(proxies[name].program) ?? skip(`${proxies[name].program} is not installed`);
@@ -64,6 +66,7 @@ export async function startProxiedCluster(
   const cluster = await LocalCluster.start({
     program: server,
     env,
+    detached,
     ...(tls && { flags, tls }),
     defaultTimeouts: true,
   });
