@@ -66,13 +66,14 @@ export const connectionMutations: readonly Mutation[] = [
     },
     {
       file: callAttempts,
-      find: "this.#hasSeenSilence ? this.#headStartMs() : hedgeDelayMs",
-      replace: "2 * hedgeDelayMs",
+      find: "races ? this.#dialler.headStartMs : hedgeDelayMs",
+      replace: "hedgeDelayMs && 2 * hedgeDelayMs",
     },
     {
-      file: callAttempts,
-      find: "#headStartMs(): number {",
-      replace: "#headStartMs(): number { if (this.#call.renewal) return 2 * this.#rules.waitMaxMs;",
+      file: "sdk/src/connection/dialler.ts",
+      find: "get headStartMs(): number {",
+      replace:
+        'get headStartMs(): number { if (this.#plan.traffic.kind === "renewals") return 2 * this.#waitMaxMs;',
     },
     {
       file: "sdk/src/connection/spare.ts",
