@@ -115,8 +115,16 @@ it("waits for a heartbeat that queues behind a large download", () => {
 
 it("waits for an upload, during which nothing can be read, but not for longer than the slowest link needs", () => {
   const { connection, failsAfter } = waiting();
-  connection.unsentBytes = 900_000;
+  connection.uploads.sent(1n, 900_000);
   expect([6_900, 100].map(failsAfter)).toEqual([false, true]);
+});
+
+it("does not wait for an upload on a link that has proved to be fast", () => {
+  const { connection, failsAfter } = waiting();
+  connection.uploads.sent(1n, 900_000);
+  connection.uploads.answered([{ sequence: 1n }]);
+  connection.uploads.sent(2n, 900_000);
+  expect(failsAfter(1_100)).toBe(true);
 });
 
 describe("without heartbeats", () => {
