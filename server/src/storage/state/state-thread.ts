@@ -52,11 +52,11 @@ export type StateResponse =
 
 /**
  * The worker script, next to this file when compiled or bundled. Tests import the TypeScript sources, which a
- * thread cannot run.
+ * thread cannot run, so their setup bundles the worker.
  */
 const PROGRAM = new URL(
-  "./state-worker.js",
-  import.meta.url.replace(/\/src(\/storage\/state\/[\w-]+\.ts)$/, "/dist$1"),
+  import.meta.url.endsWith(".ts") ? "../../../dist/state-worker.cjs" : "./state-worker.js",
+  import.meta.url,
 );
 
 const running = new Set<ThreadData>();
