@@ -132,3 +132,31 @@ export const asciiOnly = {
     }
   },
 };
+
+/**
+ * Leaves the server out of `main.js`, to be built as an entry point. All that a start needs is then one file,
+ * whose functions call each other directly rather than through the exports of chunks.
+ */
+export const serverApart = {
+  name: "server-apart",
+  resolveId: (id) =>
+    id === "./process/disk-server.js" ? { id: "./disk-server.cjs", external: true } : undefined,
+};
+
+/**
+ * Makes the state worker evaluate the protobuf library and descriptors, which stay in its file, when it first
+ * decodes a record. Only checks and copies do, and the evaluation is a third of the thread's start.
+ */
+export const recordsOnDemand = {
+  name: "records-on-demand",
+  transform(code, id) {
+    if (!withSlashes(id).endsWith("/state/settings-tables.js")) return undefined;
+    const imported = 'import { decodeMember } from "./state-records.js";';
+    if (!code.includes(imported))
+      throw new Error(`${id} no longer contains ${imported}: update recordsOnDemand`);
+    return code.replace(
+      imported,
+      'const decodeMember = (bytes) => require("./state-records.js").decodeMember(bytes);',
+    );
+  },
+};

@@ -11,7 +11,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
 import {
@@ -21,6 +21,8 @@ import {
   descriptorsApart,
   grpcClientOnly,
   leanYargs,
+  recordsOnDemand,
+  serverApart,
   withSlashes,
 } from "./bundle-plugins.mjs";
 import "./commonjs.mjs";
@@ -49,24 +51,30 @@ const cli = {
   output: { format: "cjs", minify: true },
 };
 
+const strictCommonJs = { format: "cjs", strict: true, dynamicImportInCjs: false };
+
 const server = {
   dir: join(root, "server/bundle"),
   compiled: join(root, "server/dist"),
   of: ["proto", "common", "server"],
   input: {
     main: "main.js",
+    "disk-server.cjs": "process/disk-server.js",
     repair: "repair/index.js",
-    // Entry points that run as worker threads. They must be in the same folder as the file that starts them.
+    // A worker thread must be in the same folder as the file that starts it.
     "config-check-worker": "api/console/config-check-worker.js",
-    "state-worker": "storage/state/state-worker.js",
   },
-  /** Entry points built without code splitting, because their chunks would overwrite those of `main`. */
-  unsplit: ["config-check-worker", "state-worker"],
-  plugins: [asciiOnly],
+  /** How entry points are split. The worker is not, because its chunks would overwrite the server's. */
+  splitting: {
+    "disk-server.cjs": { groups: [{ name: "node", tags: ["$initial"] }] },
+    "config-check-worker": false,
+  },
+  plugins: [asciiOnly, serverApart],
   // Node.js defines these globals as getters, and a single put uses them dozens of times.
   inject: { performance: ["node:perf_hooks", "performance"], Buffer: ["node:buffer", "Buffer"] },
   // Not minified, so that stack traces show the real names. Comments are stripped to speed up startup.
-  output: { format: "esm", comments: false },
+  // CommonJS, because Node.js 20 cannot cache the compiled code of an ES module.
+  output: { ...strictCommonJs, comments: false, chunkFileNames: "[name].cjs" },
 };
 
 /**
@@ -77,7 +85,14 @@ const memory = {
   ...server,
   input: { memory: "memory-main.js" },
   isBeside: true,
-  output: { format: "esm", codeSplitting: false },
+  output: { ...strictCommonJs, codeSplitting: false },
+};
+
+const stateWorker = {
+  ...memory,
+  input: { "state-worker": "storage/state/state-worker.js" },
+  plugins: [asciiOnly, recordsOnDemand],
+  output: { ...memory.output, comments: false },
 };
 
 const testing = {
@@ -134,7 +149,7 @@ const plainCheck = {
 
 // The Docker image is built without the checker.
 const checkers = existsSync(plainCheck.dir) ? [plainCheck] : [];
-for (const program of [cli, server, memory, testing, page, ...checkers]) {
+for (const program of [cli, server, memory, stateWorker, testing, page, ...checkers]) {
   const [first] = Object.keys(program.input);
   const main = join(program.dir, program.output.entryFileNames ?? `${first}.js`);
   if (!existsSync(main) || statSync(main).mtimeMs < newestSource(program)) await write(program, main);
@@ -160,8 +175,9 @@ async function write(program, main) {
       },
       logLevel: "warn",
     });
-    const splitting = program.unsplit?.includes(name) ? { codeSplitting: false } : {};
-    const written = await bundle.write({ dir, chunkFileNames: "[name].js", ...output, ...splitting });
+    const splitting = name in (program.splitting ?? {}) ? { codeSplitting: program.splitting[name] } : {};
+    const names = { entryFileNames: extname(name) ? name : "[name].js", chunkFileNames: "[name].js" };
+    const written = await bundle.write({ dir, ...names, ...output, ...splitting });
     moduleIds.push(...written.output.flatMap((chunk) => chunk.moduleIds ?? []));
     await bundle.close();
   }

@@ -1,12 +1,12 @@
 #!/usr/bin/env node
 import "@quorate/common/debugger-signal";
 import "@quorate/common/lost-terminal";
-import { enableCompileCache } from "./compile-cache.js";
+import { enableCompileCache } from "@quorate/common/compile-cache";
 
 /** How long a finished command may take to exit by itself, in milliseconds. */
 const LINGER_MS = 500;
 
-enableCompileCache(process.env);
+process.once("exit", enableCompileCache(process.env));
 void main(process.argv.slice(2));
 
 async function main(argv: readonly string[]): Promise<void> {

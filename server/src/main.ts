@@ -2,15 +2,21 @@
 import "@quorate/common/debugger-signal";
 import "@quorate/common/lost-terminal";
 import "./process/native-base64.js";
+import { enableCompileCache } from "@quorate/common/compile-cache";
+import { requireDescriptors } from "./process/spare-descriptors.js";
 
-try {
+/** Milliseconds from the start until the compile cache is written, so that it covers the first calls too. */
+const CACHE_DELAY_MS = 1_000;
+
+void main();
+
+async function main(): Promise<void> {
+  requireDescriptors();
+  const saveCache = enableCompileCache(process.env);
   // A dynamic import: static ones are all loaded before the first line runs, and signals would go unhandled
   // meanwhile.
-  await import("./process/disk-server.js");
-} catch (error) {
-  if (!(error instanceof Error && "code" in error && error.code === "EMFILE")) throw error;
-  process.stderr.write(
-    "quorate server: the open file limit is too low to start the server: raise the limit (`ulimit -n 65536`, or LimitNOFILE= of its systemd unit)\n",
-  );
-  process.exit(3);
+  const { started } = await import("./process/disk-server.js");
+  await started;
+  // Not at exit, because a node may never exit in order, and a failed start has compiled little.
+  setTimeout(saveCache, CACHE_DELAY_MS).unref();
 }

@@ -5,4 +5,4 @@ import "@quorate/common/lost-terminal";
 import "./process/native-base64.js";
 
 // A dynamic import, so that signals are handled while the server loads: see main.ts.
-await import("./process/memory-server.js");
+void import("./process/memory-server.js");

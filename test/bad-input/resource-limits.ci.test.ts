@@ -70,7 +70,7 @@ it("the error for an exceeded file size limit names that limit", async () => {
 });
 
 it("too low an open file limit is reported in one line", async () => {
-  // Enough descriptors for Node.js to start, but not to load the program.
+  // Enough descriptors for Node.js to start, but not for a node.
   const { code, stderr } = await runServer(cluster.flags(0), {}, "-n 26");
   expect(stderr).toMatch(/^quorate server: the open file limit is too low .*ulimit -n.*\n$/);
   expect(code).toBe(3);

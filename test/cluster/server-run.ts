@@ -9,12 +9,7 @@ import { eventually } from "../eventually.js";
 export const SERVER = fileURLToPath(import.meta.resolve("@quorate/server/main"));
 
 /** Preloaded into a server that must not outlive the process that started it. */
-const FOLLOW_PARENT = new URL(
-  /\/dist\//.test(import.meta.url)
-    ? "../../../cli/dist/commands/dev/follow-parent.js"
-    : "../../cli/dist/commands/dev/follow-parent.js",
-  import.meta.url,
-).href;
+const FOLLOW_PARENT = join(SERVER, "../../../cli/bundle/follow-parent.js");
 
 /** Options for starting a server. */
 export interface ServerRunOptions {
@@ -47,7 +42,7 @@ export class ServerRun implements AsyncDisposable {
 
   constructor(flags: readonly string[], { program = SERVER, env, limit, onStderr }: ServerRunOptions = {}) {
     const node = [process.execPath, ...nodeFlags(env ?? process.env)];
-    const command = [...node, "--import", FOLLOW_PARENT, program, ...flags];
+    const command = [...node, "--require", FOLLOW_PARENT, program, ...flags];
     const [file = "", ...args] =
       limit === undefined ? command : ["sh", "-c", `ulimit ${limit}; exec "$@"`, "sh", ...command];
     // The server's stdin is a pipe that closes when this process exits for any reason.

@@ -2,4 +2,4 @@ import { memoryStorage } from "../storage/memory-storage.js";
 import { runServer } from "./server-process.js";
 
 // The server with in-memory state, which needs no native code.
-runServer(memoryStorage);
+void runServer(memoryStorage);

@@ -210,9 +210,9 @@ function end(error: unknown): never {
   process.exit(exitCodeOf(error));
 }
 
-/** Runs this process's server with its command-line options and the given storage. */
-export function runServer(storage: NodeStorage): void {
-  main(storage).catch(end);
+/** Runs this process's server with its command-line options and the given storage. Resolves once it listens. */
+export function runServer(storage: NodeStorage): Promise<void> {
+  return main(storage).catch(end);
 }
 
 /**

@@ -21,4 +21,4 @@ async function problemsOf({ schema, documents, replacedFlags }: ConfigCheck): Pr
   return problems;
 }
 
-parentPort?.postMessage(await problemsOf(workerData));
+void problemsOf(workerData).then((problems) => parentPort?.postMessage(problems));

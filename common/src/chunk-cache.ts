@@ -8,16 +8,17 @@ import { crc32 } from "node:zlib";
 const CHUNK_BYTES_MIN = 8_192;
 const CHECKSUM_BYTES = 4;
 
-/** Caches the compiled code of the bundle's chunks in `folder`, since Node.js 20 has no compile cache. */
-export function cacheChunks(folder: string): void {
+/**
+ * Caches the compiled code of the bundle's chunks in `folder`, since Node.js 20 has no compile cache. Returns
+ * the function that writes the missing files.
+ */
+export function cacheChunks(folder: string): () => void {
   const { extensions } = module.createRequire(import.meta.filename);
   const load = extensions[".js"];
   const saves: (() => void)[] = [];
   extensions[".js"] = (loaded, filename) => {
     const source = dirname(filename) === import.meta.dirname ? readFileSync(filename) : undefined;
-    // A Script cannot use import() without an experimental option.
-    if (source === undefined || source.length < CHUNK_BYTES_MIN || source.includes("import("))
-      return load(loaded, filename);
+    if (source === undefined || !isCacheable(source, filename)) return load(loaded, filename);
     const { script, save } = compileCached(
       source,
       filename,
@@ -34,10 +35,15 @@ export function cacheChunks(folder: string): void {
       dirname(filename),
     );
   };
-  // Save the cache at exit, so that it includes lazily compiled functions.
-  process.once("exit", () => {
-    for (const save of saves) save();
-  });
+  return () => {
+    for (const save of saves.splice(0)) save();
+  };
+}
+
+function isCacheable(source: Buffer, filename: string): boolean {
+  // A Script cannot use import() without an experimental option. The server's chunks, which end in .cjs, are
+  // built without it, but have methods of that name.
+  return source.length >= CHUNK_BYTES_MIN && (filename.endsWith(".cjs") || !source.includes("import("));
 }
 
 /**
@@ -50,7 +56,9 @@ export function compileCached(
   cacheFile: string,
 ): { readonly script: Script; readonly save: (() => void) | undefined } {
   // A checksum is needed because V8 validates only the source's length, and crashes on corrupt cached code.
-  const checksumOf = (code: Buffer): Buffer => Buffer.from(Uint32Array.of(crc32(code, crc32(source))).buffer);
+  // It covers the path, which the code contains for stack traces.
+  const origin = crc32(source, crc32(filename));
+  const checksumOf = (code: Buffer): Buffer => Buffer.from(Uint32Array.of(crc32(code, origin)).buffer);
   const stored = attempt(() => readFileSync(cacheFile)) ?? Buffer.alloc(0);
   const cachedData = stored.subarray(CHECKSUM_BYTES);
   const isIntact = checksumOf(cachedData).equals(stored.subarray(0, CHECKSUM_BYTES));
@@ -67,7 +75,7 @@ export function compileCached(
   return { script, save: script.cachedDataRejected === false ? undefined : save };
 }
 
-/** Commands work without the cache, so its errors are ignored. */
+/** Programs work without the cache, so its errors are ignored. */
 function attempt<Result>(work: () => Result): Result | undefined {
   try {
     return work();
