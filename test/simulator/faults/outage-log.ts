@@ -48,6 +48,10 @@ export class OutageLog {
   /** The counters that include the latest outage. */
   readonly #counted = new Set<string>();
 
+  get latestKind(): string | undefined {
+    return this.#latest?.kind;
+  }
+
   sessionSeen(stream: object, server: { readonly host: string; readonly alive: boolean }): void {
     this.#sessionStreams.set(stream, server);
   }

@@ -74,8 +74,11 @@ export function progressBounds({
     waitMs(status: ClientStatus, { isBalanced, addition, plan }: Omit<WaitTerms, "sinceMs"> = {}): number {
       const addedMs = (isBalanced ? ADDED_MS.balanced : 0) + (addition ? ADDED_MS[addition] : 0);
       const sessions = addition === "holder" || addition === "move" ? status.fleetSessions : status.sessions;
-      // Nothing is promised behind a proxy that chooses a node for each stream, but a client must not hang.
-      const isPatient = status.isFurtherFault?.[isBalanced ? "balanced" : "direct"] || plan?.path === "proxy";
+      const isFurtherFault = status.isFurtherFault?.[isBalanced ? "balanced" : "direct"];
+      // A proxy that reaches no node looks like an overloaded cluster. Nothing is promised behind one that
+      // chooses a node for each stream, but a client must not hang.
+      const isPatient =
+        isFurtherFault || plan?.path === "proxy" || (plan?.path === "proxyPorts" && status.wasDark);
       const promisedMs = (isPatient ? PATIENCE : 1) * PROMISED_MS;
       return (promisedMs + addedMs) * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs + stormMs;
     },
@@ -115,6 +118,8 @@ export interface ClientStatus {
   readonly faultMs: number;
   /** Whether it followed another fault closely, for clients that reach the nodes directly or by one address. */
   readonly isFurtherFault?: { readonly direct: boolean; readonly balanced: boolean } | undefined;
+  /** Whether it dropped the packets to all nodes. */
+  readonly wasDark?: boolean;
   /** The number of the fleet's sessions that the failed nodes had, and their total. */
   readonly sessions: number;
   readonly fleetSessions: number;
