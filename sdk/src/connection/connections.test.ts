@@ -75,7 +75,9 @@ describe("dials", () => {
     await run(10);
     connection.hold(traffic.renewals);
     connection.hold(traffic.smallCalls);
-    const tried = { attempts: new Map([[connection, { sinceMs: performance.now() }]]) };
+    const tried = {
+      attempts: new Map([[connection, { sinceMs: performance.now(), headStartMs: 200, redialMs: 1_000 }]]),
+    };
     connections.get(NODE, traffic.renewals, tried);
     expect(network.dials).toHaveLength(1);
   });

@@ -34,7 +34,6 @@ function client(given = NODES, members = NODES) {
       traffic: traffic.smallCalls,
       needsPing,
       targets: () => given,
-      headStartMs: () => 200,
       seeksNearest: () => false,
       send: (connection) => new Promise(() => sent.push(connection)),
       hedgeDelayMs: () => hedgeDelayMs,
