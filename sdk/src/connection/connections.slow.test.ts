@@ -69,8 +69,7 @@ it.each(uses)("a %s keeps dialling an only address that leads to a hung node", a
   const startedAtMs = performance.now();
   const used = open(link.endpoint, { ...patient, session }).then(use);
   await eventually(() => link.connections >= 4);
-  // The intervals double from a second.
-  expect(performance.now() - startedAtMs).toBeLessThan(9_000);
+  expect(performance.now() - startedAtMs).toBeLessThan(6_000);
   link.heal();
   await used;
 });

@@ -57,14 +57,14 @@ function dropPackets({ channel }) {
 }
 
 it.each([
-  ["the members", 500, NODES, NODES],
-  ["a name's addresses, before the members are known", 700, ["nodes:1"], []],
-])("passes two nodes without a quorum among %s within %i ms", async (_, withinMs, given, members) => {
+  ["the members", NODES, NODES],
+  ["a name's addresses, before the members are known", ["nodes:1"], []],
+])("passes two nodes without a quorum in half a second, among %s", async (_, given, members) => {
   const { network, search } = client(given, members);
   network.addressesOf = (endpoint) => (endpoint === "nodes:1" ? NODES : [endpoint]);
   network.healthOf = (address) => (NODES.indexOf(address) < 2 ? "partitioned" : "healthy");
   const sent = search(always);
-  await run(withinMs);
+  await run(500);
   expect(sent.map(({ dial }) => dial.address)).toEqual([NODES[2]]);
 });
 

@@ -9,6 +9,7 @@ import { FakeLink } from "../../test-support/fake-link.js";
 import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { pause } from "../process/retry.js";
+import { Connection } from "./connection.js";
 
 steadyClock();
 const { startStore, startNode, open } = scriptedCluster();
@@ -53,9 +54,18 @@ it.each([0, 1])("a failover needs no handshake, whichever node fails (%i)", asyn
 
 it("many aborted calls do not end the session's stream", async () => {
   const states = [];
-  // The scripted node's HTTP/2 server has the same limit on resets as a real one.
   const node = await startNode();
   const client = await open(node, { sessionTtlMs: 600_000, onStateChange: (state) => states.push(state) });
+  // A node allows a thousand resets and 33 more each second, so a busy machine might not reach its limit.
+  const resets = new Map();
+  const { cancel } = Connection.prototype;
+  vi.spyOn(Connection.prototype, "cancel").mockImplementation(function (call) {
+    const counted = () => {
+      resets.set(this, (resets.get(this) ?? 0) + 1);
+      call.cancel();
+    };
+    cancel.call(this, { cancel: counted });
+  });
   const giveUp = async () => {
     const abort = new AbortController();
     const call = client.stat("/", { signal: abort.signal }).catch(() => undefined);
@@ -66,6 +76,8 @@ it("many aborted calls do not end the session's stream", async () => {
   for (let count = 0; count < 300; count++) await Promise.all([1, 2, 3, 4, 5].map(giveUp));
   await client.put("/a", "1");
   expect(states).toEqual(["connected"]);
+  expect(resets.size).toBeGreaterThan(1);
+  expect(Math.max(...resets.values())).toBeLessThan(1_000);
 });
 
 it.each([false, true])(
