@@ -3,7 +3,6 @@ import { PutRequestSchema } from "@quorate/proto";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
-import { bounds } from "../bounds.js";
 import { Connections } from "../connection/connections.js";
 import { traffic } from "../connection/traffic.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -130,8 +129,7 @@ it("reconnects after a random sequence of node faults ends", async () => {
     const { network, session } = await opened(setup);
     await play(network, script);
     network.healthOf = () => "healthy";
-    // A hello that a hung node has swallowed is repeated only after the longest timeout.
-    await run(2 * setup.ttlMs + 8 * bounds.patienceMax * bounds.redialMs);
+    await run(2 * setup.ttlMs + 60_000);
     network.dials.length = 0;
     await run(setup.ttlMs);
     expect(session.state).toBe("connected");
