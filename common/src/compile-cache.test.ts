@@ -1,4 +1,15 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
@@ -48,6 +59,28 @@ it("a cache file that cannot be written is no error, and leaves nothing behind",
 
 it("does not load code from another user's directory", () => {
   vi.spyOn(process, "geteuid").mockReturnValue(statSync(home).uid + 1);
+  expect(folderIn({ HOME: home })).toBeUndefined();
+});
+
+it.each(["", ".cache", ".cache/quorate"])("does not load code if others can write to ~/%s", (name) => {
+  expect(folderIn({ HOME: home })).toBeDefined();
+  for (const mode of [0o770, 0o707, 0o1777]) {
+    chmodSync(join(home, name), mode);
+    expect(folderIn({ HOME: home }), mode.toString(8)).toBeUndefined();
+  }
+  chmodSync(join(home, name), 0o755);
+  expect(folderIn({ HOME: home })).toBeDefined();
+});
+
+it.each([".cache", ".cache/quorate"])("does not load code if another user owns ~/%s", (name) => {
+  expect(folderIn({ HOME: home })).toBeDefined();
+  const path = join(home, name);
+  // Only root can give a folder away. Any other user links to one of root's.
+  if (process.geteuid() === 0) chownSync(path, 1, 1);
+  else {
+    rmSync(path, { recursive: true });
+    symlinkSync("/", path);
+  }
   expect(folderIn({ HOME: home })).toBeUndefined();
 });
 

@@ -10,22 +10,23 @@ interface Runtime extends Partial<Pick<typeof module, "builtinModules">> {
   readonly flushCompileCache?: () => void;
 }
 
+/** The write permissions of the group and of all users. */
+const WRITABLE_BY_OTHERS = 0o022;
+
 const saveNothing = (): void => {};
 
 /**
  * Caches the compiled code of the modules loaded from now on, in the user's cache directory. Does nothing
- * if that directory belongs to another user, as under sudo: its owner could inject code into this process.
+ * if another user can write there, as under sudo or in /tmp: that user could inject code into this process.
  *
  * Returns the function that writes the cache. A later call includes more of the lazily compiled functions.
  */
 export function enableCompileCache(env: NodeJS.ProcessEnv, runtime: Runtime = module): () => void {
   const base = env.XDG_CACHE_HOME || env.HOME || env.USERPROFILE;
   if (!base || env.NODE_DISABLE_COMPILE_CACHE) return saveNothing;
-  const folder = join(base, env.XDG_CACHE_HOME ? "" : ".cache", "quorate");
   try {
-    const { uid } = statSync(base);
-    if (uid !== (process.geteuid?.() ?? uid)) return saveNothing;
-    makePrivateDirectory(folder);
+    const folder = privateFolder(base, env.XDG_CACHE_HOME ? ["quorate"] : [".cache", "quorate"]);
+    if (folder === undefined) return saveNothing;
     if (runtime.enableCompileCache === undefined) return cacheChunks(folder);
     runtime.enableCompileCache(folder);
     return () => runtime.flushCompileCache?.();
@@ -33,4 +34,19 @@ export function enableCompileCache(env: NodeJS.ProcessEnv, runtime: Runtime = mo
     // Programs work without the cache.
     return saveNothing;
   }
+}
+
+/**
+ * Creates the nested folders `names` in `base`, and returns the last. Returns undefined if another user can
+ * write to any of them, since that user can also replace the folders inside.
+ */
+function privateFolder(base: string, names: readonly string[]): string | undefined {
+  const { uid, mode } = statSync(base);
+  // Windows has neither user IDs nor these permissions.
+  const user = process.geteuid?.();
+  if (user !== undefined && (uid !== user || (mode & WRITABLE_BY_OTHERS) !== 0)) return undefined;
+  const [name, ...rest] = names;
+  if (name === undefined) return base;
+  makePrivateDirectory(join(base, name));
+  return privateFolder(join(base, name), rest);
 }
