@@ -43,3 +43,9 @@ it("withGrowingTimeout doubles the timeout until the assertions pass, and otherw
   expect(tried).toEqual([500, 1_000, 2_000]);
   await expect(withGrowingTimeout((ms) => Promise.reject(new Error(`at ${ms}`)))).rejects.toThrow("at 16000");
 });
+
+it("withGrowingTimeout does not repeat a call that succeeded although it must be rejected", async () => {
+  const calls = [() => Promise.resolve("admitted"), () => Promise.reject(new Error("refused"))];
+  const assertions = () => expect(calls.shift()()).rejects.toThrow("refused");
+  await expect(withGrowingTimeout(assertions)).rejects.toThrow("admitted");
+});

@@ -11,6 +11,8 @@ const POLL_MS_MAX = 250;
 /** The first and the last timeout of {@link withGrowingTimeout}. */
 const GROWING_MS_MIN = 500;
 const GROWING_MS_MAX = 16_000;
+/** The message of vitest's `rejects` for a promise that was fulfilled. */
+const UNEXPECTED_SUCCESS = /^promise resolved .* instead of rejecting/s;
 
 /**
  * Polls until `holds` returns a truthy value, and resolves with it. An error from `holds` ends the wait. The
@@ -60,14 +62,15 @@ export async function eventuallyPasses(assertions: () => unknown): Promise<void>
 
 /**
  * Runs assertions on a call that must get somewhere before its timeout ends it. The timeout begins short, and
- * doubles while they fail, so that a busy machine only takes longer. Rejects with the last error.
+ * doubles while they fail, so that a busy machine only takes longer. Rejects with the last error, or at
+ * once if a call that must be rejected succeeds, which no timeout explains.
  */
 export async function withGrowingTimeout(assertions: (timeoutMs: number) => Promise<unknown>): Promise<void> {
   for (let timeoutMs = GROWING_MS_MIN; timeoutMs < GROWING_MS_MAX; timeoutMs *= 2) {
     try {
       return void (await assertions(timeoutMs));
-    } catch {
-      // The last attempt reports the error.
+    } catch (error) {
+      if (error instanceof Error && UNEXPECTED_SUCCESS.test(error.message)) throw error;
     }
   }
   await assertions(GROWING_MS_MAX);
