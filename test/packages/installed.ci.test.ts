@@ -113,7 +113,12 @@ describe("the manuals' examples", () => {
       loaders.map((loader) => ({ example, loader })),
     );
   const versions = releasedVersions().filter(({ version }) => version !== early[0]);
-  const released = versions.slice(0, volume(2, versions.length)).map(({ version, folder }) => {
+  // The manual lists the newest release first. A shallow clone has no history to ask.
+  const table = readFileSync(join(root, "docs/compatibility.md"), "utf8").split("### Releases")[1];
+  const listedAt = ({ version }) => table.indexOf(`\`${version}\``);
+  const listed = versions.filter((each) => listedAt(each) >= 0).sort((a, b) => listedAt(a) - listedAt(b));
+  const sample = [listed[0], listed.at(-1)];
+  const released = volume(sample, versions).map(({ version, folder }) => {
     unpack(join(folder, "interface.tar.gz"), join(project, version));
     const docs = join(project, version, "docs");
     if (!early.includes(version)) return { version, programs: programsOf(join(docs, "README.md"), docs) };
