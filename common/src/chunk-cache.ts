@@ -56,8 +56,9 @@ export function compileCached(
   cacheFile: string,
 ): { readonly script: Script; readonly save: (() => void) | undefined } {
   // A checksum is needed because V8 validates only the source's length, and crashes on corrupt cached code.
-  // It covers the path, which the code contains for stack traces.
-  const origin = crc32(source, crc32(filename));
+  // It covers the path, which the code contains for stack traces, and the version of Node.js, whose releases
+  // patch V8 without changing the version that V8 checks.
+  const origin = crc32(source, crc32(`${process.version} ${filename}`));
   const checksumOf = (code: Buffer): Buffer => Buffer.from(Uint32Array.of(crc32(code, origin)).buffer);
   const stored = attempt(() => readFileSync(cacheFile)) ?? Buffer.alloc(0);
   const cachedData = stored.subarray(CHECKSUM_BYTES);

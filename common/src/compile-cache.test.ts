@@ -84,7 +84,7 @@ it.each([".cache", ".cache/quorate"])("does not load code if another user owns ~
   expect(folderIn({ HOME: home })).toBeUndefined();
 });
 
-it("reuses a chunk's code only if its source, its path and the cache file are unchanged", () => {
+it("reuses a chunk's code only if its source, its path, Node.js and the cache file are unchanged", () => {
   const file = join(home, "chunk.code");
   const run = (source: string, path = "chunk.js"): [unknown, string] => {
     const { script, save } = compileCached(Buffer.from(source), path, file);
@@ -96,5 +96,7 @@ it("reuses a chunk's code only if its source, its path and the cache file are un
   expect(run("return 2")).toEqual([2, "compiled"]);
   truncateSync(file, statSync(file).size - 1);
   expect(run("return 2")).toEqual([2, "compiled"]);
+  expect(run("return 2", "moved.js")).toEqual([2, "compiled"]);
+  vi.spyOn(process, "version", "get").mockReturnValue("v20.0.0");
   expect(run("return 2", "moved.js")).toEqual([2, "compiled"]);
 });
