@@ -1,4 +1,15 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
@@ -51,7 +62,29 @@ it("does not load code from another user's directory", () => {
   expect(folderIn({ HOME: home })).toBeUndefined();
 });
 
-it("reuses a chunk's code only if its source, its path and the cache file are unchanged", () => {
+it.each(["", ".cache", ".cache/quorate"])("does not load code if others can write to ~/%s", (name) => {
+  expect(folderIn({ HOME: home })).toBeDefined();
+  for (const mode of [0o770, 0o707, 0o1777]) {
+    chmodSync(join(home, name), mode);
+    expect(folderIn({ HOME: home }), mode.toString(8)).toBeUndefined();
+  }
+  chmodSync(join(home, name), 0o755);
+  expect(folderIn({ HOME: home })).toBeDefined();
+});
+
+it.each([".cache", ".cache/quorate"])("does not load code if another user owns ~/%s", (name) => {
+  expect(folderIn({ HOME: home })).toBeDefined();
+  const path = join(home, name);
+  // Only root can give a folder away. Any other user links to one of root's.
+  if (process.geteuid() === 0) chownSync(path, 1, 1);
+  else {
+    rmSync(path, { recursive: true });
+    symlinkSync("/", path);
+  }
+  expect(folderIn({ HOME: home })).toBeUndefined();
+});
+
+it("reuses a chunk's code only if its source, its path, Node.js and the cache file are unchanged", () => {
   const file = join(home, "chunk.code");
   const run = (source: string, path = "chunk.js"): [unknown, string] => {
     const { script, save } = compileCached(Buffer.from(source), path, file);
@@ -63,5 +96,7 @@ it("reuses a chunk's code only if its source, its path and the cache file are un
   expect(run("return 2")).toEqual([2, "compiled"]);
   truncateSync(file, statSync(file).size - 1);
   expect(run("return 2")).toEqual([2, "compiled"]);
+  expect(run("return 2", "moved.js")).toEqual([2, "compiled"]);
+  vi.spyOn(process, "version", "get").mockReturnValue("v20.0.0");
   expect(run("return 2", "moved.js")).toEqual([2, "compiled"]);
 });
