@@ -58,7 +58,7 @@ async function get(env: NodeJS.ProcessEnv = {}): Promise<CliEnd> {
   });
 }
 
-const LOADED_BYTES_MAX = 905_000;
+const LOADED_BYTES_MAX = 900_000;
 
 const theValue: CliEnd = { code: 0, stdout: "x", stderr: "" };
 
