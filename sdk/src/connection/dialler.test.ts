@@ -148,3 +148,11 @@ it("dials an only address that hangs again after a second, and then at most doub
   }
   expect(counts).toEqual([2, 3, 4]);
 });
+
+it("gives each of several unreachable members the usual head start", async () => {
+  const { network, search } = client();
+  network.healthOf = (address) => (address === NODES[4] ? "healthy" : "dark");
+  const sent = search(never, 200);
+  await run(900);
+  expect(sent.map(({ endpoint }) => endpoint)).toEqual([NODES[4]]);
+});
