@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { outageKinds } from "./faults/outage-log.js";
 import { huntInSimulation } from "./mutations/hunt.js";
 import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 import { seedsFrom } from "./run/pool.js";
@@ -25,6 +26,8 @@ it(
       judgeSeeds(pool, seedsFrom(1, OUTAGE_SEEDS), { theme: "outages" }),
     );
     expect(judgement).toMatchObject({ violations: [], runs: OUTAGE_SEEDS });
+    // Each kind can hit the leader or the followers. Judging all of these takes `simulate --outages 200`.
+    expect(judgement.unjudgedOutages.length).toBeLessThan(outageKinds.length);
   },
   TIMEOUT_MS,
 );

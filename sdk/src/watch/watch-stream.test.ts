@@ -54,24 +54,28 @@ it.each([3, 3_000])(
 );
 
 it.each([
-  ["a lock's watches follow at once", false, 0],
-  ["the application's also wait as long as its handshake took", true, 700],
-])("watches report the errors of the session's search, and wait for it: %s", async (_, mayFlood, delayMs) => {
-  const { dials } = new ScriptedNetwork();
-  const connections = new Connections(new EndpointPool(MEMBERS, () => 0));
-  const user = { wantsStream: true, opened: () => undefined, unserved: vi.fn() };
-  const stream = new WatchStream({ connections, options: resolveOptions({}) }, mayFlood, user);
-  const error = new NoQuorum("no leader");
-  connections.sessionSearch.started();
-  stream.update();
-  connections.sessionSearch.failed(error);
-  await run(5_000);
-  expect([dials, user.unserved.mock.calls]).toEqual([[], [[error]]]);
-  connections.sessionSearch.ended(700);
-  expect(dials).toHaveLength(mayFlood ? 0 : 1);
-  await run(delayMs + 10);
-  expect(stream.isOpen).toBe(true);
-});
+  ["a lock waiter's follow at once", false, true, 0],
+  ["a holder's wait as long as its handshake took", false, false, 700],
+  ["so do the application's", true, true, 700],
+])(
+  "watches report the errors of the session's search, and wait for it: %s",
+  async (_, mayFlood, isAwaited, delayMs) => {
+    const { dials } = new ScriptedNetwork();
+    const connections = new Connections(new EndpointPool(MEMBERS, () => 0));
+    const user = { wantsStream: true, isAwaited, opened: () => undefined, unserved: vi.fn() };
+    const stream = new WatchStream({ connections, options: resolveOptions({}) }, mayFlood, user);
+    const error = new NoQuorum("no leader");
+    connections.sessionSearch.started();
+    stream.update();
+    connections.sessionSearch.failed(error);
+    await run(5_000);
+    expect([dials, user.unserved.mock.calls]).toEqual([[], [[error]]]);
+    connections.sessionSearch.ended(700);
+    expect(dials).toHaveLength(delayMs > 0 ? 0 : 1);
+    await run(delayMs + 10);
+    expect(stream.isOpen).toBe(true);
+  },
+);
 
 it.each([
   ["at once if that has shown a quorum since the failure", true, MEMBERS[2]],
