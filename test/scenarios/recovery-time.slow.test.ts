@@ -101,3 +101,21 @@ describe.each(["direct", "name", "proxyPorts"])(
     );
   },
 );
+
+it.each([
+  [8_000, 1_000],
+  [40_000, 5_000],
+])(
+  "after an outage of %i ms, a call with a timeout of %i ms gets past a frozen node",
+  (outageMs, timeoutMs) =>
+    scenario(async ({ cluster, connect, advance }) => {
+      const clients = [];
+      for (let i = 0; i < 8; i++) clients.push(await connect({ session: false }));
+      cluster.kill(cluster.names);
+      await Promise.allSettled(clients.map((client) => client.get("/a", { timeoutMs: outageMs })));
+      cluster.start(cluster.names);
+      await advance(60_000);
+      cluster.freeze(cluster.followers[0]);
+      await Promise.all(clients.map((client) => client.put("/a", "1", { timeoutMs })));
+    }),
+);
