@@ -34,3 +34,17 @@ it("a session sends each node one hello during an outage, and the first with a q
     await until(() => client.state === "connected", 500);
     expect(traffic().hellos).toBe(3);
   }));
+
+it("a watch does not time out after the outage because its session's handshake has spanned it", () =>
+  scenario(async ({ cluster, connect, advance, until }) => {
+    const client = await connect({ path: "balancer", followLeader: false, sessionTtlMs: 60_000 });
+    const watch = client.observe("/a");
+    await advance(1_000);
+    const thaw = cluster.freeze(cluster.names);
+    cluster.reset("clients", cluster.names);
+    await advance(18_000);
+    thaw();
+    await client.put("/a", "1");
+    await until(() => watch.revision || watch.error, 20_000);
+    expect(watch.error).toBeUndefined();
+  }));

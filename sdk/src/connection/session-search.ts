@@ -9,8 +9,8 @@ export interface Follower {
   /** Called with each error of the session's search. */
   onError(error: QuorateError): void;
   /**
-   * Called when the session's search has ended. `delayMs` is how long its successful handshake took, and 0
-   * if it needed none. Other sessions are probably still waiting for theirs, so a dial should wait that long.
+   * Called when the session's search has ended. `delayMs` is how long its successful handshake took, within
+   * the client's patience. Other sessions are probably still waiting for theirs, so a dial should wait that long.
    */
   onEnd(delayMs: number): void;
 }
@@ -63,10 +63,12 @@ export class SessionSearch {
     for (const follower of this.#followers) follower.onError(error);
   }
 
-  ended(delayMs = 0): void {
+  ended(handshakeMs = 0): void {
     if (!this.#isRunning) return;
     this.#isRunning = false;
     this.#lastError = undefined;
+    // A handshake with a frozen node has taken as long as the outage.
+    const delayMs = Math.min(handshakeMs, this.#patience.verdictMs);
     for (const follower of this.#followers) follower.onEnd(delayMs);
   }
 }
