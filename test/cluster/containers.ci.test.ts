@@ -1,9 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { connect } from "@quorate/sdk";
+import { create } from "@bufbuild/protobuf";
+import { AuthService, EnableRequestSchema, grpcServiceDefinition } from "@quorate/proto";
 import { expect, it } from "vitest";
+import { RawClient } from "../bad-input/raw-client.js";
 import { cli } from "../cli/cli-run.js";
-import { eventually, withGrowingTimeout } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { waitForReadiness } from "./readiness.js";
 import { runServer, ServerRun, withFlags } from "./server-run.js";
@@ -107,13 +109,13 @@ it("nobody else can become the first administrator while a cluster with a root t
   const file = join(cluster.dir, "token");
   writeFileSync(file, "0123456789abcdef".repeat(4));
   cluster.launch(0, ["--root-token-file", file]);
-  await using anybody = await connect(cluster.endpoints.slice(0, 1), {
-    session: false,
-    connectTimeoutMs: 60_000,
+  // The SDK would wait for a quorum before it sent the call.
+  const { enable } = grpcServiceDefinition(AuthService);
+  await eventuallyPasses(async () => {
+    using anybody = new RawClient(cluster.endpoints[0]);
+    const enabled = anybody.unary(enable, create(EnableRequestSchema, { user: "other" }));
+    await expect(enabled).rejects.toThrow("turning authentication on");
   });
-  await withGrowingTimeout((timeoutMs) =>
-    expect(anybody.auth.enable("other", { timeoutMs })).rejects.toThrow("turning authentication on"),
-  );
 });
 
 it("joins a cluster that has TLS without client certificates", async () => {
