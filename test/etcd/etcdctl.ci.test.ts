@@ -23,6 +23,8 @@ async function etcdctl(command: string, input = "", at = endpoints): Promise<str
       stdio: ["pipe", "pipe", "pipe"],
     },
   );
+  // A command that reads no input may have exited already.
+  child.stdin.on("error", () => undefined);
   child.stdin.end(input);
   let text = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece) => (text += piece));
