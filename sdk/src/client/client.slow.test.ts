@@ -329,34 +329,6 @@ describe("a client without a session", () => {
     await expect(client.get("/a", { timeoutMs: 100 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
   });
 
-  it("a client without a session discovers new members through its calls", async () => {
-    const store = await startStore();
-    const [given, added] = [await startNode(store), await startNode(store)];
-    given.memberEndpoints = [given.endpoint, added.endpoint];
-    const client = await open(given.endpoint, { session: false });
-    await client.put("/a", "1");
-    await eventually(() => given.memberListRequests > 0);
-    await client.get("/a");
-    given.stop();
-    expect((await client.get("/a"))?.text()).toBe("1");
-    expect(given.memberListRequests).toBe(1);
-  });
-
-  it("a client without a session discovers new members through its watches, which fail over to them", async () => {
-    const store = await startStore();
-    const [given, added] = [await startNode(store), await startNode(store)];
-    given.memberEndpoints = [given.endpoint, added.endpoint];
-    const client = await open(given.endpoint, { session: false });
-    const watch = client.watch("/a");
-    await eventually(() => given.memberListRequests > 0 && given.watches.creates.length > 0);
-    given.stop();
-    await eventually(() => added.watches.creates.length > 0);
-    const other = await open(added.endpoint, { session: false });
-    await other.put("/a", "2");
-    expect((await watch.next()).value).toMatchObject({ kind: "put", path: "/a" });
-    await watch.return();
-  });
-
   it("does not discover members' endpoints with `followLeader: false`", async () => {
     const given = await startNode();
     const other = await startNode(given.store);

@@ -1,0 +1,32 @@
+import { expect, it } from "vitest";
+import { scenario } from "../simulator/scripts/scenario.js";
+
+// A session's stream reports the members. A client without one lists them when a node has served it.
+
+it("a client without a session discovers the other members through its calls, and lists them only once", () =>
+  scenario(async ({ cluster, connect, advance, countTraffic }) => {
+    const [given] = cluster.followers;
+    const client = await connect({ at: given, session: false, followLeader: true });
+    await client.put("/a", "1");
+    await advance(100);
+
+    const traffic = countTraffic();
+    await client.get("/a");
+    await advance(100);
+    expect(traffic().requests).toBe(1);
+
+    cluster.kill(given);
+    expect((await client.get("/a"))?.text()).toBe("1");
+  }));
+
+it("a client without a session discovers the other members through its watches, which fail over to them", () =>
+  scenario(async ({ cluster, connect, advance, until }) => {
+    const [given] = cluster.followers;
+    const watch = (await connect({ at: given, session: false, followLeader: true })).observe("/a");
+    await advance(100);
+
+    cluster.kill(given);
+    const { revision } = await (await connect({ at: cluster.leader })).put("/a", "2");
+    await until(() => watch.revision === revision);
+    expect(watch.events).toMatchObject([{ kind: "put", path: "/a" }]);
+  }));
