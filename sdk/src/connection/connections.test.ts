@@ -175,6 +175,15 @@ describe("dials", () => {
     expect(network.dials.length).toBeLessThanOrEqual(60);
   });
 
+  it("shares the rate of refused dials among users that cannot share a connection", async () => {
+    const { network, get } = owner([BALANCER]);
+    network.healthOf = () => "down";
+    await repeat(3_000, 10, () => {
+      for (const user of [traffic.applicationWatches, traffic.smallCalls]) get(BALANCER, user)?.hold?.(user);
+    });
+    expect(network.dials.length).toBeLessThanOrEqual(61);
+  });
+
   it("does not take a retransmitted SYN for distance", async () => {
     const { network, get } = owner();
     Object.assign(network, { roundTripMs: 1_002, dialMs: 1_005 });

@@ -156,3 +156,13 @@ it("gives each of several unreachable members the usual head start", async () =>
   await run(900);
   expect(sent.map(({ endpoint }) => endpoint)).toEqual([NODES[4]]);
 });
+
+it("does not wait for a dial that has had its head start in an earlier search", async () => {
+  const { network, search } = client();
+  network.healthOf = (address) => (address === NODES[4] ? "healthy" : "dark");
+  search(never, 200);
+  await run(900);
+  const sent = search(never, 200);
+  await run(50);
+  expect(sent.map(({ endpoint }) => endpoint)).toEqual([NODES[4]]);
+});
