@@ -11,8 +11,10 @@ const START_MS = 1_600;
 /** The clients have opened their spare connections by then. */
 const SETTLE_MS = 12_000;
 const OBSERVED_MS = 500_000;
-/** With a quarter of this, two nodes spend 40 % of their time on the keepalives alone. */
+/** The least that a slow node gets. The leader then spends a fifth of its time on the keepalives alone. */
 const SLOW_CORES_MIN = 0.06;
+/** The least that a slower node gets. With much less, a leader cannot carry the clients even without a fault. */
+const SLOWER_CORES_MIN = 0.02;
 
 /** Each fault resolves when nothing further will fail. */
 export const faults = {
@@ -62,6 +64,11 @@ interface Holder {
 /** Returns the share of a core on which the work of a recovery on fast nodes takes half the TTL. */
 export function slowCoresFor(fast: Recovery): number {
   return Math.max(SLOW_CORES_MIN, fast.workMs / (TTL_MS / 2));
+}
+
+/** Returns a quarter of that share. */
+export function slowerCoresFor(fast: Recovery): number {
+  return Math.max(SLOWER_CORES_MIN, slowCoresFor(fast) / 4);
 }
 
 /** Runs a storm on nodes that each have this share of a core from the fault on. */

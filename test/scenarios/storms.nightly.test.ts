@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { scenario } from "../simulator/scripts/scenario.js";
-import { faults, runStorm, slowCoresFor, startHolders } from "./storm.js";
+import { faults, runStorm, slowCoresFor, slowerCoresFor, startHolders } from "./storm.js";
 
 // Reconnect storms on nodes, or a proxy, that are short of CPU time. test/simulator/README.md has some of the
 // counts that these tests print.
@@ -15,7 +15,7 @@ describe.each(storms)("after $fault, on the path $path, with session: $session",
   it("slow nodes get at most three times the requests of fast ones, and slower ones serve all in the end", async () => {
     const fast = await runStorm(storm, 1);
     const slow = await runStorm(storm, slowCoresFor(fast));
-    const slower = await runStorm(storm, slowCoresFor(fast) / 4);
+    const slower = await runStorm(storm, slowerCoresFor(fast));
     console.info(JSON.stringify({ ...storm, cores: slowCoresFor(fast), fast, slow, slower }));
     expect(fast).toMatchObject({ unserved: 0, lost: 0 });
     expect(slow.requests).toBeLessThanOrEqual(3 * fast.requests);
