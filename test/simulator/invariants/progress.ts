@@ -13,6 +13,8 @@ const unserved: ReadonlySet<string> = new Set([
 const PROMISED_MS = 2_000;
 /** The factor by which earlier faults may have lengthened a client's waits. */
 const PATIENCE = 8;
+/** The time that a client gives each handshake. */
+export const HANDSHAKE_MS = 20_000;
 const PROMISED_PER_SESSION_MS = 2;
 /** On links with longer round trips than this, the promise grows by a number of round trips. */
 const PROMISED_ROUND_TRIP_MS = 10;
@@ -78,8 +80,12 @@ export function progressBounds({
       // A proxy that reaches no node looks like an overloaded cluster. Nothing is promised behind one that
       // chooses a node for each stream, but a client must not hang.
       const isPatient =
-        isFurtherFault || plan?.path === "proxy" || (plan?.path === "proxyPorts" && status.wasDark);
-      const promisedMs = (isPatient ? PATIENCE : 1) * PROMISED_MS;
+        isFurtherFault ||
+        plan?.path === "proxy" ||
+        (plan?.path === "proxyPorts" && status.outageKind === "darkCluster");
+      // Only where handshakes are slow can a NAT forget those with all nodes midway.
+      const handshakeMs = status.outageKind === "forgetfulNat" && stormMs > 0 ? HANDSHAKE_MS : 0;
+      const promisedMs = (isPatient ? PATIENCE : 1) * PROMISED_MS + handshakeMs;
       return (promisedMs + addedMs) * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs + stormMs;
     },
     /** Time until a client reports that a session without renewals may have expired. */
@@ -118,8 +124,8 @@ export interface ClientStatus {
   readonly faultMs: number;
   /** Whether it followed another fault closely, for clients that reach the nodes directly or by one address. */
   readonly isFurtherFault?: { readonly direct: boolean; readonly balanced: boolean } | undefined;
-  /** Whether it dropped the packets to all nodes. */
-  readonly wasDark?: boolean;
+  /** Its kind, if it is an outage. */
+  readonly outageKind?: string | undefined;
   /** The number of the fleet's sessions that the failed nodes had, and their total. */
   readonly sessions: number;
   readonly fleetSessions: number;

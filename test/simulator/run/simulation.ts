@@ -148,7 +148,7 @@ export class Simulation {
       ledSinceMs: ledSinceMs(process),
       routedSinceMs: proxies.get(process.host)?.correctSinceMs(),
       faultMs: this.#nemesis.lastFaultMs,
-      wasDark: outageLog.latestKind === "darkCluster",
+      outageKind: outageLog.latestKind,
       sessions: Math.min(outageLog.failedSessions, fleetSessions),
       fleetSessions,
       lostSinceMs: reach.lostSince(process),
