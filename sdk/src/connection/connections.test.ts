@@ -184,6 +184,17 @@ describe("dials", () => {
     expect(network.dials.length).toBeLessThanOrEqual(61);
   });
 
+  it("allows no burst of dials beside a rejected connection that the user cannot share", async () => {
+    const { network, get } = owner([BALANCER]);
+    await repeat(2_000, 50, () => {
+      const connection = get(BALANCER, traffic.applicationWatches);
+      if (!connection?.isReady) return;
+      connection.rejected(new NoQuorum("no leader"));
+      connection.hold(traffic.smallCalls);
+    });
+    expect(network.dials.length).toBeLessThanOrEqual(5);
+  });
+
   it("does not take a retransmitted SYN for distance", async () => {
     const { network, get } = owner();
     Object.assign(network, { roundTripMs: 1_002, dialMs: 1_005 });
