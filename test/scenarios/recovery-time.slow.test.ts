@@ -102,6 +102,22 @@ describe.each(["direct", "name", "proxyPorts"])(
   },
 );
 
+it("an idle session leaves a frozen leader in the promised time, although its watch has met timeouts since", () =>
+  scenario(async (scene) => {
+    const { cluster, connect, advance, now } = scene;
+    const client = await connect({ sessionTtlMs: 60_000 });
+    client.observe("/a");
+    await advance(1_000);
+    const { leader, followers } = cluster;
+    cluster.freeze(leader);
+    const heal = cluster.cut(followers[0]);
+    await advance(6_000);
+    heal();
+    const ledMs = await led(scene, leader);
+    await client.put("/a", "1");
+    expect(now() - ledMs).toBeLessThan(PROMISED_MS);
+  }));
+
 it.each([
   [8_000, 1_000],
   [40_000, 5_000],

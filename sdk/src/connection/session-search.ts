@@ -1,8 +1,6 @@
 import type { Patience } from "../endpoints/patience.js";
+import { isUnservedCode } from "../errors/classification.js";
 import type { QuorateError } from "../errors/quorate-error.js";
-
-/** The errors of a node that would not serve a watch or a renewal either. */
-const unserved: ReadonlySet<string> = new Set(["NO_QUORUM", "UNAVAILABLE", "OUTCOME_UNKNOWN"]);
 
 /** A search that waits for the session's. */
 export interface Follower {
@@ -57,7 +55,7 @@ export class SessionSearch {
 
   /** A node that rejects the session itself may still serve the others, so they stop waiting. */
   failed(error: QuorateError): void {
-    if (!unserved.has(error.code)) this.ended();
+    if (!isUnservedCode(error.code)) this.ended();
     if (!this.#isRunning) return;
     this.#lastError = error;
     for (const follower of this.#followers) follower.onError(error);

@@ -5,6 +5,9 @@ import type { FleetPacing } from "./fleet-pacing.js";
 /** The milliseconds in which a client usually gives up on a node: for a response, and then for any data. */
 const VERDICT_MS = 2 * bounds.silenceTimeoutMs;
 
+/** The waits by which a stream is judged. */
+export type Waits = Pick<Patience, "factor" | "responseMs" | "verdictMs">;
+
 /**
  * How long a client waits for a node before it tries something else.
  *
@@ -18,6 +21,8 @@ export class Patience {
   readonly #pacing: FleetPacing;
   /** The factor since the latest timeout; undefined if there has been none. */
   #factor: number | undefined;
+  /** When the incident's first timeout and its latest occurred. */
+  #beganAtMs = Number.NEGATIVE_INFINITY;
   #timedOutAtMs = Number.NEGATIVE_INFINITY;
   /** When the client was first served after its latest timeout. */
   #servedAtMs: number | undefined;
@@ -36,6 +41,7 @@ export class Patience {
     const previousAgoMs = elapsedMs(this.#timedOutAtMs);
     if (previousAgoMs < Math.max(nowMs - sinceMs, this.#intervalMinMs)) return;
     const before = this.#factorAt(sinceMs);
+    if (before === undefined) this.#beganAtMs = nowMs;
     this.#factor = before === undefined ? 1 : Math.min(2 * before, bounds.patienceMax);
     this.#timedOutAtMs = nowMs;
     this.#servedAtMs = undefined;
@@ -52,6 +58,14 @@ export class Patience {
   wasNeeded(sinceMs = performance.now()): void {
     const isRunning = this.#servedAtMs !== undefined && this.#factorAt(sinceMs) !== undefined;
     if (isRunning) this.#servedAtMs = performance.now();
+  }
+
+  /**
+   * Returns the waits for a stream that has been idle since `idleSinceMs`. If that is before the first
+   * timeout, the same fault may have hit it, so it gets the usual waits.
+   */
+  forIdle(idleSinceMs: number): Waits {
+    return idleSinceMs < this.#beganAtMs ? new Patience(this.#pacing) : this;
   }
 
   /** The milliseconds that the client waits for a node that does not serve it. */

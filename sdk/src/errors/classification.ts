@@ -27,6 +27,13 @@ export function isTemporary(error: unknown): error is QuorateError {
   );
 }
 
+const unservedCodes: ReadonlySet<string> = new Set(["NO_QUORUM", "UNAVAILABLE", "OUTCOME_UNKNOWN"]);
+
+/** Whether a node that is unreachable or cut off from the leader causes this error, whatever the request. */
+export function isUnservedCode(code: string): boolean {
+  return unservedCodes.has(code);
+}
+
 const final: ReadonlySet<string> = new Set([
   "INVALID_ARGUMENT",
   "TOO_LARGE",

@@ -9,7 +9,8 @@ import { isSerializable } from "../calls/operation.js";
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
 import type { Connections } from "../connection/connections.js";
-import type { Patience } from "../endpoints/patience.js";
+import type { Patience, Waits } from "../endpoints/patience.js";
+import { isUnservedCode } from "../errors/classification.js";
 
 /** What {@link SessionHealth} needs from its stream. */
 export interface JudgedStream {
@@ -39,6 +40,8 @@ export class SessionHealth extends ConnectionHealth {
   /** The sequence numbers of the serializable reads in flight. */
   readonly #serializable = new Set<bigint>();
   #waitingSinceMs = 0;
+  /** When a reply last showed a quorum. */
+  #servedAtMs = performance.now();
 
   constructor(connection: Connection, connections: Connections, stream: JudgedStream) {
     super(connection, connections, {
@@ -47,6 +50,7 @@ export class SessionHealth extends ConnectionHealth {
       // the node must show a quorum, or its prompt rejections of the retries would pass for service.
       needsQuorum: () => this.#isRejected,
       bytesBeforePing: () => (this.#hasHeartbeats || this.#isRejected ? undefined : stream.uploadBytes()),
+      waits: () => this.#waits,
       onChange: () => stream.onChange(),
     });
     this.#stream = stream;
@@ -91,9 +95,9 @@ export class SessionHealth extends ConnectionHealth {
     const receivesRequests = heartbeat.hasRequests || this.#inFlight === 0;
     this.heartbeat(heartbeat, !this.#isRejected && receivesRequests);
     // The node reports this after a second, but a slow cluster is as slow at every node.
-    const patience = this.#patience;
-    if (heartbeat.stalled) patience.wasNeeded();
-    const hasWaited = patience.factor === 1 || this.waitingForMs >= patience.verdictMs;
+    if (heartbeat.stalled) this.#patience.wasNeeded();
+    const { factor, verdictMs } = this.#waits;
+    const hasWaited = factor === 1 || this.waitingForMs >= verdictMs;
     this.#setStalled(heartbeat.stalled && hasWaited);
   }
 
@@ -108,6 +112,7 @@ export class SessionHealth extends ConnectionHealth {
 
     const hasOnlyKeepAlives = results.every(isKeepAlive);
     if (showsQuorum) {
+      this.#servedAtMs = receivedAtMs;
       this.#receivedSuccess(hasOnlyKeepAlives);
     } else if (results.some(isUnserved)) {
       this.#isRejected = true;
@@ -116,6 +121,10 @@ export class SessionHealth extends ConnectionHealth {
       this.responded({ isBackground: hasOnlyKeepAlives });
     }
     if (!this.#isRejected && !hasOnlyKeepAlives) this.#waitingSinceMs = receivedAtMs;
+  }
+
+  get #waits(): Waits {
+    return this.#patience.forIdle(this.#servedAtMs);
   }
 
   get #isWaiting(): boolean {
@@ -140,17 +149,10 @@ export class SessionHealth extends ConnectionHealth {
   }
 }
 
-/** The errors of a node that is cut off from the leader. */
-const unserved: ReadonlySet<ErrorCode> = new Set([
-  ErrorCode.NO_QUORUM,
-  ErrorCode.UNAVAILABLE,
-  ErrorCode.OUTCOME_UNKNOWN,
-]);
-
 function isKeepAlive({ result }: OperationResult): boolean {
   return result.case === "keepAlive";
 }
 
 function isUnserved({ result }: OperationResult): boolean {
-  return result.case === "error" && unserved.has(result.value.code);
+  return result.case === "error" && isUnservedCode(ErrorCode[result.value.code] ?? "");
 }
