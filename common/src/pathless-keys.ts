@@ -13,7 +13,7 @@ type ListStore<Node> = (
  * Yields the keys without a leading slash in order, starting after the given name and skipping the range of
  * path keys.
  */
-export async function* pathlessKeys<Node extends { readonly path: string }>(
+export async function* walkPathlessKeys<Node extends { readonly path: string }>(
   list: ListStore<Node>,
   start = "",
 ): AsyncGenerator<Node> {

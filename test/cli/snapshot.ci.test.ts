@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { SnapshotReader, snapshotPieces } from "@quorate/common/backup/snapshot-file";
+import { encodeSnapshotFile, SnapshotReader } from "@quorate/common/backup/snapshot-file";
 import { Compacted, PermissionDenied, type Quorate, Unauthenticated } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { Database } from "../cluster/database.test-support.js";
@@ -125,7 +125,7 @@ it.each(["DELETE FROM lease", "DELETE FROM quota; DROP TABLE inventory"])(
     new Database(state).exec(damage).close();
     await writeFile(
       damaged,
-      snapshotPieces({ ...reader.end(), stateBytes: statSync(state).size }, [readFileSync(state)]),
+      encodeSnapshotFile({ ...reader.end(), stateBytes: statSync(state).size }, [readFileSync(state)]),
     );
     const refusal = { code: 1, stderr: expect.stringMatching(/leases instead of|is damaged/) };
     expect(await cli(["snapshot", "verify", damaged])).toMatchObject(refusal);

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { outageKinds } from "./faults/outage-log.js";
 import { huntInSimulation } from "./mutations/hunt.js";
 import { judgeSeeds, simulated } from "./run/judged-seeds.js";
-import { seedsFrom } from "./run/pool.js";
+import { generateSeeds } from "./run/pool.js";
 
 const SEEDS = 200;
 const OUTAGE_SEEDS = 21;
@@ -13,7 +13,7 @@ const TIMEOUT_MS = 3_600_000;
 it(
   `${SEEDS} seeds violate no invariant and reach the coverage floors`,
   async () => {
-    const judgement = await simulated((pool) => judgeSeeds(pool, seedsFrom(1, SEEDS)));
+    const judgement = await simulated((pool) => judgeSeeds(pool, generateSeeds(1, SEEDS)));
     expect(judgement).toMatchObject({ violations: [], missedFloors: [], runs: SEEDS });
   },
   TIMEOUT_MS,
@@ -23,7 +23,7 @@ it(
   `${OUTAGE_SEEDS} seeds with outages violate no invariant`,
   async () => {
     const judgement = await simulated((pool) =>
-      judgeSeeds(pool, seedsFrom(1, OUTAGE_SEEDS), { theme: "outages" }),
+      judgeSeeds(pool, generateSeeds(1, OUTAGE_SEEDS), { theme: "outages" }),
     );
     expect(judgement).toMatchObject({ violations: [], runs: OUTAGE_SEEDS });
     // Each kind can hit the leader or the followers. Judging all of these takes `simulate --outages 200`.

@@ -2,10 +2,10 @@ import { expect, it } from "vitest";
 import { bundleSimulation, withBundleFolder } from "./build/bundle.js";
 import { judgeSeeds } from "./run/judged-seeds.js";
 import { drawOptions } from "./run/options.js";
-import { Pool, seedsFrom } from "./run/pool.js";
+import { generateSeeds, Pool } from "./run/pool.js";
 
 /** The nightly test runs all of these seeds, and `one-seed.smoke.test.ts` runs the first. */
-const CANDIDATES = [...seedsFrom(2, 39)];
+const CANDIDATES = [...generateSeeds(2, 39)];
 const SEEDS_TWICE = 2;
 
 it("a seed of each theme violates no invariant, and a repeated seed produces the same trace", async () => {

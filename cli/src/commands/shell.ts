@@ -4,7 +4,7 @@ import { type CommandContext, defineCommand } from "../command.js";
 import { wordsOf } from "../command-line/words.js";
 import { type ExitCode, exitCode } from "../errors/exit-code.js";
 import { reportFailure } from "../errors/report.js";
-import { linesIn } from "../files/text.js";
+import { readLines } from "../files/text.js";
 import { candidatesFor } from "./complete.js";
 
 /**
@@ -34,7 +34,7 @@ type Session = CommandContext & { readonly clients: ClientPool };
 
 async function inBatch(session: Session, keepGoing: boolean): Promise<ExitCode> {
   let failed: ExitCode = exitCode.ok;
-  for await (const line of linesIn(session.terminal.input(), "stdin")) {
+  for await (const line of readLines(session.terminal.input(), "stdin")) {
     const code = await runLine(line, session);
     if (code !== exitCode.ok && !keepGoing) return code;
     if (failed === exitCode.ok) failed = code;

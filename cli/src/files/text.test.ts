@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { linesIn, textIn } from "./text.js";
+import { readLines, textIn } from "./text.js";
 
 const text = '{"key": "/ü"}\r\n\r\n{"key": "/\u{1f511}\u0a0d"}';
 const lines = ['{"key": "/ü"}', "", '{"key": "/\u{1f511}\u0a0d"}'];
@@ -10,7 +10,7 @@ async function linesOf(bytes: Buffer, chunkBytes: number): Promise<string[]> {
     for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
   }
   const found: string[] = [];
-  for await (const line of linesIn(chunks(), "import")) found.push(line);
+  for await (const line of readLines(chunks(), "import")) found.push(line);
   return found;
 }
 

@@ -48,7 +48,7 @@ export function strayCharacterHint(text: string): string {
 }
 
 /** Transcodes a text stream to UTF-8. @throws CommandFailure (usage) for invalid UTF-16. */
-async function* inUtf8(input: AsyncIterable<Uint8Array>, what: string): AsyncGenerator<Uint8Array> {
+async function* transcodeToUtf8(input: AsyncIterable<Uint8Array>, what: string): AsyncGenerator<Uint8Array> {
   let first: Uint8Array | undefined = Buffer.of();
   let utf16: InstanceType<typeof TextDecoder> | undefined;
   const recoded = (chunk?: Uint8Array): Uint8Array => {
@@ -82,7 +82,7 @@ async function* inUtf8(input: AsyncIterable<Uint8Array>, what: string): AsyncGen
  * Yields the lines of a text stream. @throws CommandFailure (usage) if a line is invalid or the input cannot
  * be read.
  */
-export async function* linesIn(
+export async function* readLines(
   input: AsyncIterable<Uint8Array>,
   what: string,
   adviceOnLongLine?: string,
@@ -95,7 +95,7 @@ export async function* linesIn(
   let rest: Uint8Array[] = [];
   let restBytes = 0;
   try {
-    for await (const chunk of inUtf8(input, what)) {
+    for await (const chunk of transcodeToUtf8(input, what)) {
       let from = 0;
       for (let end = chunk.indexOf(LINE_FEED); end >= 0; end = chunk.indexOf(LINE_FEED, from)) {
         yield line(Buffer.concat([...rest, chunk.subarray(from, end)]));

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { expect, it } from "vitest";
-import { InvalidSnapshot, SnapshotReader, snapshotBytes, snapshotPieces } from "./snapshot-file.js";
+import { encodeSnapshotFile, InvalidSnapshot, SnapshotReader, snapshotBytes } from "./snapshot-file.js";
 
 const state = randomBytes(100);
 const header = {
@@ -12,7 +12,7 @@ const header = {
   serverVersion: "1",
   stateBytes: 100,
 };
-const file = await buffer(snapshotPieces(header, [state]));
+const file = await buffer(encodeSnapshotFile(header, [state]));
 
 function read(bytes: Buffer, pieceBytes = 1_000): object {
   const reader = new SnapshotReader();

@@ -39,7 +39,7 @@ export function snapshotBytes({ stateBytes }: SnapshotHeader): number {
 }
 
 /** Yields the chunks of a snapshot file, computing the checksum as it goes. */
-export async function* snapshotPieces(
+export async function* encodeSnapshotFile(
   header: SnapshotHeader,
   state: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {

@@ -66,7 +66,7 @@ export class Interruptions {
   }
 
   /** Makes a call that is safe to repeat. If it is interrupted, it is retried at once. */
-  async retrying<T>(odds: Odds, limits: Limits, call: (limits: Limits) => Promise<T>): Promise<T> {
+  async retry<T>(odds: Odds, limits: Limits, call: (limits: Limits) => Promise<T>): Promise<T> {
     const short = this.draw(odds, limits);
     const first = short && (await call(short).then((result) => ({ result }), ignoreCallError));
     return first === undefined ? await call(limits) : first.result;
@@ -80,13 +80,13 @@ export class Interruptions {
  */
 export function interrupted(store: Store, interruptions: Interruptions): Store {
   const draw = (limits: Limits): Limits | undefined => interruptions.draw(STORE_ODDS, limits);
-  const retrying = <T>(limits: Limits, call: (limits: Limits) => Promise<T>): Promise<T> =>
-    interruptions.retrying(STORE_ODDS, limits, call);
+  const retry = <T>(limits: Limits, call: (limits: Limits) => Promise<T>): Promise<T> =>
+    interruptions.retry(STORE_ODDS, limits, call);
   return {
-    get: (path, limits, revision) => retrying(limits, (own) => store.get(path, own, revision)),
-    getBelow: (path, limits) => retrying(limits, (own) => store.getBelow(path, own)),
-    grantLease: (ttlMs, limits) => retrying(limits, (own) => store.grantLease(ttlMs, own)),
-    renewLease: (lease, limits) => retrying(limits, (own) => store.renewLease(lease, own)),
+    get: (path, limits, revision) => retry(limits, (own) => store.get(path, own, revision)),
+    getBelow: (path, limits) => retry(limits, (own) => store.getBelow(path, own)),
+    grantLease: (ttlMs, limits) => retry(limits, (own) => store.grantLease(ttlMs, own)),
+    renewLease: (lease, limits) => retry(limits, (own) => store.renewLease(lease, own)),
     put: (path, text, limits) => interruptions.once(STORE_ODDS, limits, (own) => store.put(path, text, own)),
     async *watch(watched, limits) {
       const short = draw(limits);
@@ -98,7 +98,7 @@ export function interrupted(store: Store, interruptions: Interruptions): Store {
       }
     },
     txn: async (conditions, writes, limits) => {
-      if (writes.length === 0) return await retrying(limits, (own) => store.txn(conditions, writes, own));
+      if (writes.length === 0) return await retry(limits, (own) => store.txn(conditions, writes, own));
       const short = draw(limits);
       try {
         return await store.txn(conditions, writes, short ?? limits);

@@ -121,7 +121,7 @@ export function checkLinearizability<Call>(
     return { kind: "unknown", reason, undecided: [...undecided], partitions: parts.size };
   };
   // Most partitions are decided in the first round, so each is prepared only when its turn comes.
-  let open: Iterable<PartitionSearch<Call>> = prepared(model, parts, stepsMax);
+  let open: Iterable<PartitionSearch<Call>> = prepareSearches(model, parts, stepsMax);
   let words = 0;
 
   for (let budget = ROUND_STEPS_MIN; ; budget = Math.min(budget * 2, ROUND_STEPS_MAX)) {
@@ -175,7 +175,7 @@ function partition<Call>(
   return parts;
 }
 
-function* prepared<Call>(
+function* prepareSearches<Call>(
   model: Model<Call>,
   parts: ReadonlyMap<string, readonly Operation<Call>[]>,
   stepsLeft: number,

@@ -28,11 +28,11 @@ export function checkIfSmall(request: CheckRequest): CheckReport | undefined {
 export function seemsToHaveOneKey(request: CheckRequest): boolean {
   const keys = new Set<unknown>();
   const reader = new HistoryReader(({ invoke }) => void keys.add(invoke.key), request);
-  unlessInvalid(request, () => reader.events.read([{ lines: headOf(request.file) }]));
+  unlessInvalid(request, () => reader.events.read([{ lines: readHead(request.file) }]));
   return keys.size <= 1;
 }
 
-function* headOf(file: string): Iterable<string> {
+function* readHead(file: string): Iterable<string> {
   let left = HEAD_CHARACTERS;
   for (const line of readLines(file)) {
     yield line.slice(0, left);

@@ -50,7 +50,7 @@ export async function removeKeys(
       : etcdSpace(endpoints.etcd, credentials, signal);
   const find = async (root: string) => {
     const paths: string[] = [];
-    for await (const path of space.pathsBelow(root)) if (path.includes(id)) paths.push(path);
+    for await (const path of space.walkPaths(root)) if (path.includes(id)) paths.push(path);
     return { root, paths };
   };
   const { root, paths } = await find(below).catch((error: unknown) => {
@@ -62,7 +62,7 @@ export async function removeKeys(
 }
 
 interface KeySpace extends AsyncDisposable {
-  pathsBelow(root: string): AsyncIterable<string>;
+  walkPaths(root: string): AsyncIterable<string>;
   delete(paths: readonly string[]): Promise<unknown>;
 }
 
@@ -78,7 +78,7 @@ async function nativeSpace(
     signal,
   });
   return {
-    async *pathsBelow(root) {
+    async *walkPaths(root) {
       for await (const { path } of quorate.walk(root, { ...limits, keysOnly: true })) yield path;
     },
     delete: (paths) => quorate.txn({ then: paths.map((path) => op.delete(path)) }, limits),
@@ -90,7 +90,7 @@ function etcdSpace(endpoints: readonly string[], credentials: Credentials, signa
   const limits = { timeoutMs: REQUEST_TIMEOUT_MS, signal };
   const connection = new GrpcConnection(endpoints, credentials);
   return {
-    async *pathsBelow(root) {
+    async *walkPaths(root) {
       let range = rangeBelow(root.replace(/\/$/, ""));
       for (;;) {
         const request = { ...range, keysOnly: true, limit: PAGE_KEYS };

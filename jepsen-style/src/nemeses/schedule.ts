@@ -39,7 +39,7 @@ export interface NemesisEvent {
 }
 
 /** Yields the nemeses in shuffled rounds, so that each gets its turn early and equally often. */
-function* rounds<Each>(nemeses: readonly Each[], random: Random): Generator<Each, never> {
+function* shuffleInRounds<Each>(nemeses: readonly Each[], random: Random): Generator<Each, never> {
   for (;;) yield* random.shuffle(nemeses);
 }
 
@@ -62,7 +62,7 @@ export async function runNemeses<Target extends Subject>(
    */
   const active = new Map<string, Promise<void>>();
   const failures: unknown[] = [];
-  const turns = rounds(nemeses, random);
+  const turns = shuffleInRounds(nemeses, random);
   let gapMs = GAP_MIN_MS;
   try {
     for (let strikes = 0; !signal.aborted && failures.length === 0; strikes++) {

@@ -3,7 +3,7 @@ import type { Anomaly } from "./anomaly.js";
 import { isRead, type Transaction } from "./transaction.js";
 
 /** Finds reads of elements that were never committed, or not in that order. */
-export function* dirtyReads(operations: readonly Operation<Transaction>[]): Iterable<Anomaly> {
+export function* findDirtyReads(operations: readonly Operation<Transaction>[]): Iterable<Anomaly> {
   // Reads of a key are prefixes of the same list, so each element needs to be checked only once.
   const checked = new Map<object, number>();
   for (const { call: transaction } of operations) {

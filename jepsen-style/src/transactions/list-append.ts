@@ -3,7 +3,7 @@ import type { Anomaly, CycleName, CycleStep, Dependency } from "./anomaly.js";
 import { type CycleEdge, CycleSearch, components } from "./cycles.js";
 import { dependenciesOf, lastSeen, writerAt } from "./dependencies.js";
 import { ALL_DEPENDENCIES, DEPENDENCY_BITS, type FinishedGraph } from "./dependency-graph.js";
-import { dirtyReads } from "./dirty-reads.js";
+import { findDirtyReads } from "./dirty-reads.js";
 import { type Isolation, includes } from "./isolation.js";
 import type { ListLogs } from "./list-log.js";
 import { findLostUpdate } from "./lost-updates.js";
@@ -31,7 +31,7 @@ export function findAnomalies(
     hasCycles && hasSnapshots ? findLostUpdate(operations.map(({ call }) => call)) : undefined,
     hasSnapshots ? logs.nonRepeatableRead : undefined,
     ...logs.anomalies,
-    ...dirtyReads(operations),
+    ...findDirtyReads(operations),
   ].filter((anomaly) => anomaly !== undefined);
   return [...new Map(anomalies.map((anomaly) => [anomaly.name, anomaly])).values()];
 }

@@ -39,7 +39,7 @@ async function acquire(
  * Abandons the lease if the call fails, because the lease may still have a queue entry, or a delete of one in
  * flight.
  */
-async function abandoningOnFailure<T>(session: EtcdSession, call: () => Promise<T>): Promise<T> {
+async function abandonOnFailure<T>(session: EtcdSession, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (error) {
@@ -70,7 +70,7 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
       session.store.txn([], [{ kind: "put", path: paths.confirmed, text: "", lease }], limits);
     if (f === "acquire") {
       const protocol = await protocolOf(session, context);
-      return await abandoningOnFailure(session, async () => {
+      return await abandonOnFailure(session, async () => {
         const lease = await session.lease(limits);
         // The services do not tell a client that it is queued, so a read shows that the cluster serves it.
         // Waiting for the read would let a lagging node catch up, and hide a wrong grant.
@@ -98,7 +98,7 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
         return { type: "ok", value };
       case "release":
         holdings.delete(session);
-        await abandoningOnFailure(session, () => held.release(limits));
+        await abandonOnFailure(session, () => held.release(limits));
         return { type: "ok", value };
       default:
         throw noSuchFunction(name, invoke);

@@ -124,7 +124,7 @@ export function ownershipWorkload({
         const attempt = (limits: Limits): Promise<Owned> =>
           acquire(quorate, paths.queue, { ...limits, onWait });
         const got = await (confirms
-          ? interruptions.retrying(ACQUIRE_ODDS, { timeoutMs }, attempt)
+          ? interruptions.retry(ACQUIRE_ODDS, { timeoutMs }, attempt)
           : attempt({ timeoutMs }));
         mine.set(key, got);
         return { type: "ok", value: got.token };

@@ -31,7 +31,7 @@ export async function dueKeys(
 ): Promise<readonly DueKey[]> {
   const due: DueKey[] = [];
   let compared = 0;
-  for (const batch of batches(keys, (key) => key)) {
+  for (const batch of splitIntoBatches(keys, (key) => key)) {
     const { results = [] } = await call<{
       results?: readonly { readonly get?: { readonly entry?: Entry } }[];
     }>("KV/txn", { then: batch.map(({ path }) => ({ get: { path } })) });
@@ -67,7 +67,7 @@ export async function write(
       `Keys changed after the preview, and only ${written} were written. Close this dialog and try again.`,
     );
   const plain = due.filter(({ configuration }) => configuration === "");
-  for (const batch of batches(plain, ({ key }) => key)) {
+  for (const batch of splitIntoBatches(plain, ({ key }) => key)) {
     const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", {
       compares: batch.map(({ key: { path }, modRevision }) => ({
         path,
@@ -91,7 +91,10 @@ export async function write(
   }
 }
 
-function* batches<Item>(items: readonly Item[], keyOf: (item: Item) => ExportedKey): Generator<Item[]> {
+function* splitIntoBatches<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => ExportedKey,
+): Generator<Item[]> {
   let batch: Item[] = [];
   let characters = 0;
   for (const item of items) {

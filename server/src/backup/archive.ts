@@ -49,7 +49,7 @@ export interface ArchiveCount {
  *
  * @throws Error if the revision is compacted before the backup completes.
  */
-export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): AsyncGenerator<string> {
+export async function* generateArchive(source: ArchiveSource, count: ArchiveCount): AsyncGenerator<string> {
   const { node, revision, beforePiece, withUsers } = source;
   const checksum = new BackupChecksum();
   await beforePiece();
@@ -58,7 +58,7 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
   const ranges = revision === 0 ? [] : withUsers ? [authRange, ofClients] : [ofClients];
   // The leases go in the last field of the header, which older versions ignore.
   yield checksum.add(`${JSON.stringify(header).slice(0, -1)},"leases":[`);
-  for await (const text of leasesOf(source)) yield checksum.add(text);
+  for await (const text of generateLeases(source)) yield checksum.add(text);
   yield checksum.add("]}\n");
   for (const { key, end } of ranges) {
     for (let from: Key | undefined = key; from !== undefined; ) {
@@ -95,7 +95,7 @@ function headerOf({ node, revision, created, withUsers }: ArchiveSource): Return
  * Generates all leases except sessions as JSON array elements. Leases are not versioned, so these are the
  * current ones, and a restore omits the keys of any lease that ended after the backup's revision.
  */
-async function* leasesOf({ node, beforePiece }: ArchiveSource): AsyncGenerator<string> {
+async function* generateLeases({ node, beforePiece }: ArchiveSource): AsyncGenerator<string> {
   const pageAfter = (id: LeaseId) => node.machine.leasesAfter(id, bounds.backupPageLeases);
   let separator = "";
   for (let after: LeaseId | undefined = 0; after !== undefined; ) {

@@ -1,13 +1,13 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { snapshotBytes, snapshotPieces } from "@quorate/common/backup/snapshot-file";
+import { encodeSnapshotFile, snapshotBytes } from "@quorate/common/backup/snapshot-file";
 import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
 import { RequestError } from "../operations/errors.js";
 import { StateReader, type StateView } from "../operations/state-reader.js";
 import { removeDatabase } from "../storage/database-files.js";
 import { CopyUnavailable, NotEnoughSpace } from "../storage/errors.js";
-import { piecesOf } from "../storage/file-pieces.js";
+import { readPieces } from "../storage/file-pieces.js";
 
 const INSTEAD = "use `quorate backup create`";
 
@@ -89,7 +89,10 @@ export class PhysicalBackups {
       serverVersion,
       stateBytes: statSync(this.#file).size,
     };
-    for await (const piece of snapshotPieces(header, piecesOf(this.#file, bounds.physicalBackupPieceBytes))) {
+    for await (const piece of encodeSnapshotFile(
+      header,
+      readPieces(this.#file, bounds.physicalBackupPieceBytes),
+    )) {
       node.stateCopies.checkReserve();
       await receiver.write(piece, snapshotBytes(header));
     }

@@ -1,6 +1,6 @@
 import type { Node } from "../node/node.js";
 import { StateReader } from "../operations/state-reader.js";
-import { archiveOf } from "./archive.js";
+import { generateArchive } from "./archive.js";
 
 /** A backup that a client is downloading. */
 export interface RequestedBackup {
@@ -28,7 +28,7 @@ export function requestedBackups(
       // With authentication off anybody may request a backup, but it must not contain password hashes.
       const withUsers = state.auth.person(user)?.isAdministrator === true;
       const created = new Date().toISOString();
-      const lines = archiveOf({ node, revision, created, beforePiece, withUsers }, { keys: 0 });
+      const lines = generateArchive({ node, revision, created, beforePiece, withUsers }, { keys: 0 });
       return { lines, spaceBytes, release: node.heldHistory.hold(revision) };
     });
 }

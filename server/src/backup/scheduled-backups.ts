@@ -6,7 +6,7 @@ import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
 import type { BackupReport } from "../node/backup-report.js";
 import type { Node } from "../node/node.js";
-import { archiveOf } from "./archive.js";
+import { generateArchive } from "./archive.js";
 import { BackupFolder, type KeptBackup, sizeOf } from "./backup-folder.js";
 
 /** The dependencies and settings of `ScheduledBackups`. */
@@ -140,7 +140,7 @@ export class ScheduledBackups {
     try {
       const made = await folder.add(historyId, beganMs, node.name, (draft) =>
         pipeline(
-          Readable.from(archiveOf({ node, revision, created, beforePiece, withUsers: true }, count)),
+          Readable.from(generateArchive({ node, revision, created, beforePiece, withUsers: true }, count)),
           // Use the fastest compression, to leave CPU time for serving requests.
           createGzip({ level: constants.Z_BEST_SPEED }),
           createWriteStream(draft, { mode: 0o600, flush: true }),

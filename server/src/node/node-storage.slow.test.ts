@@ -37,13 +37,13 @@ it("applying waits for the state writer when small log entries rewrite large sto
   vi.spyOn(bounds, "flushBytesMax", "get").mockReturnValue(bytesMax);
   vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(bytesMax);
   await submit(node, put("/a", largeValue(0)));
-  const writing = vi.spyOn(ThreadedState.prototype, "writing");
+  const write = vi.spyOn(ThreadedState.prototype, "writeInSteps");
   const results = await Promise.all(
     Array.from({ length: 300 }, () => submit(node, put("/a", "", { ignoreValue: true }))),
   );
   await node.stop();
   expect(results.filter(({ kind }) => kind !== "put")).toEqual([]);
-  const largest = Math.max(...writing.mock.calls.map(([delta]) => delta.changes.length));
+  const largest = Math.max(...write.mock.calls.map(([delta]) => delta.changes.length));
   expect(largest).toBeLessThanOrEqual(bytesMax / largeValue(0).length + UNCOUNTED_VALUE_READS_MAX);
 });
 

@@ -255,7 +255,7 @@ export class Node {
     const isConfiguration = kind === "configuration";
     const batch = kind === "commands" ? decodeBatch(data, options.commandFormat) : undefined;
     tracing?.committed(index);
-    const isAwaited = batch !== undefined && proposals.applying(batch);
+    const isAwaited = batch !== undefined && proposals.beginApply(batch);
     const configuration = isConfiguration ? data : undefined;
     const entry = machine.begin(index, term, batch?.commands ?? [], configuration, isAwaited);
     let result = during("apply", () => entry.step());
@@ -277,7 +277,7 @@ export class Node {
     const { revision, hash } = machine;
     const { results, leasesGranted, leasesEnded } = result;
     events.applied({ index, revision, hash, batch, isConfiguration, results, leasesGranted, leasesEnded });
-    if (!applyBarrier.isOpen) yield* applyBarrier.ending();
+    if (!applyBarrier.isOpen) yield* applyBarrier.end();
   }
 
   #checkLeaderChange(): void {

@@ -25,7 +25,7 @@ it("waits for a half-applied entry, and does not force the node to finish it", a
   expect(state.revision).toBeUndefined();
   expect(machine.isApplied).toBe(false);
   entry.finish();
-  Array.from(barrier.ending());
+  Array.from(barrier.end());
   expect(await keys).toBe(100);
   expect(state.revision).toBe(100);
 });

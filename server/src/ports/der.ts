@@ -11,7 +11,7 @@ export const derTag = { integer: 0x02, utcTime: 0x17, generalizedTime: 0x18, seq
  * Reads the consecutive values in `bytes`.
  * @throws Error if the last one is incomplete.
  */
-export function* derValues(bytes: Uint8Array): Generator<DerValue> {
+export function* readDerValues(bytes: Uint8Array): Generator<DerValue> {
   for (let at = 0; at < bytes.length; ) {
     const tag = bytes[at] ?? 0;
     const short = bytes[at + 1] ?? 0;

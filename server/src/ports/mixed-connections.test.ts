@@ -3,7 +3,7 @@ import { createServer as createHttp } from "node:http";
 import { connect as connectHttp2, createServer as createHttp2, type Http2Server } from "node:http2";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { ACKNOWLEDGED, framesIn, frameTypes, PREFACE } from "./authority/frames.js";
+import { ACKNOWLEDGED, frameTypes, PREFACE, parseFrames } from "./authority/frames.js";
 import { setClientAddress } from "./authority/repaired-connection.js";
 import { MixedConnections } from "./mixed-connections.js";
 
@@ -60,7 +60,7 @@ async function framesOf(type: number, count: number): Promise<void> {
   let bytes = Buffer.alloc(0);
   for await (const piece of socket.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     bytes = Buffer.concat([bytes, piece]);
-    if ([...framesIn(bytes, 0)].filter((each) => each?.type === type).length >= count) return;
+    if ([...parseFrames(bytes, 0)].filter((each) => each?.type === type).length >= count) return;
   }
   throw new Error("the server ended the connection");
 }

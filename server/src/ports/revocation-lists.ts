@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { bounds } from "../bounds.js";
-import { type DerValue, derTag, derValues } from "./der.js";
+import { type DerValue, derTag, readDerValues } from "./der.js";
 
 const noValue: DerValue = { tag: 0, content: new Uint8Array() };
 
@@ -57,17 +57,17 @@ export class RevocationLists {
   }
 
   #add(der: Uint8Array): void {
-    const [list = noValue] = derValues(der);
-    const [signed = noValue] = derValues(list.content);
-    const fields = [...derValues(signed.content)].filter(({ tag }) => tag !== derTag.integer);
+    const [list = noValue] = readDerValues(der);
+    const [signed = noValue] = readDerValues(list.content);
+    const fields = [...readDerValues(signed.content)].filter(({ tag }) => tag !== derTag.integer);
     const [, issuer = noValue, ...rest] = fields;
     const entries = rest.find(({ tag }) => tag === derTag.sequence);
     const name = nameText(issuer.content);
     // Compare the key ID too, because the CAs of two clusters may have the same name.
     const keyId = keyIdOf(rest.find(({ tag }) => tag === EXTENSIONS_TAG) ?? noValue);
     this.#areOwn.push(this.#authorities.some(({ raw }) => subjectOf(raw) === name && raw.includes(keyId)));
-    for (const entry of derValues(entries?.content ?? noValue.content)) {
-      const [serial = noValue] = derValues(entry.content);
+    for (const entry of readDerValues(entries?.content ?? noValue.content)) {
+      const [serial = noValue] = readDerValues(entry.content);
       this.#revoked.add(`${name}${serialText(serial.content)}`);
     }
   }
@@ -124,10 +124,10 @@ function subjectOf(der: Uint8Array): string {
 
 /** Returns a certificate's signed fields, starting with the serial number. */
 function fieldsOf(der: Uint8Array): DerValue[] {
-  const [certificate = noValue] = derValues(der);
-  const [signed = noValue] = derValues(certificate.content);
+  const [certificate = noValue] = readDerValues(der);
+  const [signed = noValue] = readDerValues(certificate.content);
   // The version has its own tag, and the oldest certificates omit it.
-  return [...derValues(signed.content)].filter(({ tag }) => tag !== 0xa0);
+  return [...readDerValues(signed.content)].filter(({ tag }) => tag !== 0xa0);
 }
 
 /**
@@ -135,12 +135,12 @@ function fieldsOf(der: Uint8Array): DerValue[] {
  * absent.
  */
 function keyIdOf(extensions: DerValue): Buffer {
-  const [all = noValue] = derValues(extensions.content);
-  for (const extension of derValues(all.content)) {
-    const [kind = noValue, ...rest] = derValues(extension.content);
+  const [all = noValue] = readDerValues(extensions.content);
+  for (const extension of readDerValues(all.content)) {
+    const [kind = noValue, ...rest] = readDerValues(extension.content);
     if (Buffer.from(kind.content).toString("hex") !== KEY_ID_EXTENSION) continue;
-    const [signer = noValue] = derValues((rest.at(-1) ?? noValue).content);
-    const id = [...derValues(signer.content)].find(({ tag }) => tag === KEY_ID_TAG) ?? noValue;
+    const [signer = noValue] = readDerValues((rest.at(-1) ?? noValue).content);
+    const id = [...readDerValues(signer.content)].find(({ tag }) => tag === KEY_ID_TAG) ?? noValue;
     return Buffer.from(id.content);
   }
   return Buffer.of();
@@ -152,9 +152,9 @@ function keyIdOf(extensions: DerValue): Buffer {
  */
 function nameText(name: Uint8Array): string {
   let text = "";
-  for (const part of derValues(name)) {
-    for (const attribute of derValues(part.content)) {
-      const [kind = noValue, value = noValue] = derValues(attribute.content);
+  for (const part of readDerValues(name)) {
+    for (const attribute of readDerValues(part.content)) {
+      const [kind = noValue, value = noValue] = readDerValues(attribute.content);
       text += `${Buffer.from(kind.content).toString("hex")}=${Buffer.from(value.content).toString().toLowerCase()},`;
     }
   }

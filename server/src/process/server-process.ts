@@ -84,7 +84,7 @@ async function serve(
   const hasTerminal = [0, 1, 2].some(isatty);
   const auditLog = openAuditLog(options, logger);
   const tracer = await tracingOf(options.name, logger);
-  const backUp = await backingUp(options, logger);
+  const backUp = await loadScheduledBackups(options, logger);
   let running: RunningServer | undefined;
   let stopping = false;
   const stop = (reason: string): void => {
@@ -147,7 +147,7 @@ async function serve(
 }
 
 /** Loads the scheduled backup code, if backups are configured. */
-async function backingUp(options: ServerOptions, logger: Logger): Promise<ServerExtras["backUp"]> {
+async function loadScheduledBackups(options: ServerOptions, logger: Logger): Promise<ServerExtras["backUp"]> {
   const { backupDir: directory, backupEveryMs: everyMs, backupsKept: kept } = options;
   if (directory === "") return undefined;
   const { ScheduledBackups } = await import("../backup/scheduled-backups.js");

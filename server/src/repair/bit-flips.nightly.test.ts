@@ -1,6 +1,6 @@
 import { closeSync, cpSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { snapshotPieces } from "@quorate/common/backup/snapshot-file";
+import { encodeSnapshotFile } from "@quorate/common/backup/snapshot-file";
 import { expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
@@ -123,7 +123,7 @@ async function restored(copy: string): Promise<unknown> {
   const origin = { created: new Date().toISOString(), member: "n1", serverVersion: "1.0.0" };
   await restoreSnapshot(
     { from: copy, to, name: "n1", peerAddress: "127.0.0.1:1", raisedBy: undefined },
-    snapshotPieces({ ...origin, revision: 1, history: null, stateBytes: state.length }, [state]),
+    encodeSnapshotFile({ ...origin, revision: 1, history: null, stateBytes: state.length }, [state]),
   );
   return Object(contentIn(join(to, "state.db"))).entries;
 }

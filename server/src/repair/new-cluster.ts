@@ -130,7 +130,7 @@ function applyAll(
 function renewal(configuration: Uint8Array, history: string): Renew {
   return (machine, { lastTerm, revision }) => {
     const begin = { index: machine.appliedIndex + 1, term: Math.max(machine.appliedTerm, lastTerm) + 1 };
-    const bodies = [...markingInheritedUsers(machine), { kind: "raise", revision } as const];
+    const bodies = [...inheritedUsersCommands(machine), { kind: "raise", revision } as const];
     const commands = bodies.map(
       (body) => ({ ...sessionless(body, undefined, ""), byOperator: true }) as const,
     );
@@ -146,7 +146,7 @@ function renewal(configuration: Uint8Array, history: string): Renew {
 /**
  * Returns the commands that write {@link inheritedUsersKey} if it is needed, also in a store that is full.
  */
-function markingInheritedUsers({ auth, limits }: StateMachine): CommandBody[] {
+function inheritedUsersCommands({ auth, limits }: StateMachine): CommandBody[] {
   if (auth.isOn || !auth.hasUsers) return [];
   const put = { kind: "put", key: inheritedUsersKey, value: "1", lease: 0 } as const;
   return [

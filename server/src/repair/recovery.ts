@@ -51,7 +51,7 @@ export async function recover(
   checkSurvivor(survivor, options.force);
   if (inPlace === undefined) checkTarget(from, to);
   if (!(await agree(survivor))) return undefined;
-  return await filling(inPlace ?? to, (target) => makeDirectory(options, survivor, target));
+  return await fillDirectory(inPlace ?? to, (target) => makeDirectory(options, survivor, target));
 }
 
 /** @throws ConfigurationError for an invalid name or address of the new member. */
@@ -63,7 +63,7 @@ export function checkMember({ name, peerAddress }: Pick<RecoveryOptions, "name" 
 }
 
 /** Opens an empty directory for `fill`, and empties it again if that fails. */
-export async function filling(
+export async function fillDirectory(
   to: string | InPlace,
   fill: (target: DataDirectory) => Promise<Recovered>,
 ): Promise<Recovered> {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { snapshotPieces } from "@quorate/common/backup/snapshot-file";
+import { encodeSnapshotFile } from "@quorate/common/backup/snapshot-file";
 import { beforeEach, expect, it } from "vitest";
 import {
   contentIn,
@@ -29,7 +29,7 @@ function restore(): Promise<unknown> {
   const origin = { created: new Date().toISOString(), member: "n1", serverVersion: "1.0.0" };
   return restoreSnapshot(
     { from: "snapshot", to, name: "n9", peerAddress: "127.0.0.1:7401", raisedBy: undefined },
-    snapshotPieces({ ...origin, revision: 2, history: null, stateBytes: state.length }, [state]),
+    encodeSnapshotFile({ ...origin, revision: 2, history: null, stateBytes: state.length }, [state]),
   );
 }
 

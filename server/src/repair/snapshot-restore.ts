@@ -8,10 +8,10 @@ import { requireDiskSupport } from "../storage/disk-support.js";
 import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../storage/errors.js";
 import { checkFreeSpace } from "../storage/free-space.js";
 import { StateFile } from "../storage/state/state-file.js";
-import { detectingDamage } from "../storage/state/state-verification.js";
+import { withDamageDetection } from "../storage/state/state-verification.js";
 import { InPlace } from "./in-place.js";
 import { foundCluster, RAISED_BY } from "./new-cluster.js";
-import { checkEmpty, checkMember, filling } from "./recovery.js";
+import { checkEmpty, checkMember, fillDirectory } from "./recovery.js";
 import type { Recovered, RestoreOptions } from "./report.js";
 
 /**
@@ -29,18 +29,18 @@ export async function restoreSnapshot(
   checkMember(options);
   using inPlace = options.inPlace === true ? InPlace.open(options.to) : undefined;
   if (inPlace === undefined) checkEmpty(options.to);
-  return await filling(inPlace ?? options.to, (directory) =>
+  return await fillDirectory(inPlace ?? options.to, (directory) =>
     foundCluster(options, directory, async (renew) => {
       const { member, history } = await extract(pieces, directory);
       const store = StateFile.open(directory.stateFile);
       try {
-        const image = detectingDamage(options.from, () => store.load());
+        const image = withDamageDetection(options.from, () => store.load());
         if (image === undefined) throw new CorruptData(`${options.from} holds no state`);
         // Loading skips large values, which older versions did not verify when they saved a snapshot.
         store.verify();
         const { appliedTerm: term, appliedIndex: index, configuration } = image.meta;
         const members = configuration.length === 0 ? [] : decodeConfiguration(configuration).members;
-        const machine = detectingDamage(options.from, () => StateMachine.restore(image, store));
+        const machine = withDamageDetection(options.from, () => StateMachine.restore(image, store));
         const revision = machine.revision + (options.raisedBy ?? RAISED_BY);
         const begin = renew(machine, { lastTerm: term, revision });
         store.write(machine.takeDelta());

@@ -17,11 +17,11 @@ import type {
 } from "./command.js";
 import { checkFence } from "./fence.js";
 import type { HistoryId } from "./history-id.js";
-import { importing } from "./import.js";
+import { applyImport } from "./import.js";
 import { subtreeEnd, subtreeStart } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
 import type { Lease, LeaseTable } from "./leases/lease.js";
-import { endingLease } from "./leases/lease-end.js";
+import { endLease } from "./leases/lease-end.js";
 import type { LeaseId } from "./leases/lease-id.js";
 import type { Session } from "./leases/session.js";
 import { checkPredecessor, isOvertaken } from "./leases/write-order.js";
@@ -34,7 +34,7 @@ import {
 } from "./limits.js";
 import type { MemberTable } from "./members.js";
 import { withdrawnResult } from "./mutation-withdrawal.js";
-import { measuringSubtree } from "./reads/subtree-measure.js";
+import { measureSubtreeInSteps } from "./reads/subtree-measure.js";
 import { reject } from "./results/rejection.js";
 import type { DoneResult, Result } from "./results/result.js";
 import { boundedResult } from "./results/result-bytes.js";
@@ -45,7 +45,7 @@ import type { QuotaTable } from "./space/quota.js";
 import type { SpaceGuard } from "./space/space-guard.js";
 import type { StepBudget } from "./step-budget.js";
 import type { Steps } from "./steps.js";
-import { applyingTxn } from "./txn/txn.js";
+import { applyTxn } from "./txn/txn.js";
 import { Writer } from "./writer.js";
 
 /** The tables of the state, which commands change. */
@@ -174,7 +174,7 @@ export class Applier {
     const outcome = this.#applyAllowed(command);
     return "kind" in outcome && storedBytes(outcome) === 0
       ? this.#keep(lease, session, sequence, boundedResult(outcome))
-      : this.#keeping(lease, session, sequence, outcome);
+      : this.#loadAndKeep(lease, session, sequence, outcome);
   }
 
   /** Whether a session retains so little that it may write, whatever the others retain. */
@@ -183,17 +183,17 @@ export class Applier {
   }
 
   #loadBounded(outcome: Execution): Execution {
-    return "kind" in outcome && storedBytes(outcome) === 0 ? outcome : this.#loadingBounded(outcome);
+    return "kind" in outcome && storedBytes(outcome) === 0 ? outcome : this.#loadBoundedInSteps(outcome);
   }
 
-  *#loadingBounded(outcome: Execution): Steps<Result> {
+  *#loadBoundedInSteps(outcome: Execution): Steps<Result> {
     const result = "kind" in outcome ? outcome : yield* outcome;
-    return storedBytes(result) === 0 ? result : yield* this.#resultLoader.loadingBounded(result);
+    return storedBytes(result) === 0 ? result : yield* this.#resultLoader.loadBounded(result);
   }
 
-  *#keeping(lease: Lease, session: Session, sequence: number, outcome: Execution): Steps<Result> {
+  *#loadAndKeep(lease: Lease, session: Session, sequence: number, outcome: Execution): Steps<Result> {
     const bounded = boundedResult("kind" in outcome ? outcome : yield* outcome);
-    const result = storedBytes(bounded) === 0 ? bounded : yield* this.#resultLoader.loadingAll(bounded);
+    const result = storedBytes(bounded) === 0 ? bounded : yield* this.#resultLoader.loadAll(bounded);
     return this.#keep(lease, session, sequence, result);
   }
 
@@ -229,21 +229,21 @@ export class Applier {
       case "delete":
         return this.#writer.delete(body, this.#budget);
       case "txn":
-        return applyingTxn(this.#mvcc, this.#writer, this.#spaceGuard, body, this.#budget);
+        return applyTxn(this.#mvcc, this.#writer, this.#spaceGuard, body, this.#budget);
       case "grant":
         return this.#grant(body, user);
       case "revoke":
-        return this.#revoking(body);
+        return this.#revoke(body);
       case "expire":
-        return this.#expiring(body);
+        return this.#expire(body);
       case "checkpoint":
         return this.#checkpoint(body);
       case "compact":
-        return this.#compacting(body);
+        return this.#compact(body);
       case "member":
         return this.#setMember(body);
       case "quota":
-        return this.#settingQuota(body);
+        return this.#setQuota(body);
       case "limits":
         return this.#setLimits(body);
       case "alarm":
@@ -251,9 +251,9 @@ export class Applier {
       case "historyId":
         return this.#setHistoryId(body);
       case "import":
-        return this.#importing(body);
+        return this.#import(body);
       case "raise":
-        return this.#raising(body);
+        return this.#raise(body);
       case "acknowledge":
         return unapplied();
     }
@@ -283,7 +283,7 @@ export class Applier {
     return this.#done();
   }
 
-  *#settingQuota(quota: SetQuota): Steps<Result> {
+  *#setQuota(quota: SetQuota): Steps<Result> {
     const mvcc = this.#mvcc;
     const isNew = this.#quotas.get(quota.key) === undefined;
     const keys = isNew ? mvcc.live.count(subtreeStart(quota.key), subtreeEnd(quota.key)) : 0;
@@ -293,8 +293,8 @@ export class Applier {
         `cannot set a quota on a subtree with more than ${QUOTA_COUNTED_KEYS_MAX} keys; this one has ${keys}`,
       );
     }
-    const measure = () => measuringSubtree(mvcc, quota.key, this.#budget);
-    return (yield* this.#quotas.setting(quota, measure)) ?? this.#done();
+    const measure = () => measureSubtreeInSteps(mvcc, quota.key, this.#budget);
+    return (yield* this.#quotas.set(quota, measure)) ?? this.#done();
   }
 
   #setAlarm(alarm: SetAlarm): Result {
@@ -331,23 +331,23 @@ export class Applier {
     return { kind: "grant", lease: lease.id, ttlMs: lease.ttlMs };
   }
 
-  *#revoking(revoke: Revoke): Steps<Result> {
+  *#revoke(revoke: Revoke): Steps<Result> {
     if (revoke.lease === 0) return withdrawnResult();
     const lease = this.#leases.get(revoke.lease);
     if (lease === undefined) return reject("LEASE_NOT_FOUND", `lease ${revoke.lease} does not exist`);
-    yield* endingLease(lease, this.#leases, this.#writer, this.#budget);
+    yield* endLease(lease, this.#leases, this.#writer, this.#budget);
     this.leasesEnded.push(lease.id);
     return this.#done();
   }
 
-  *#expiring(expire: Expire): Steps<Result> {
+  *#expire(expire: Expire): Steps<Result> {
     // A deposed leader may have missed renewals, so its expiries are valid only in its own term.
     if (expire.term !== this.#term) return this.#done();
     for (const id of expire.leases) {
       const lease = this.#leases.get(id);
       // A lease granted later with the same id is a different lease, with its own deadline.
       if (lease === undefined || lease.grantedIndex > expire.asOfIndex) continue;
-      yield* endingLease(lease, this.#leases, this.#writer, this.#budget);
+      yield* endLease(lease, this.#leases, this.#writer, this.#budget);
       this.leasesEnded.push(id);
     }
     return this.#done();
@@ -364,7 +364,7 @@ export class Applier {
     return this.#done();
   }
 
-  *#compacting(compact: Compact): Steps<Result> {
+  *#compact(compact: Compact): Steps<Result> {
     const { revision } = compact;
     const mvcc = this.#mvcc;
     if (revision < 0) return reject("INVALID_ARGUMENT", "the revision must not be negative");
@@ -374,7 +374,7 @@ export class Applier {
     if (revision <= mvcc.compactedRevision) {
       return reject("COMPACTED", `revision ${revision} was compacted`, mvcc.compactedRevision);
     }
-    yield* mvcc.compacting(revision, this.#budget);
+    yield* mvcc.compact(revision, this.#budget);
     return this.#done();
   }
 
@@ -383,22 +383,22 @@ export class Applier {
    * cluster restored from a backup reports the old cluster's revisions as compacted, and issues higher
    * fencing tokens than the old cluster did.
    */
-  *#raising({ revision }: Raise): Steps<Result> {
+  *#raise({ revision }: Raise): Steps<Result> {
     if (revision < 0 || revision > RAISED_REVISION_MAX) {
       return reject("INVALID_ARGUMENT", `the revision must be from 0 to ${RAISED_REVISION_MAX}`);
     }
-    if (revision > this.#mvcc.revision) yield* this.#mvcc.raising(revision, this.#budget);
+    if (revision > this.#mvcc.revision) yield* this.#mvcc.raiseTo(revision, this.#budget);
     return this.#done();
   }
 
-  *#importing(batch: Import): Steps<Result> {
+  *#import(batch: Import): Steps<Result> {
     const tables = {
       mvcc: this.#mvcc,
       leases: this.#leases,
       writer: this.#writer,
       spaceGuard: this.#spaceGuard,
     };
-    const rejection = yield* importing(tables, batch, this.#index, this.#budget);
+    const rejection = yield* applyImport(tables, batch, this.#index, this.#budget);
     if (rejection !== undefined) return rejection;
     this.hasImported = true;
     for (const { id } of batch.leases) this.leasesGranted.push(id);

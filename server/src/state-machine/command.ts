@@ -320,7 +320,7 @@ export interface Raise {
 }
 
 /**
- * Imports keys and leases from another store, preserving their revisions, versions and IDs. See `importing`.
+ * Imports keys and leases from another store, preserving their revisions, versions and IDs. See `applyImport`.
  */
 export interface Import {
   readonly kind: "import";

@@ -33,7 +33,7 @@ export interface ImportTables {
  *    still rise with the number of a change wherever history can be read.
  * 4. A batch is applied entirely or not at all.
  */
-export function* importing(
+export function* applyImport(
   tables: ImportTables,
   { revision, changes, leases }: Import,
   index: number,
@@ -60,7 +60,7 @@ export function* importing(
   }
   const rejection =
     tables.leases.checkImport(leases) ??
-    (yield* tables.spaceGuard.checkingAll(changes.map(asWrite), false, budget));
+    (yield* tables.spaceGuard.checkAll(changes.map(asWrite), false, budget));
   if (rejection !== undefined) return rejection;
 
   for (const lease of leases) tables.leases.import(lease, index);
@@ -69,7 +69,7 @@ export function* importing(
     if (budget.yieldsBefore(1)) yield;
     writer.import(change);
   }
-  yield* mvcc.raising(revision + 1, budget);
+  yield* mvcc.raiseTo(revision + 1, budget);
   return undefined;
 }
 

@@ -294,7 +294,7 @@ describe("restoring", () => {
     for (let i = 0; i < 40; i += 1) t.run(put(`/${i}`, "", { lease: t.lease() }));
     t.flush();
     const steps = (changes: number): number => {
-      const restoring = StateMachine.restoring(t.disk.image(), t.disk, changes);
+      const restoring = StateMachine.restoreInSteps(t.disk.image(), t.disk, changes);
       for (let count = 1; ; count += 1) {
         const { done, value } = restoring.next();
         if (!done) continue;
@@ -312,7 +312,7 @@ describe("restoring", () => {
       for (const session of sessions) t.on(session, sequence, del("/a"));
     }
     t.flush();
-    expect([...StateMachine.restoring(t.disk.image(), t.disk, 10)]).toHaveLength(3);
+    expect([...StateMachine.restoreInSteps(t.disk.image(), t.disk, 10)]).toHaveLength(3);
   });
 
   it("refuses an image that was tampered with", () => {

@@ -133,7 +133,7 @@ export class StateMachine {
    * @throws Error when the image is inconsistent or does not match its hash.
    */
   static restore(image: StateImage, history: HistoryReader, bounds: LeaseBounds = leaseBounds): StateMachine {
-    return finish(StateMachine.restoring(image, history, Number.POSITIVE_INFINITY, bounds));
+    return finish(StateMachine.restoreInSteps(image, history, Number.POSITIVE_INFINITY, bounds));
   }
 
   /** Restores the state from an image, or creates an empty state if there is none. */
@@ -146,14 +146,14 @@ export class StateMachine {
    * work in between.
    * @throws Error as restore() does, at whichever step.
    */
-  static *restoring(
+  static *restoreInSteps(
     image: StateImage,
     history: HistoryReader,
     stepChanges: number,
     bounds: LeaseBounds = leaseBounds,
   ): Generator<undefined, StateMachine> {
     const machine = new StateMachine(history, bounds);
-    yield* machine.#restoring(image, new StepBudget(stepChanges));
+    yield* machine.#restore(image, new StepBudget(stepChanges));
     return machine;
   }
 
@@ -285,7 +285,7 @@ export class StateMachine {
       () => `entry ${index} follows entry ${this.#appliedIndex}`,
     );
     this.#applier.beginEntry(index, term, isAwaited);
-    this.#underWay = new Application(this.#applying(index, term, commands, configuration));
+    this.#underWay = new Application(this.#applyCommands(index, term, commands, configuration));
     return this.#underWay;
   }
 
@@ -302,7 +302,7 @@ export class StateMachine {
     return this.#underWay === undefined;
   }
 
-  *#applying(
+  *#applyCommands(
     index: number,
     term: number,
     commands: readonly Command[],
@@ -609,11 +609,11 @@ export class StateMachine {
     };
   }
 
-  *#restoring(image: StateImage, budget: StepBudget): Generator<undefined, void> {
+  *#restore(image: StateImage, budget: StepBudget): Generator<undefined, void> {
     const { meta } = image;
-    const onLeases = yield* this.#mvcc.restoring(image.changes, meta, budget);
+    const onLeases = yield* this.#mvcc.restore(image.changes, meta, budget);
     const entries = new SharedEntries((key) => this.#mvcc.get(key));
-    yield* this.#leases.restoring(image.leases, meta.nextLeaseId, budget, entries);
+    yield* this.#leases.restore(image.leases, meta.nextLeaseId, budget, entries);
     for (const { key, lease } of onLeases) {
       if (budget.yieldsBefore(1)) yield;
       this.#leases.attach(key, lease);

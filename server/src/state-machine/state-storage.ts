@@ -41,7 +41,7 @@ export interface StateStorage extends HistoryReader {
    * promise resolves once the whole delta is written. If it rejects, neither this delta nor any later one is
    * written. Until a later `sync` completes, a power failure may lose this delta and all later ones.
    */
-  writing(delta: StateDelta): Steps<Promise<void>>;
+  writeInSteps(delta: StateDelta): Steps<Promise<void>>;
 
   /**
    * Syncs in the background. Resolves to whether everything written before the call is now durable; if not, a

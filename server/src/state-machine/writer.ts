@@ -111,14 +111,14 @@ export class Writer {
 
   /** Applies a delete: immediately for a single key, and in steps for a range. */
   delete(command: DeleteRange, budget: StepBudget): DeleteResult | Steps<DeleteResult> {
-    if (command.end !== undefined || command.subtree) return this.#deletingRange(command, budget);
+    if (command.end !== undefined || command.subtree) return this.#deleteRange(command, budget);
     const deleted = this.deleteKey(command.key);
     const previous = command.returnPrevious && deleted !== undefined ? [deleted] : [];
     const revision = this.#mvcc.revision;
     return { kind: "delete", revision, deleted: deleted === undefined ? 0 : 1, previous };
   }
 
-  *#deletingRange(command: DeleteRange, budget: StepBudget): Steps<DeleteResult> {
+  *#deleteRange(command: DeleteRange, budget: StepBudget): Steps<DeleteResult> {
     const previous: Entry[] = [];
     let deleted = 0;
     for (const range of rangesOf(command)) {

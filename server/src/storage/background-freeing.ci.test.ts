@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { eventuallyPasses } from "../../../test/eventually.js";
-import { freeingInBackground } from "./background-freeing.js";
+import { freeInBackground } from "./background-freeing.js";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "quorate-freeing-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -37,7 +37,7 @@ it.runIf(existsSync(DESCRIPTORS))(
   async () => {
     const file = join(folder, "large");
     writeFileSync(file, "x");
-    freeingInBackground([file, join(folder, "missing")], () => {
+    freeInBackground([file, join(folder, "missing")], () => {
       rmSync(file);
       expect(openFiles()).toEqual([`${file} (deleted)`]);
     });
@@ -54,7 +54,7 @@ it.runIf(existsSync(DESCRIPTORS))(
     const refuse = (): void => {
       throw new Error("read-only");
     };
-    expect(() => freeingInBackground([file], refuse)).toThrow("read-only");
+    expect(() => freeInBackground([file], refuse)).toThrow("read-only");
     await eventuallyPasses(async () => expect(await openFiles()).toEqual([]));
   },
 );

@@ -8,7 +8,7 @@ import { close, openSync } from "node:fs";
  * Closing it releases this process's locks on the file, so none of the files may remain in use after
  * `unlink`.
  */
-export function freeingInBackground(files: readonly string[], unlink: () => void): void {
+export function freeInBackground(files: readonly string[], unlink: () => void): void {
   // Windows does not replace a file that is open.
   const descriptors = process.platform === "win32" ? [] : files.flatMap(descriptorOf);
   try {

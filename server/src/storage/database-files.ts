@@ -1,18 +1,18 @@
 import { renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { freeingInBackground } from "./background-freeing.js";
+import { freeInBackground } from "./background-freeing.js";
 import { syncDirectory } from "./durable-file.js";
 
 /** Removes a SQLite database and its auxiliary files. */
 export function removeDatabase(file: string): void {
-  freeingInBackground([file], () => {
+  freeInBackground([file], () => {
     for (const suffix of ["", "-wal", "-shm", "-journal"]) rmSync(file + suffix, { force: true });
   });
 }
 
 /** Replaces `stateFile` with `file`, atomically and durably. `close` closes its last connection. */
 export function replaceDatabase(stateFile: string, file: string, close: () => void): void {
-  freeingInBackground([stateFile, `${stateFile}-wal`], () => {
+  freeInBackground([stateFile, `${stateFile}-wal`], () => {
     close();
     // Remove SQLite's auxiliary files: the closed database no longer needs them, and they would be mistaken
     // for the new one's. The rename is atomic, so a state file always exists.

@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
  * Reads a file in chunks, starting at `offset`. The buffer is reused, so each chunk is valid only until the
  * next is requested. `wantedBytes` may return a smaller size than `bytesMax` for the next chunk.
  */
-export async function* piecesOf(
+export async function* readPieces(
   file: string,
   bytesMax: number,
   offset = 0,

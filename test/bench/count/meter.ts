@@ -6,7 +6,7 @@ import { GCProfiler, getHeapStatistics, setFlagsFromString } from "node:v8";
 import { isMainThread } from "node:worker_threads";
 import { WINDOW_SIGNAL } from "./plan.js";
 
-function* windows(): Generator<void, never> {
+function* markWindows(): Generator<void, never> {
   const { COUNT_ADDON = "", COUNT_WARM_UP_WINDOWS } = process.env;
   const callgrind: { begin(): void; dump(): void } = createRequire(import.meta.url)(COUNT_ADDON);
   // The warm-up runs the same code, or the first counted window would deoptimize parts of Node.js.
@@ -29,6 +29,6 @@ function* windows(): Generator<void, never> {
 }
 
 if (isMainThread) {
-  const steps = windows();
+  const steps = markWindows();
   process.on(WINDOW_SIGNAL, () => steps.next());
 }

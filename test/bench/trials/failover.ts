@@ -51,10 +51,10 @@ export function failover(name: keyof typeof faults): Trial {
       TRY_SECONDS * (quick ? TRIES.quick : TRIES.usual) +
       2 * fault.peerSeconds * (quick ? PEER_TRIES.quick : PEER_TRIES.usual),
     run: (installed, quick) =>
-      alternating(
+      runAlternately(
         installed.map((each) => {
           const tries = each.name === "quorate" ? TRIES : PEER_TRIES;
-          return failOvers(each, fault.inject, quick ? tries.quick : tries.usual);
+          return runFailovers(each, fault.inject, quick ? tries.quick : tries.usual);
         }),
       ),
   };
@@ -66,8 +66,8 @@ export const partitioned: Trial = {
   figures,
   seconds: (quick) => TRY_SECONDS * (quick ? PARTITIONS.quick : PARTITIONS.usual),
   run: async ([own, ...peers], quick) => [
-    ...(await alternating([
-      failOvers(
+    ...(await runAlternately([
+      runFailovers(
         { name: "quorate", title: own?.title ?? "", start: () => QuorateSystem.start({ proxied: true }) },
         partition.inject,
         quick ? PARTITIONS.quick : PARTITIONS.usual,
@@ -83,7 +83,7 @@ export const partitioned: Trial = {
 type Series = AsyncGenerator<void, Outcome<Figures>>;
 
 /** Runs one failover of each system per round, so that a slow machine affects all alike. */
-async function alternating(series: readonly Series[]): Promise<Outcome<Figures>[]> {
+async function runAlternately(series: readonly Series[]): Promise<Outcome<Figures>[]> {
   const outcomes: Outcome<Figures>[] = [];
   const unfinished = new Map(series.entries());
   while (unfinished.size > 0) {
@@ -97,7 +97,7 @@ async function alternating(series: readonly Series[]): Promise<Outcome<Figures>[
   return outcomes;
 }
 
-async function* failOvers<Of extends System>(
+async function* runFailovers<Of extends System>(
   { name, title, start }: Pick<Installed, "name" | "title"> & { readonly start: () => Promise<Of> },
   inject: (system: Of, leader: number) => () => Promise<void>,
   tries: number,

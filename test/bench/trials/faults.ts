@@ -27,8 +27,8 @@ export const partition = {
 };
 
 export const faults = {
-  kill: { title: "SIGKILL of the leader", inject: ending("SIGKILL"), peerSeconds: 7 },
-  stop: { title: "SIGTERM of the leader", inject: ending("SIGTERM"), peerSeconds: 7 },
+  kill: { title: "SIGKILL of the leader", inject: endWith("SIGKILL"), peerSeconds: 7 },
+  stop: { title: "SIGTERM of the leader", inject: endWith("SIGTERM"), peerSeconds: 7 },
   freeze: {
     title: "SIGSTOP of the leader",
     inject: (system, leader) => {
@@ -39,7 +39,7 @@ export const faults = {
   },
 } as const satisfies Readonly<Record<string, Fault>>;
 
-function ending(signal: "SIGKILL" | "SIGTERM"): Fault["inject"] {
+function endWith(signal: "SIGKILL" | "SIGTERM"): Fault["inject"] {
   return (system, leader) => {
     const ended = system.end(leader, signal);
     return async () => {

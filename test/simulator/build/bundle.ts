@@ -75,7 +75,7 @@ function isMachinery(importer: string | undefined): boolean {
  * Resolves workspaces to their sources, and replaces modules and files. Packages are imported at run time,
  * unless they are bundled for a faster start.
  */
-function replacing(
+function replacementPlugin(
   modules: ReadonlyMap<string, string>,
   files: ReadonlyMap<string, string>,
   bundlesPackages = false,
@@ -102,7 +102,7 @@ function replacing(
 }
 
 /** Applies a mutation to the source while bundling. Fails when the mutation no longer matches. */
-function mutating(mutation: Patch): Plugin {
+function mutationPlugin(mutation: Patch): Plugin {
   const files = new Map(mutation.edits.map(({ file }) => [join(root, file), file]));
   const seen = new Set<string>();
   return {
@@ -152,8 +152,8 @@ export async function bundleSimulation(
     input: inSimulator(entry),
     platform: "node",
     plugins: [
-      ...(mutation === undefined ? [] : [mutating(mutation)]),
-      replacing(replacedModules, replacedFiles),
+      ...(mutation === undefined ? [] : [mutationPlugin(mutation)]),
+      replacementPlugin(replacedModules, replacedFiles),
     ],
     transform: {
       inject: Object.fromEntries(Object.entries(injected).map(([name, [...from]]) => [name, from])),
@@ -184,7 +184,7 @@ export async function bundleServer(folder: string, mutation: Patch): Promise<str
     input: ["main.ts", "storage/state/state-worker.ts"].map((file) => join(root, "server/src", file)),
     platform: "node",
     // The real server reads its version from a file next to its folder.
-    plugins: [mutating(mutation), replacing(new Map(), new Map([version]), true)],
+    plugins: [mutationPlugin(mutation), replacementPlugin(new Map(), new Map([version]), true)],
     logLevel: "warn",
   });
   const dir = join(folder, mutation.name);

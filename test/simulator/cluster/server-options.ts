@@ -44,7 +44,7 @@ export function serverOptions(
           join: endpoints.filter((endpoint) => endpoint !== clientAddress(node.name)),
         }
       : { join: [] }),
-    ...listening(host, node),
+    ...listenAddresses(host, node),
     ...(servesEtcd(options)
       ? { etcdListen: { host, port: ETCD_PORT }, etcdAdvertise: etcdAddress(host) }
       : {}),
@@ -80,7 +80,7 @@ export function loggerOf(world: World, process: Process): Logger {
 }
 
 /** The listen addresses of a node on the given host. */
-function listening(
+function listenAddresses(
   host: string,
   { peerPort }: SimulatedNode,
 ): Pick<ServerOptions, "clientListen" | "peerListen" | "httpListen" | "clientAdvertise"> {

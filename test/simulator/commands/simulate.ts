@@ -6,7 +6,7 @@ import { ReachedCode } from "../coverage/reached-code.js";
 import { findMutation } from "../mutations/registry.js";
 import { missedFloors, SEEDS_MIN, unjudgedOutages, unjudgedPairs } from "../run/floors.js";
 import type { Overrides } from "../run/options.js";
-import { defaultWorkers, Pool, seedsFrom } from "../run/pool.js";
+import { defaultWorkers, generateSeeds, Pool } from "../run/pool.js";
 import type { SeedResult } from "../run/result.js";
 import { shrink } from "../run/shrink.js";
 import { Summary } from "../run/summary.js";
@@ -195,7 +195,7 @@ async function simulate(folder: string): Promise<number> {
     return failing === undefined || given.keepGoing;
   };
   await pool.run(
-    seedsFrom(first, count),
+    generateSeeds(first, count),
     overrides,
     (result) => told(result) && performance.now() < deadlineMs,
   );

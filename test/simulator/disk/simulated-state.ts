@@ -69,9 +69,9 @@ export class SimulatedState implements StateStorage {
     const { quotas, limits, historyId } = this.#database;
     return {
       meta,
-      changes: this.#changes(),
-      leases: this.#leases(),
-      members: this.#members(),
+      changes: this.#readChanges(),
+      leases: this.#readLeases(),
+      members: this.#readMembers(),
       quotas,
       limits,
       historyId,
@@ -89,7 +89,7 @@ export class SimulatedState implements StateStorage {
   /**
    * Writes a delta in as many steps as the real store. The write takes effect some time after the last step.
    */
-  *writing(delta: StateDelta): Steps<Promise<void>> {
+  *writeInSteps(delta: StateDelta): Steps<Promise<void>> {
     const rows =
       delta.changes.length + delta.forgotten.length + delta.leases.length + delta.leasesRemoved.length;
     for (let written = bounds.stateStepRowsMax; written < rows; written += bounds.stateStepRowsMax) {
@@ -196,7 +196,7 @@ export class SimulatedState implements StateStorage {
     if (this.#closed) throw new TypeError("The database connection is not open");
   }
 
-  *#changes(): Generator<ImageChange> {
+  *#readChanges(): Generator<ImageChange> {
     this.#enter();
     for (const change of this.#database.changes.all()) yield this.#summaryOf(change);
   }
@@ -211,12 +211,12 @@ export class SimulatedState implements StateStorage {
     return { ...change, entry: { ...entry, value: "" }, summary };
   }
 
-  *#leases(): Generator<LeaseImage> {
+  *#readLeases(): Generator<LeaseImage> {
     this.#enter();
     yield* this.#database.leases();
   }
 
-  *#members(): Generator<SetMember> {
+  *#readMembers(): Generator<SetMember> {
     this.#enter();
     yield* this.#database.members;
   }

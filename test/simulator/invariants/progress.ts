@@ -265,7 +265,7 @@ export class Progress {
           atMostMs: this.#bounds.progressMs,
         });
       }
-      for (const { client, heardMs } of this.#of(host)) {
+      for (const { client, heardMs } of this.#findSentinels(host)) {
         if (!this.#isOver(majoritySinceMs, heardMs, this.#bounds.heardMs, nowMs)) continue;
         violated("PROGRESS", `a watch of ${client}, which sees a majority, hears nothing for too long`, {
           client,
@@ -276,7 +276,7 @@ export class Progress {
       }
     }
     if (lostSinceMs === undefined) return;
-    for (const { client, openedMs, unservedMs } of this.#of(host)) {
+    for (const { client, openedMs, unservedMs } of this.#findSentinels(host)) {
       const atMostMs = this.#bounds.endedMs(unservedMs);
       if (!this.#isOver(lostSinceMs, openedMs, atMostMs, nowMs)) continue;
       violated("PROGRESS", `a watch of ${client}, which no node can serve, does not end`, {
@@ -309,7 +309,7 @@ export class Progress {
     return nowMs - Math.max(possibleSinceMs, doneMs) > atMostMs;
   }
 
-  *#of(host: string): Generator<Sentinel> {
+  *#findSentinels(host: string): Generator<Sentinel> {
     for (const sentinel of this.#sentinels.values()) if (hostOf(sentinel.client) === host) yield sentinel;
   }
 }

@@ -46,7 +46,7 @@ export const accessMutations: readonly Mutation[] = [
   }),
   shown("transaction-writes-freely", "what a transaction does needs no right, only what it does otherwise", {
     file: needs,
-    find: "      for (const inner of operation.then) yield* needsOf(inner);\n",
+    find: "      for (const inner of operation.then) yield* listNeeds(inner);\n",
     replace: "",
   }),
   shown("read-before-write-is-free", "a put tells the entry before to who may not read it", {

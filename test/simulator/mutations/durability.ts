@@ -98,9 +98,9 @@ export const durabilityMutations: readonly Mutation[] = [
     edits: [
       {
         file: stateMachine,
-        find: "yield* this.#leases.restoring(image.leases, meta.nextLeaseId, budget, entries);",
+        find: "yield* this.#leases.restore(image.leases, meta.nextLeaseId, budget, entries);",
         replace:
-          "yield* this.#leases.restoring([...image.leases].map(({ session: _, ...lease }) => lease), meta.nextLeaseId, budget, entries);",
+          "yield* this.#leases.restore([...image.leases].map(({ session: _, ...lease }) => lease), meta.nextLeaseId, budget, entries);",
       },
       {
         file: stateMachine,
@@ -116,9 +116,9 @@ export const durabilityMutations: readonly Mutation[] = [
     edits: [
       {
         file: stateMachine,
-        find: "yield* this.#leases.restoring(image.leases, meta.nextLeaseId, budget, entries);",
+        find: "yield* this.#leases.restore(image.leases, meta.nextLeaseId, budget, entries);",
         replace:
-          "yield* this.#leases.restoring([...image.leases].filter((lease) => lease.session !== undefined), meta.nextLeaseId, budget, entries);",
+          "yield* this.#leases.restore([...image.leases].filter((lease) => lease.session !== undefined), meta.nextLeaseId, budget, entries);",
       },
       {
         file: stateMachine,

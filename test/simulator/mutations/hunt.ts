@@ -1,4 +1,4 @@
-import { type Pool, seedsFrom } from "../run/pool.js";
+import { generateSeeds, type Pool } from "../run/pool.js";
 import type { Mutation } from "./mutation.js";
 
 /** How a mutation was caught. */
@@ -27,7 +27,7 @@ export async function huntInSimulation(
   let found: { readonly seed: number; readonly invariant: string } | undefined;
   const crashes: string[] = [];
   const overrides = { ...options, ...(theme === undefined ? {} : { theme }) };
-  await pool.run(seedsFrom(first, count), overrides, ({ seed, violation }) => {
+  await pool.run(generateSeeds(first, count), overrides, ({ seed, violation }) => {
     if (violation?.invariant === "UNEXPECTED") crashes.push(`seed ${seed}: ${violation.message}`);
     else if (violation !== undefined && (found === undefined || seed < found.seed))
       found = { seed, invariant: violation.invariant };

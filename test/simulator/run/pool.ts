@@ -113,6 +113,6 @@ function runOn(worker: Worker, seed: number, overrides: Overrides): Promise<Seed
 }
 
 /** Yields `count` consecutive seeds starting at `first`. */
-export function* seedsFrom(first: number, count: number): Iterable<number> {
+export function* generateSeeds(first: number, count: number): Iterable<number> {
   for (let seed = first; seed < first + count; seed++) yield seed;
 }

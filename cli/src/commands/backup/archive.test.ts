@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
 import { entry } from "../../../test-support/entry.js";
 import { memoryTerminal } from "../../../test-support/memory-terminal.js";
-import { backupLines, openBackup } from "./archive.js";
+import { generateBackupLines, openBackup } from "./archive.js";
 
 it("round-trips a backup with Unicode line separators and very long lines", async () => {
   const values = ["a\u2028b\u2029c\u0085d", "\r\n\v\f", "x".repeat(200_000), ""];
@@ -15,7 +15,7 @@ it("round-trips a backup with Unicode line separators and very long lines", asyn
   const head = { created: "2026-12-21T03:00:00Z", revision: 7, history: null, quotas: [] };
   let text = "";
   const auth = { enabled: true, records: ['{"auth":"role"}', '{"auth":"user\u2028"}'] };
-  for await (const line of backupLines(head, auth, entries(), () => undefined)) text += line;
+  for await (const line of generateBackupLines(head, auth, entries(), () => undefined)) text += line;
   const directory = mkdtempSync(join(tmpdir(), "quorate-archive-"));
   try {
     const file = join(directory, "backup");

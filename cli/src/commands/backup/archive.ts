@@ -29,7 +29,7 @@ const FOR_SNAPSHOTS = "use `quorate snapshot verify` or `quorate snapshot restor
  * Generates the lines of a backup: the header, the auth records, one line per key as in `quorate export`, and
  * the checksum.
  */
-export async function* backupLines(
+export async function* generateBackupLines(
   head: Omit<BackupHeader, "quorateBackup" | "auth">,
   { enabled, records }: { readonly enabled: boolean; readonly records: readonly string[] | undefined },
   entries: AsyncIterable<Entry>,
@@ -85,8 +85,8 @@ export interface SavedKey extends ExportedKey {
 export async function openBackup(file: string, terminal: Terminal): Promise<OpenBackup> {
   const broken = (why: string, cause?: unknown): CommandFailure =>
     new CommandFailure(exitCode.failed, `${file} is not a valid backup: ${why}`, { cause });
-  const lines = linesOf(
-    textOf(file === "-" ? Readable.from(terminal.input()) : createReadStream(file), broken),
+  const lines = splitLines(
+    decompress(file === "-" ? Readable.from(terminal.input()) : createReadStream(file), broken),
   );
   const next = async (): Promise<string | undefined> => (await lines.next()).value;
   const first = (await next()) ?? "";
@@ -99,14 +99,14 @@ export async function openBackup(file: string, terminal: Terminal): Promise<Open
   let line = await next();
   for (; line?.startsWith('{"auth":') === true; line = await next()) begin.push(line);
   const authRecords = head.auth?.isSaved === true ? begin.slice(1) : undefined;
-  const rest = async function* (): AsyncGenerator<string> {
+  const readRest = async function* (): AsyncGenerator<string> {
     for (; line !== undefined; line = await next()) yield line;
   };
-  return { head, authRecords, keys: keysOf(begin, rest(), broken) };
+  return { head, authRecords, keys: parseKeys(begin, readRest(), broken) };
 }
 
 /** Decompresses a backup. */
-async function* textOf(
+async function* decompress(
   source: Readable,
   broken: (why: string, cause: unknown) => CommandFailure,
 ): AsyncGenerator<string> {
@@ -130,7 +130,7 @@ async function* textOf(
  * Lines end only at a line feed. In newer versions of Node.js, readline also splits at U+2028 and U+2029,
  * which JSON does not escape in values.
  */
-async function* linesOf(texts: AsyncIterable<string>): AsyncGenerator<string> {
+async function* splitLines(texts: AsyncIterable<string>): AsyncGenerator<string> {
   let rest = "";
   for await (const text of texts) {
     const end = text.lastIndexOf("\n");
@@ -143,7 +143,7 @@ async function* linesOf(texts: AsyncIterable<string>): AsyncGenerator<string> {
   if (rest !== "") yield rest;
 }
 
-async function* keysOf(
+async function* parseKeys(
   begin: readonly string[],
   lines: AsyncIterable<string>,
   broken: (why: string) => CommandFailure,

@@ -6,7 +6,7 @@ import type { BackupHeader } from "@quorate/common/backup/archive";
 import { afterAll, expect, it } from "vitest";
 import { entry } from "../../../test-support/entry.js";
 import { memoryTerminal } from "../../../test-support/memory-terminal.js";
-import { backupLines } from "./archive.js";
+import { generateBackupLines } from "./archive.js";
 import { checkBackup } from "./checks.js";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-checks-"));
@@ -36,7 +36,12 @@ async function check({
   }
   const usual = { created: "2026-12-21T03:00:00Z", revision: 7, history: null, quotas: [] };
   let text = "";
-  for await (const line of backupLines({ ...usual, ...head }, { enabled: true, records }, entries(), () => 0))
+  for await (const line of generateBackupLines(
+    { ...usual, ...head },
+    { enabled: true, records },
+    entries(),
+    () => 0,
+  ))
     text += line;
   const file = join(directory, "backup");
   writeFileSync(file, gzipSync(text));

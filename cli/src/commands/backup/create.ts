@@ -17,7 +17,7 @@ import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
 import { hasFeature } from "../cluster/feature-level.js";
 import { allKeys } from "../keys/all-keys.js";
-import { backupLines, PIECE_LENGTH } from "./archive.js";
+import { generateBackupLines, PIECE_LENGTH } from "./archive.js";
 import { usersIn, withUsers } from "./users.js";
 
 /** `quorate backup create FILE`: saves all keys at one revision, with users and permissions. */
@@ -75,7 +75,7 @@ async function save(
   // users may have existed who were deleted since.
   const usersAsOf = as.revision === undefined ? revision : now;
   try {
-    return await saveAll(client, file, { ...as, revision, usersAsOf }, prepended(first, walk), context);
+    return await saveAll(client, file, { ...as, revision, usersAsOf }, prepend(first, walk), context);
   } catch (error) {
     if (!hasCode(error, "COMPACTED")) throw error;
     const message = `revision ${revision} was compacted before the backup finished. The cluster retains a backup's revision for a minute after each page is read, for at most an hour, and only while there is enough space. Retry with a faster destination; if the cluster is short of space, raise --space-bytes-max on its nodes, or give them more memory`;
@@ -113,7 +113,7 @@ async function saveAll(
     keys += 1;
     onProgress(keys);
   };
-  const lines = Readable.from(backupLines(head, auth, entries, onKey));
+  const lines = Readable.from(generateBackupLines(head, auth, entries, onKey));
   const gzip = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PIECE_LENGTH });
   if (file === "-") await pipeline(lines, gzip, printed(terminal));
   else {
@@ -146,7 +146,7 @@ async function savedAuth(
   return { enabled, records: undefined };
 }
 
-async function* prepended(first: IteratorResult<Entry>, rest: AsyncIterable<Entry>): AsyncGenerator<Entry> {
+async function* prepend(first: IteratorResult<Entry>, rest: AsyncIterable<Entry>): AsyncGenerator<Entry> {
   if (first.done === true) return;
   yield first.value;
   yield* rest;

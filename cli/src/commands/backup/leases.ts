@@ -2,7 +2,7 @@ import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
 import type { LeaseId, Quorate, SavedLease } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 import { hasFeature } from "../cluster/feature-level.js";
-import { batches } from "../keys/batches.js";
+import { splitIntoBatches } from "../keys/batches.js";
 import { Importer } from "../keys/importer.js";
 import type { SavedKey } from "./archive.js";
 
@@ -41,7 +41,7 @@ export async function restoreLeases(
   }
   const write = await keyWriter(client, keys);
   let written = 0;
-  for await (const batch of batches(keys.filter(({ lease }) => restored.has(lease)))) {
+  for await (const batch of splitIntoBatches(keys.filter(({ lease }) => restored.has(lease)))) {
     written += await writeUnexpired(batch, write);
   }
   return { leases: restored.size, keys: written };

@@ -13,7 +13,7 @@ import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
 import { hasFeature } from "../cluster/feature-level.js";
 import { allKeys } from "../keys/all-keys.js";
-import { batches } from "../keys/batches.js";
+import { splitIntoBatches } from "../keys/batches.js";
 import { RESTORE_BYTES_MAX, RESTORE_TXNS_MAX } from "../keys/bounds.js";
 import type { ExportedKey } from "../keys/exported-key.js";
 import { type OpenBackup, openBackup } from "./archive.js";
@@ -181,7 +181,7 @@ async function write(
   let read = 0;
   let written = 0;
   const onProgress = keyProgress(terminal, "restored");
-  async function* lasting(): AsyncGenerator<ExportedKey> {
+  async function* selectKeysToWrite(): AsyncGenerator<ExportedKey> {
     for await (const { line: _, ...key } of keys) {
       read += 1;
       if (leaseIds.has(key.lease)) onLeases.push(key);
@@ -195,7 +195,7 @@ async function write(
   // A quota can be created only while its subtree is small, but a saved subtree may exceed its quota. So
   // create unlimited quotas before writing the keys, and set the real limits afterwards.
   for (const { path } of head.quotas) await client.quota.set(path, { keysMax: Number.MAX_SAFE_INTEGER });
-  await putAll(client, lasting());
+  await putAll(client, selectKeysToWrite());
   // Restore leases last, because their TTLs start counting down immediately.
   const restored = await restoreLeases(client, leases, onLeases, force);
   if (restored.leases < leases.length) {
@@ -216,7 +216,7 @@ async function putAll(client: Quorate, keys: AsyncIterable<ExportedKey>): Promis
     inFlight.length < RESTORE_TXNS_MAX &&
     inFlight.reduce((sum, txn) => sum + txn.bytes, bytes) <= RESTORE_BYTES_MAX;
   try {
-    for await (const batch of batches(keys)) {
+    for await (const batch of splitIntoBatches(keys)) {
       const bytes = batch.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
       while (inFlight.length > 0 && !hasCapacity(bytes)) await inFlight.shift()?.done;
       const done = client.txn({ then: batch.map(({ key, value }) => op.put(key, value)) });

@@ -54,10 +54,10 @@ export async function compareWithEtcd(
     found[kind].count += 1;
     if (found[kind].examples.length < EXAMPLES_MAX) found[kind].examples.push(name);
   };
-  const here = keysHere(client, path);
+  const here = walkQuorateKeys(client, path);
   let own = await here.next();
   // Both stores return keys in byte order.
-  for await (const original of keysOf(etcd, path, revision)) {
+  for await (const original of walkEtcdKeys(etcd, path, revision)) {
     const { key } = original;
     for (; own.done !== true && Buffer.compare(own.value.key, key) < 0; own = await here.next())
       differs("surplus", own.value.entry.path);
@@ -93,14 +93,14 @@ export function differenceOf(
   return unequal && `${unequal[0]} ${unequal[1]} instead of ${unequal[2]}`;
 }
 
-async function* keysOf(etcd: EtcdClient, path: string | undefined, revision: number) {
+async function* walkEtcdKeys(etcd: EtcdClient, path: string | undefined, revision: number) {
   const own = mirrorKeys(path);
-  for await (const { entries } of etcd.pages(rangeBelow(path), revision)) {
+  for await (const { entries } of etcd.readPages(rangeBelow(path), revision)) {
     yield* entries.filter(({ key }) => !isMirrorKey(own, key));
   }
 }
 
-async function* keysHere(
+async function* walkQuorateKeys(
   client: Quorate,
   path: string | undefined,
 ): AsyncGenerator<{ readonly key: Buffer; readonly entry: Entry }, void, undefined> {

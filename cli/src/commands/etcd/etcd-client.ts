@@ -72,7 +72,7 @@ export class EtcdClient implements Disposable {
   }
 
   /** Reads a range in pages at `revision`. If omitted, each page is read at the latest revision. */
-  async *pages({ key, end }: KeyRange, revision = 0): AsyncGenerator<Page, void, undefined> {
+  async *readPages({ key, end }: KeyRange, revision = 0): AsyncGenerator<Page, void, undefined> {
     let from = key;
     let limit = FIRST_PAGE_ENTRIES;
     for (let more = true; more; ) {

@@ -54,7 +54,7 @@ export class EtcdCopy implements Disposable {
     const first = await this.#etcd.revision(this.#range);
     this.#inbox = new ChangeInbox(new EtcdWatch(this.#etcd, this.#range, first + 1));
     this.revision = first;
-    for await (const { entries, revision, more } of this.#etcd.pages(this.#range)) {
+    for await (const { entries, revision, more } of this.#etcd.readPages(this.#range)) {
       await this.#target.write(entries.map(putOf));
       this.keys += entries.length;
       this.#parts.push({ last: more ? Buffer.from(entries.at(-1)?.key ?? []) : undefined, revision });

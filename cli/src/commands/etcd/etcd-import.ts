@@ -181,7 +181,7 @@ async function warnIfOpen({ client, etcd, terminal }: ImportPlan): Promise<void>
 /** Warns that the argument is a directory, since etcd users may expect it to match keys by prefix. */
 async function warnOfPrefix(path: string, { etcd, terminal }: ImportPlan): Promise<void> {
   const prefix = bytesOfName(path);
-  const pages = etcd.pages({ key: prefix, end: Buffer.concat([prefix, Buffer.from([0xff])]) });
+  const pages = etcd.readPages({ key: prefix, end: Buffer.concat([prefix, Buffer.from([0xff])]) });
   // The user may lack the permission for that range.
   const entry = (await pages.next().catch(() => undefined))?.value?.entries[0];
   if (entry === undefined) return;

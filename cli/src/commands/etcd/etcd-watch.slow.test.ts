@@ -213,7 +213,7 @@ it("requests a smaller page after one that timed out", async () => {
     range: (call, done) =>
       call.request.limit > 2n ? done({ code: status.DEADLINE_EXCEEDED }) : atRevision7(call, done),
   });
-  expect((await client.pages(all).next()).value).toMatchObject({ revision: 7 });
+  expect((await client.readPages(all).next()).value).toMatchObject({ revision: 7 });
 });
 
 it("dials etcd directly when http_proxy is set", async () => {

@@ -64,13 +64,14 @@ export class ImportedLeases {
   async renewIfDue(): Promise<void> {
     if (performance.now() - this.#renewedMs < RENEWAL_MS) return;
     this.#renewedMs = performance.now();
-    for await (const alive of this.#alive()) await this.#write(alive.map(({ id, ttlMs }) => held(id, ttlMs)));
+    for await (const alive of this.#findLiveLeases())
+      await this.#write(alive.map(({ id, ttlMs }) => held(id, ttlMs)));
   }
 
   /** Sets the leases created by `hold`, and `others`, to their current TTL and remaining time in etcd. */
   async handOver(others: readonly bigint[]): Promise<void> {
     for (const id of others) this.#held.add(id);
-    for await (const alive of this.#alive()) {
+    for await (const alive of this.#findLiveLeases()) {
       const sentMs = performance.now();
       const leases = alive.map(({ id, ttlMs, deadlineMs }) => ({
         id: leaseIdOf(id),
@@ -99,7 +100,7 @@ export class ImportedLeases {
   }
 
   /** Yields, in batches, the leases created by `hold` that still exist in etcd. Revokes the others. */
-  async *#alive() {
+  async *#findLiveLeases() {
     const ids = [...this.#held];
     for (let at = 0; at < ids.length; at += BATCH_LEASES) {
       const batch = ids.slice(at, at + BATCH_LEASES).map(async (id) => {

@@ -32,7 +32,7 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
     this.#revision = from - 1;
     const options = { recursive: true, fromRevision: from, progress: true } as const;
     this.#watch = client.watch(path ?? wholeStore, options);
-    this.#inbox = new ChangeInbox(changesIn(this.#watch, path));
+    this.#inbox = new ChangeInbox(convertEvents(this.#watch, path));
   }
 
   /** Watches the keys below a path, or all keys, starting at revision `from`. */
@@ -92,7 +92,7 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
 }
 
 /** Converts the watch events below a path to the format of the etcd watch. */
-async function* changesIn(
+async function* convertEvents(
   watch: Watch<WatchEvent | WatchProgress>,
   path: string | undefined,
 ): AsyncGenerator<EtcdChanges, void, undefined> {

@@ -7,7 +7,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson, userJson, valueJson, valueLine, valueOnScreen } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
-import { pastChanges, type RevisionRange } from "./subtree-history.js";
+import { type RevisionRange, readPastChanges } from "./subtree-history.js";
 
 /** A hint appended when a single key has no changes, since the user may have meant its subtree. */
 export const RECURSIVE_HINT = "; add --recursive to include the keys below it";
@@ -39,7 +39,7 @@ export async function printChanges(
   const { patchBetween } = await import("./patch.js");
   const list = context.output.list("versions");
   let printed = 0;
-  for await (const change of pastChanges(client, path, {
+  for await (const change of readPastChanges(client, path, {
     ...query,
     fromRevision,
     timeoutMs: context.options.timeoutMs,

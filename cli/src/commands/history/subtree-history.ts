@@ -7,7 +7,7 @@ export interface RevisionRange {
 }
 
 /** Yields the past changes of a key or subtree, oldest first, each with the previous entry. */
-export async function* pastChanges(
+export async function* readPastChanges(
   client: Quorate,
   path: string,
   options: RevisionRange & { readonly recursive: boolean; readonly timeoutMs: number },

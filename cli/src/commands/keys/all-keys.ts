@@ -1,4 +1,4 @@
-import { pathlessKeys } from "@quorate/common/pathless-keys";
+import { walkPathlessKeys } from "@quorate/common/pathless-keys";
 import type { Entry, ListOptions, Quorate } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 import type { Terminal } from "../../terminal.js";
@@ -53,7 +53,7 @@ export async function allKeys(
  * Yields the keys without a leading slash. Yields nothing if the user is not an administrator or the server
  * is too old.
  */
-export async function* keysWithoutSlash(client: Quorate, options: ListOptions): AsyncGenerator<Entry> {
+export async function* walkKeysWithoutSlash(client: Quorate, options: ListOptions): AsyncGenerator<Entry> {
   const list = (after: string) =>
     client.list(wholeStore, {
       ...options,
@@ -62,7 +62,7 @@ export async function* keysWithoutSlash(client: Quorate, options: ListOptions): 
       ...(after !== "" && { after }),
     });
   try {
-    for await (const { entry } of pathlessKeys(list)) if (entry !== undefined) yield entry;
+    for await (const { entry } of walkPathlessKeys(list)) if (entry !== undefined) yield entry;
   } catch (error) {
     if (!hasCode(error, "PERMISSION_DENIED") && !hasCode(error, "INVALID_ARGUMENT")) throw error;
   }

@@ -5,7 +5,7 @@ import type { ExportedKey } from "./exported-key.js";
  * Groups keys into as few batches as a transaction's limits allow. A repeated key starts a new batch, so that
  * its last value wins.
  */
-export async function* batches<Key extends ExportedKey>(
+export async function* splitIntoBatches<Key extends ExportedKey>(
   keys: AsyncIterable<Key> | Iterable<Key>,
 ): AsyncGenerator<Key[]> {
   let batch: Key[] = [];

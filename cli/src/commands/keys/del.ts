@@ -59,7 +59,7 @@ export const del = defineCommand({
       const found = await withClient(context, { session: "none" }, async (client) => {
         const keys = output.list("keys");
         let paths = 0;
-        for await (const path of pathsAt(client, key, recursive, prefix)) {
+        for await (const path of walkSelectedPaths(client, key, recursive, prefix)) {
           await keys.add(
             () => ({ key: path }),
             () => `${path}\n`,
@@ -125,7 +125,7 @@ function nothingAt(key: string, prefix: string | undefined): CommandFailure {
   return prefix === undefined ? notFound(key, "no such key") : nothingBelow(key, prefix);
 }
 
-async function* pathsAt(
+async function* walkSelectedPaths(
   client: Quorate,
   key: string,
   recursive: boolean,
@@ -148,7 +148,7 @@ async function confirmLoss(
   const keys = (await client.stat(key)).keys - (isKept ? 1 : 0);
   if (keys === 0) return;
   let shown = 0;
-  for await (const path of pathsAt(client, key, true, prefix)) {
+  for await (const path of walkSelectedPaths(client, key, true, prefix)) {
     terminal.error(`  ${path}`);
     shown += 1;
     if (shown === SHOWN_PATHS_MAX) break;

@@ -2,7 +2,7 @@ import type { MutationOptions, Quorate, TxnOutcome } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
-import { batches } from "./batches.js";
+import { splitIntoBatches } from "./batches.js";
 import { listAll } from "./listing.js";
 
 /**
@@ -37,7 +37,7 @@ export async function deleteBelow(
   let deleted = deletedBy(last);
   const children = last.succeeded ? [] : (await listAll(client, key, { keysOnly: true })).nodes;
   let isFirst = true;
-  for await (const batch of batches(
+  for await (const batch of splitIntoBatches(
     children.map(({ path }) => ({ key: path, value: new Uint8Array(), leased: false })),
   )) {
     if (isFirst && batch.length < children.length) {

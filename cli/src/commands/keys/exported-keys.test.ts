@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { exportedKeys } from "./exported-keys.js";
+import { parseExportedKeys } from "./exported-keys.js";
 
 /**
  * Parses an export into strings of keys and values, with markers for leased keys and for keys with Consul
@@ -10,7 +10,7 @@ async function keysIn(text: string): Promise<string[]> {
     yield* text.split("\n");
   }
   const found: string[] = [];
-  for await (const { exported, hasFlags: flagged } of exportedKeys(lines())) {
+  for await (const { exported, hasFlags: flagged } of parseExportedKeys(lines())) {
     const { key, value, leased } = exported;
     found.push(`${key}=${Buffer.from(value)}${leased ? "*" : ""}${flagged ? " (flags)" : ""}`);
   }

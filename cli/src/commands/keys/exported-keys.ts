@@ -18,7 +18,7 @@ export interface PlacedKey {
  *
  * @throws CommandFailure (usage) that names the line.
  */
-export async function* exportedKeys(lines: AsyncIterable<string>): AsyncGenerator<PlacedKey> {
+export async function* parseExportedKeys(lines: AsyncIterable<string>): AsyncGenerator<PlacedKey> {
   let number = 0;
   let document: Document | undefined;
   for await (const line of lines) {
@@ -28,7 +28,7 @@ export async function* exportedKeys(lines: AsyncIterable<string>): AsyncGenerato
       // Treat a line with text after its opening brace as JSON Lines. A YAML document that starts this way
       // must fit on one line.
       if (/^\{./.test(line)) {
-        yield* keysIn(parsedLine(line, number), number);
+        yield* extractKeys(parsedLine(line, number), number);
         continue;
       }
       document = new Document(number);
@@ -47,7 +47,7 @@ export async function* exportedKeys(lines: AsyncIterable<string>): AsyncGenerato
   if (document !== undefined) yield* document.keys();
 }
 
-function* keysIn(parsed: unknown, line: number): Generator<PlacedKey> {
+function* extractKeys(parsed: unknown, line: number): Generator<PlacedKey> {
   for (const { record, hasFlags } of normalizedRecords(parsed, line)) {
     yield { exported: exportedRecord(record, line), line, hasFlags };
   }
@@ -87,7 +87,7 @@ class Document {
     const read = parsed ?? (await parsedYaml(text, line)) ?? [];
     // YAML parses JSON that follows a comment as one long string.
     if (typeof read === "string") throw invalidLine(line, `is not an object${strayCharacterHint(text)}`);
-    yield* keysIn(read, line);
+    yield* extractKeys(read, line);
   }
 }
 

@@ -5,15 +5,15 @@ import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { linesIn } from "../../files/text.js";
+import { readLines } from "../../files/text.js";
 import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
-import { batches } from "./batches.js";
+import { splitIntoBatches } from "./batches.js";
 import { differenceLine, differences } from "./differences.js";
 import type { ExportedKey } from "./exported-key.js";
-import { exportedKeys, type PlacedKey, SPLIT_ADVICE } from "./exported-keys.js";
+import { type PlacedKey, parseExportedKeys, SPLIT_ADVICE } from "./exported-keys.js";
 import { pathWithSlash } from "./foreign-names.js";
-import { withSlashes } from "./slashes.js";
+import { addSlashes } from "./slashes.js";
 
 /** `quorate import`: imports the output of `quorate export`. */
 export const importCommand = defineCommand({
@@ -51,8 +51,8 @@ export const importCommand = defineCommand({
     const input = file === "-" ? context.terminal.input() : await opened(file);
     const { op } = await import("@quorate/sdk");
     const check = ({ key, value }: ExportedKey): unknown => op.put(key, value);
-    const found = exportedKeys(linesIn(rejectGzip(input), "import", SPLIT_ADVICE));
-    const keys = wanted(slash ? withSlashes(found) : found, leased, read, check);
+    const found = parseExportedKeys(readLines(rejectGzip(input), "import", SPLIT_ADVICE));
+    const keys = selectKeys(slash ? addSlashes(found) : found, leased, read, check);
     let different = { created: 0, overwritten: 0 };
     // Checking a file needs no cluster.
     if (dryRun && !changed) for await (const _ of keys);
@@ -114,7 +114,7 @@ async function importKeys(
   let done = 0;
   let written = 0;
   await withClient(context, { session: dryRun ? "none" : "brief", uploads: true }, async (client) => {
-    for await (const batch of batches(keys)) {
+    for await (const batch of splitIntoBatches(keys)) {
       const different = changed ? await differences(client, batch) : [];
       for (const { present } of different) counted[present === undefined ? "created" : "overwritten"] += 1;
       const due = changed ? different : batch;
@@ -169,7 +169,7 @@ async function opened(file: string): Promise<AsyncIterable<Uint8Array>> {
  * Yields the keys to import, and updates the counters in `read`. `check` throws for a key that cannot be
  * written.
  */
-async function* wanted(
+async function* selectKeys(
   keys: AsyncIterable<PlacedKey>,
   leased: boolean,
   read: Read,

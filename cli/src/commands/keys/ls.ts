@@ -10,7 +10,7 @@ import { keyJson, valueJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import type { ListOutput } from "../../output/output.js";
 import { type Column, tableLines } from "../../output/table.js";
-import { keysWithoutSlash } from "./all-keys.js";
+import { walkKeysWithoutSlash } from "./all-keys.js";
 import { wholeStore } from "./foreign-names.js";
 import { listAll, warnOfEtcdPrefix } from "./listing.js";
 import { notFound, nothingBelow } from "./not-found.js";
@@ -75,7 +75,7 @@ export const ls = defineCommand({
         const listing = await listAll(client, path, read, limit);
         const nodes = [...listing.nodes];
         let { more } = listing;
-        for await (const entry of isAll && !more ? keysWithoutSlash(client, read) : []) {
+        for await (const entry of isAll && !more ? walkKeysWithoutSlash(client, read) : []) {
           more = nodes.length === limit;
           if (more) break;
           nodes.push({ path: entry.path, entry, childCount: 0 });
@@ -134,11 +134,11 @@ export async function listBelow(
   return withClient(context, { session: "none" }, async (client) => {
     const nodes = context.output.list("nodes");
     let listed = 0;
-    async function* entries(): AsyncGenerator<Entry> {
+    async function* walkEntries(): AsyncGenerator<Entry> {
       yield* client.walk(context.prefix === "" ? wholeStore : path, read);
-      if (isAll) yield* keysWithoutSlash(client, read);
+      if (isAll) yield* walkKeysWithoutSlash(client, read);
     }
-    for await (const entry of entries()) {
+    for await (const entry of walkEntries()) {
       if (matches?.(entry) === false || !isSelected(context.prefix, entry.path)) continue;
       if (listed >= limit) {
         context.terminal.error(`quorate: only the first ${listed} are shown; raise --limit to see more`);

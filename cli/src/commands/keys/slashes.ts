@@ -11,7 +11,7 @@ const COMPARED_KEYS_MAX = 1_000_000;
  *
  * @throws CommandFailure (usage) when two keys collide, before the second is yielded.
  */
-export async function* withSlashes(keys: AsyncIterable<PlacedKey>): AsyncGenerator<PlacedKey> {
+export async function* addSlashes(keys: AsyncIterable<PlacedKey>): AsyncGenerator<PlacedKey> {
   const sources = new Map<string, string>();
   for await (const placed of keys) {
     const { exported, line } = placed;

@@ -5,7 +5,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { keyJson, valueLine } from "../../output/entry.js";
 import { type PathTree, pathTree, treeLines } from "../../output/path-tree.js";
-import { keysWithoutSlash } from "./all-keys.js";
+import { walkKeysWithoutSlash } from "./all-keys.js";
 import { listAll } from "./listing.js";
 import { notFound } from "./not-found.js";
 
@@ -44,7 +44,7 @@ export const tree = defineCommand({
         ? allLevels(client, path, read)
         : levels(client, path, read, depth));
       if (argv.path !== undefined) return found;
-      for await (const entry of keysWithoutSlash(client, read)) found.places.push(placeOf(entry));
+      for await (const entry of walkKeysWithoutSlash(client, read)) found.places.push(placeOf(entry));
       return found;
     });
     const entries = places.flatMap(({ entry }) => entry ?? []);

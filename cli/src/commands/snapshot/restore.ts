@@ -4,7 +4,7 @@ import { loadRepair } from "../../server-main.js";
 import { missingFlags, newClusterOptions, newClusterText } from "../repair/new-cluster.js";
 import { dataDirectoryAt } from "../repair/node-folder.js";
 import { translateErrors } from "../repair/server-errors.js";
-import { checking, piecesOf } from "./snapshot-input.js";
+import { readPieces, withSourceInErrors } from "./snapshot-input.js";
 
 /** `quorate snapshot restore FILE`: makes the data directory of a new cluster from a snapshot. */
 export const snapshotRestore = defineCommand({
@@ -37,8 +37,8 @@ export const snapshotRestore = defineCommand({
     const raisedBy = wholeNumber("raise-by", raiseBy, 1);
     const options = { from: file, to: dataDirectoryAt(to), inPlace, name, peerAddress, raisedBy };
     const repair = await loadRepair();
-    const made = await checking(file, () =>
-      translateErrors(() => repair.restoreSnapshot(options, piecesOf(file, terminal))),
+    const made = await withSourceInErrors(file, () =>
+      translateErrors(() => repair.restoreSnapshot(options, readPieces(file, terminal))),
     );
     output.document(made, () => newClusterText(made, peerAddress));
   },

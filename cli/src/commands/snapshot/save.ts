@@ -7,7 +7,7 @@ import { writeAtomic } from "../../files/atomic-write.js";
 import { ignoreBackup } from "../../files/git-ignore.js";
 import { byteProgress } from "../../output/progress.js";
 import { bytes } from "../../output/quantity.js";
-import { checking } from "./snapshot-input.js";
+import { withSourceInErrors } from "./snapshot-input.js";
 
 /** `quorate snapshot save FILE`: downloads a copy of a node's state. */
 export const snapshotSave = defineCommand({
@@ -50,7 +50,7 @@ function download(
 ): Promise<SnapshotHeader> {
   const { terminal } = context;
   return withClient(context, { session: "none" }, (client) =>
-    checking("the download", async () => {
+    withSourceInErrors("the download", async () => {
       const reader = new SnapshotReader();
       const onProgress = byteProgress(terminal, "saved");
       if (terminal.isStderrTerminal) terminal.error("quorate: waiting for a node to copy its state …");

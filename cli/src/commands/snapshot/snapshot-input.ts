@@ -8,7 +8,7 @@ import type { Terminal } from "../../terminal.js";
 const PIECE_BYTES = 262_144;
 
 /** Reads a file, or stdin for -, and shows the progress. Each piece is valid until the next is requested. */
-export async function* piecesOf(file: string, terminal: Terminal): AsyncGenerator<Uint8Array> {
+export async function* readPieces(file: string, terminal: Terminal): AsyncGenerator<Uint8Array> {
   const onProgress = byteProgress(terminal, "read");
   if (file === "-") {
     for await (const piece of terminal.input()) {
@@ -37,7 +37,10 @@ export async function* piecesOf(file: string, terminal: Terminal): AsyncGenerato
 /**
  * Runs a function that reads a snapshot, and adds `source` to the error message if the snapshot is invalid.
  */
-export async function checking<Result>(source: string, work: () => Promise<Result>): Promise<Result> {
+export async function withSourceInErrors<Result>(
+  source: string,
+  work: () => Promise<Result>,
+): Promise<Result> {
   try {
     return await work();
   } catch (cause) {

@@ -2,7 +2,7 @@ import { SnapshotReader, snapshotBytes } from "@quorate/common/backup/snapshot-f
 import { defineCommand } from "../../command.js";
 import { ago, bytes } from "../../output/quantity.js";
 import { translateErrors } from "../repair/server-errors.js";
-import { checking, piecesOf } from "./snapshot-input.js";
+import { readPieces, withSourceInErrors } from "./snapshot-input.js";
 import { tryRestore } from "./trial-restore.js";
 
 /** `quorate snapshot verify FILE`: checks that a snapshot is complete and not corrupted. */
@@ -16,14 +16,14 @@ export const snapshotVerify = defineCommand({
   examples: [["quorate snapshot verify nightly.snapshot", "Show the snapshot's size, revision and date"]],
   async run({ file }, { terminal, output }) {
     const reader = new SnapshotReader();
-    async function* checkedPieces(): AsyncGenerator<Uint8Array> {
-      for await (const piece of piecesOf(file, terminal)) {
+    async function* checkPieces(): AsyncGenerator<Uint8Array> {
+      for await (const piece of readPieces(file, terminal)) {
         reader.add(piece);
         yield piece;
       }
     }
-    const { header, obstacle } = await checking(file, async () => {
-      const pieces = checkedPieces();
+    const { header, obstacle } = await withSourceInErrors(file, async () => {
+      const pieces = checkPieces();
       try {
         const obstacle = await translateErrors(() => tryRestore(file, pieces));
         while (!(await pieces.next()).done);

@@ -1,5 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { pathlessKeys, wholeStore } from "@quorate/common/pathless-keys";
+import { walkPathlessKeys, wholeStore } from "@quorate/common/pathless-keys";
 import type { Listed, ListedPath, ListOptions, Reader } from "./console-client.js";
 import { numberIn, textIn } from "./json-request.js";
 
@@ -42,7 +42,7 @@ async function listPathless(options: ListOptions, reader: Reader): Promise<Liste
     return page;
   };
   const nodes: ListedPath[] = [];
-  for await (const node of pathlessKeys(list, options.after)) {
+  for await (const node of walkPathlessKeys(list, options.after)) {
     if (nodes.length === options.limit) return { nodes, more: true, revision };
     nodes.push({ ...node, childCount: 0 });
   }

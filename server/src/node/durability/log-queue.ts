@@ -15,7 +15,7 @@ export interface LogQueueParts {
   readonly files: Pick<DataFiles, "explains">;
   readonly send: (messages: readonly Outgoing[]) => void;
   /** Undefined when tracing is off. */
-  readonly tracing?: Pick<TracedEntries, "writing"> | undefined;
+  readonly tracing?: Pick<TracedEntries, "beginWrite"> | undefined;
 }
 
 /** A group of changes made durable by one sync, and the messages waiting for it. */
@@ -141,7 +141,7 @@ export class LogQueue {
     if (group === undefined || this.#syncing !== undefined) return;
     this.#syncing = group;
     const { log, turns, tracing } = this.#parts;
-    const written = tracing?.writing(group.entries);
+    const written = tracing?.beginWrite(group.entries);
     const beganMs = performance.now();
     const done = (error: unknown): void =>
       turns.guardAndSchedule(() => {

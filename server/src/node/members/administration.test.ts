@@ -76,7 +76,7 @@ function asked(change: AdministeredChange, world: Partial<World> = {}) {
     formatOf: (id: number) => formats[id] ?? 0,
     priorityOf: () => 50,
     isOlderThanVoters: (id: number) => (formats[id] ?? 0) < 3,
-    lacking: (_format: number, unreachableId: number | undefined) =>
+    memberLacking: (_format: number, unreachableId: number | undefined) =>
       committed.members.find(({ id, name }) => name === olderMember && id !== unreachableId),
   } as unknown as MemberList;
   const link = {

@@ -261,24 +261,24 @@ it("also dials a member's previous address, before and after the address change 
 it("reports a joined member that does not support a format", () => {
   const known = memberList();
   introduce(1, "aa", 2);
-  expect(known.lacking(2)).toBeUndefined();
+  expect(known.memberLacking(2)).toBeUndefined();
   introduce(2, "bb");
-  expect(known.lacking(1)).toBeUndefined();
-  expect(known.lacking(2)?.name).toBe("n2");
+  expect(known.memberLacking(1)).toBeUndefined();
+  expect(known.memberLacking(2)?.name).toBe("n2");
 });
 
 it("waits for the format of every participating initial member, including itself, unless it is unreachable", () => {
   const known = memberList();
-  expect(known.lacking(1)?.name).toBe("n1");
+  expect(known.memberLacking(1)?.name).toBe("n1");
   introduce(1, "aa", 1);
   // The other members have not registered their data directory IDs here, so they cannot be participating and
   // are ignored.
-  expect(known.lacking(1)).toBeUndefined();
+  expect(known.memberLacking(1)).toBeUndefined();
   known.acquaint(2, "bb");
-  expect(known.lacking(1)?.name).toBe("n2");
-  expect(known.lacking(1, 2)).toBeUndefined();
+  expect(known.memberLacking(1)?.name).toBe("n2");
+  expect(known.memberLacking(1, 2)).toBeUndefined();
   introduce(2, "bb", 1);
-  expect(known.lacking(1)).toBeUndefined();
+  expect(known.memberLacking(1)).toBeUndefined();
 });
 
 it("a node that joined later waits for the format of every initial member", () => {
@@ -287,10 +287,10 @@ it("a node that joined later waits for the format of every initial member", () =
   configure(voter(1), voter(2), voter(3), { ...voter(4), role: "learner" });
   introduce(1, "aa", 1);
   introduce(3, "cc", 1);
-  expect(known.lacking(1)?.name).toBe("n2");
-  expect(known.lacking(1, 2)).toBeUndefined();
+  expect(known.memberLacking(1)?.name).toBe("n2");
+  expect(known.memberLacking(1, 2)).toBeUndefined();
   introduce(2, "bb", 1);
-  expect(known.lacking(1)).toBeUndefined();
+  expect(known.memberLacking(1)).toBeUndefined();
 });
 
 it("assumes no format support for a joined voter that has not announced its format", () => {
@@ -299,11 +299,11 @@ it("assumes no format support for a joined voter that has not announced its form
   configure(voter(1), voter(2), { ...voter(3), role: "learner" });
   // The initial record of a joining node, which may run any version.
   introduce(3, "cc", 0);
-  expect(known.lacking(1)).toBeUndefined();
+  expect(known.memberLacking(1)).toBeUndefined();
   configure(voter(1), voter(2), voter(3));
-  expect(known.lacking(1)?.name).toBe("n3");
+  expect(known.memberLacking(1)?.name).toBe("n3");
   introduce(3, "cc", 1);
-  expect(known.lacking(1)).toBeUndefined();
+  expect(known.memberLacking(1)).toBeUndefined();
 });
 
 it("a learner too old for the state's format does not lower the cluster's format", () => {
@@ -314,12 +314,12 @@ it("a learner too old for the state's format does not lower the cluster's format
   introduce(2, "bb", 10);
   introduce(3, "cc", 5);
   // The state does not show yet that a newer format was ever used.
-  expect([known.understands(10), known.lacking(10)?.name]).toEqual([false, "n3"]);
+  expect([known.understands(10), known.memberLacking(10)?.name]).toEqual([false, "n3"]);
   introduce(1, "aa", 10, placement);
-  expect([known.understands(10), known.lacking(10)?.name]).toEqual([true, undefined]);
+  expect([known.understands(10), known.memberLacking(10)?.name]).toEqual([true, undefined]);
   // The learner supports the state's format, so the cluster uses the learner's format.
   introduce(3, "cc", 9);
-  expect([known.understands(10), known.lacking(10)?.name]).toEqual([false, "n3"]);
+  expect([known.understands(10), known.memberLacking(10)?.name]).toEqual([false, "n3"]);
 });
 
 it("a learner that has not started does not block a format that all other members support", () => {

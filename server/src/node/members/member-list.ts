@@ -98,7 +98,7 @@ export class MemberList {
    * for the state. A voter that joined was promoted because it had the log, so it will announce its format
    * eventually.
    */
-  lacking(format: number, unreachableId?: number): Member | undefined {
+  memberLacking(format: number, unreachableId?: number): Member | undefined {
     const { members } = this.applied.configuration;
     const inUse = formatInUse(this.#machine(), members);
     return members.find(({ id, role }) => {

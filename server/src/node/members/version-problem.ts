@@ -28,7 +28,7 @@ export function versionProblem(
 function unreadable(raft: Raft, memberList: MemberList, named: string): Failure | undefined {
   const moved = findMember(raft.configuration, named)?.id;
   const isSilent = moved !== undefined && raft.isSilent(moved);
-  const older = memberList.lacking(levelOf("addressChanges"), isSilent ? moved : undefined);
+  const older = memberList.memberLacking(levelOf("addressChanges"), isSilent ? moved : undefined);
   if (older === undefined) return undefined;
   return changeRejected(
     memberList.formatOf(older.id) === 0

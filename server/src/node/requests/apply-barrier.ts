@@ -25,7 +25,7 @@ export class ApplyBarrier implements Part {
   }
 
   /** Called once the entry is applied. Runs the queued reads, in steps, before the next entry may begin. */
-  *ending(): Generator<void, void> {
+  *end(): Generator<void, void> {
     this.#isOpen = true;
     while (this.#waiting.length > 0) {
       for (const read of this.#waiting.splice(0, READS_AT_ONCE)) read();

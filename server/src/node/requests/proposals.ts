@@ -200,7 +200,7 @@ export class Proposals implements Part {
   }
 
   /** Called before a batch is applied. Returns whether callers on this node are waiting for its results. */
-  applying({ origin, batchId }: NonNullable<AppliedEntry["batch"]>): boolean {
+  beginApply({ origin, batchId }: NonNullable<AppliedEntry["batch"]>): boolean {
     if (origin !== this.#origin) return false;
     this.#applyingMs = performance.now();
     for (const trace of this.#waiting.get(batchId)?.traces ?? []) trace.step("apply");

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { type Snapshot, SnapshotSchema } from "@quorate/proto";
 import { removeDatabase } from "../../storage/database-files.js";
-import { piecesOf } from "../../storage/file-pieces.js";
+import { readPieces } from "../../storage/file-pieces.js";
 import { statusOf } from "../../storage/file-presence.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 
@@ -30,7 +30,7 @@ export class SnapshotCopy {
       const { appliedIndex, appliedTerm } = await state.copyTo(file);
       const hash = createHash("sha256");
       let size = 0;
-      for await (const data of piecesOf(file, pieceBytesMax)) {
+      for await (const data of readPieces(file, pieceBytesMax)) {
         hash.update(data);
         size += data.length;
       }
@@ -57,7 +57,7 @@ export class SnapshotCopy {
    * only until the next is requested.
    */
   pieces(offset: number, wantedBytes: () => number): AsyncGenerator<Uint8Array> {
-    return piecesOf(this.#file, this.#pieceBytesMax, offset, wantedBytes);
+    return readPieces(this.#file, this.#pieceBytesMax, offset, wantedBytes);
   }
 
   remove(): void {

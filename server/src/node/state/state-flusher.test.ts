@@ -13,9 +13,9 @@ function slowFlusher() {
   const store = Object.assign(new MemoryState(), { changeLogBytesMax: 0 });
   const machine = new StateMachine(store);
   const pending: (() => void)[] = [];
-  const writing = store.writing.bind(store);
-  store.writing = function* (delta) {
-    yield* writing(delta);
+  const write = store.writeInSteps.bind(store);
+  store.writeInSteps = function* (delta) {
+    yield* write(delta);
     return new Promise((resolve) => pending.push(resolve));
   };
   const [onIdle, onFailure] = [vi.fn(), vi.fn()];

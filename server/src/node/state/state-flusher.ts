@@ -121,7 +121,7 @@ export class StateFlusher {
     const handOver = (steps: Steps<Promise<void>>): void => void finish(steps).catch(() => undefined);
     if (this.#steps !== undefined) handOver(this.#steps);
     if (machine.isApplied && this.#written < machine.appliedIndex)
-      handOver(this.#parts.store.writing(machine.takeDelta()));
+      handOver(this.#parts.store.writeInSteps(machine.takeDelta()));
     this.abandon();
   }
 
@@ -167,7 +167,7 @@ export class StateFlusher {
       Math.floor(results / bounds.flushResultsPerInterval),
       bounds.flushSkippedIntervalsMax,
     );
-    const steps = store.writing(delta);
+    const steps = store.writeInSteps(delta);
     this.#steps = steps;
     let step = during("state", () => steps.next());
     while (!step.done) {

@@ -162,7 +162,9 @@ export class StateKeeper implements HistoryReader {
    * corruption.
    */
   change(seq: number): Change {
-    return this.#cache.get(seq, () => this.#stored(() => this.#store.change(seq) ?? this.#missing(seq)));
+    return this.#cache.get(seq, () =>
+      this.#stored(() => this.#store.change(seq) ?? this.#throwMissingChange(seq)),
+    );
   }
 
   /**
@@ -173,7 +175,7 @@ export class StateKeeper implements HistoryReader {
     return this.#cache.get(-seq, () => this.#stored(() => this.#store.summarized?.(seq)) ?? this.change(seq));
   }
 
-  #missing(seq: number): never {
+  #throwMissingChange(seq: number): never {
     throw new CorruptData(`${this.#directory.stateFile}: change ${seq} is missing`);
   }
 
@@ -199,9 +201,9 @@ export class StateKeeper implements HistoryReader {
       const stored = this.#store.changesFrom(revision, limit, seq, needsValue);
       const changes = stored.length > 0 ? stored : changeLog.from(changeLog.firstRevision, limit, seq);
       const first = Math.max(seq, this.#current.firstSeqFrom(revision));
-      if (changes.length === 0 && first <= lastSeq) this.#missing(first);
+      if (changes.length === 0 && first <= lastSeq) this.#throwMissingChange(first);
       const gap = changes.findIndex((change, at) => change.seq !== first + at);
-      return gap < 0 ? changes : this.#missing(first + gap);
+      return gap < 0 ? changes : this.#throwMissingChange(first + gap);
     });
   }
 
@@ -246,7 +248,7 @@ export class StateKeeper implements HistoryReader {
       const fits = this.#heap === undefined || MEMORY_PER_FILE_BYTE * indexBytes < this.#heap.freeBytes;
       const received = { meta: image.meta, historyId: image.historyId ?? "", machine: undefined };
       if (!fits) return received;
-      const steps = StateMachine.restoring(image, this, bounds.snapshotVerifiedChangesMax);
+      const steps = StateMachine.restoreInSteps(image, this, bounds.snapshotVerifiedChangesMax);
       for (;;) {
         const step = during("snapshots", () => steps.next());
         if (step.done) return { ...received, machine: step.value };

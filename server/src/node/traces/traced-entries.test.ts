@@ -56,9 +56,9 @@ describe("the traces of log entries", () => {
     leader.entries.addTo(message);
     taken();
     entries.received(message);
-    entries.writing([entry(7)])?.();
+    entries.beginWrite([entry(7)])?.();
     expect(taken()).toEqual(["+a/append", "+a/append/log write", "-a/append/log write", "-a/append"]);
-    expect(entries.writing([entry(7)])).toBeUndefined();
+    expect(entries.beginWrite([entry(7)])).toBeUndefined();
   });
 
   it("the leader records a commit span for a forwarded entry", () => {

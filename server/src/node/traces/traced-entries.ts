@@ -57,7 +57,7 @@ export class TracedEntries {
    * Called before entries are written to the log. Returns a function to call after the write, or undefined if
    * there are no traced entries.
    */
-  writing(entries: readonly LogEntry[]): (() => void) | undefined {
+  beginWrite(entries: readonly LogEntry[]): (() => void) | undefined {
     if (this.#entries.size === 0) return undefined;
     const ending: Span[] = [];
     for (const { index } of entries) {

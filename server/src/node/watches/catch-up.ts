@@ -116,7 +116,7 @@ export class CatchUp {
   #step(): void {
     if (this.#pass === undefined && this.#isPassDue) {
       this.#isPassDue = false;
-      this.#pass = this.#passing();
+      this.#pass = this.#runPass();
     }
     if (this.#pass?.next().done === true) this.#pass = undefined;
     for (const queue of this.#queues) {
@@ -128,7 +128,7 @@ export class CatchUp {
     }
   }
 
-  *#passing(): Steps<void> {
+  *#runPass(): Steps<void> {
     const budget = new StepBudget(bounds.watchCatchUpChangesMax);
     for (const watch of this.#waiting) {
       const sendsPart = watch.pending && !watch.blocked;

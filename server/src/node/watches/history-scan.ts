@@ -80,18 +80,18 @@ export class HistoryScan {
 
   /** Does the work of one event-loop iteration. No entry may be partly applied. */
   step(): void {
-    this.#steps ??= this.#running();
+    this.#steps ??= this.#run();
     this.#steps.next();
   }
 
-  *#running(): Steps<void> {
+  *#run(): Steps<void> {
     for (;;) {
       this.#skipUnneeded();
       // The changes of the compacted revision itself are still there: only earlier ones may be gone.
-      if (this.#next < this.#history.compactedRevision) yield* this.#skippingCompacted();
+      if (this.#next < this.#history.compactedRevision) yield* this.#skipCompacted();
       else {
         this.#offerSlice();
-        if (this.#within === undefined) yield* this.#delivering();
+        if (this.#within === undefined) yield* this.#deliver();
       }
       yield;
     }
@@ -105,7 +105,7 @@ export class HistoryScan {
     if (oldest > this.#next) this.#moveTo(oldest);
   }
 
-  *#skippingCompacted(): Steps<void> {
+  *#skipCompacted(): Steps<void> {
     const { compactedRevision } = this.#history;
     const budget = new StepBudget(bounds.watchCatchUpChangesMax);
     for (const watch of this.#watches.all()) {
@@ -158,10 +158,10 @@ export class HistoryScan {
   }
 
   /** Delivers what the watches have collected. While the scan is at the end of history, they leave it. */
-  *#delivering(): Steps<void> {
+  *#deliver(): Steps<void> {
     const budget = new StepBudget(bounds.watchReplyChangesMax);
     let untilMs = performance.now() + bounds.readsTurnMs;
-    for (const watch of this.#due()) {
+    for (const watch of this.#takeDueWatches()) {
       const { pendingCount } = watch;
       watch.seenTo(this.#next - 1);
       if (!watch.flush()) this.#exits.interrupted(watch);
@@ -172,7 +172,7 @@ export class HistoryScan {
     }
   }
 
-  *#due(): Generator<Watch> {
+  *#takeDueWatches(): Generator<Watch> {
     for (const watch of this.#touched) {
       this.#touched.delete(watch);
       yield watch;

@@ -12,7 +12,7 @@ function everyRange(): KeyRange[] {
 }
 
 function holding(watches: RangeWatches<string>, key: string): string[] {
-  return [...watches.holding(key)].flatMap((group) => [...group]).sort();
+  return [...watches.watchesContaining(key)].flatMap((group) => [...group]).sort();
 }
 
 const nameOf = ({ key, end }: KeyRange): string => `[${key},${end ?? ""})`;
@@ -52,7 +52,7 @@ describe("watches by range", () => {
     const range = { key: "a", end: "c" };
     watches.add(range, "first");
     watches.add(range, "second");
-    expect([...watches.holding("b")]).toEqual([new Set(["first", "second"])]);
+    expect([...watches.watchesContaining("b")]).toEqual([new Set(["first", "second"])]);
     watches.delete(range, "first");
     watches.delete(range, "first");
     expect(holding(watches, "b")).toEqual(["second"]);

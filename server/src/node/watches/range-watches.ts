@@ -43,7 +43,7 @@ export class RangeWatches<Watch> {
   }
 
   /** Returns the watches of every range that contains `key`. */
-  holding(key: Key): Set<Watch>[] {
+  watchesContaining(key: Key): Set<Watch>[] {
     const found: Set<Watch>[] = [];
     search(this.#root, key, found);
     return found;

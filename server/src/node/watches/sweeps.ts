@@ -15,11 +15,11 @@ export class Sweeps {
 
   /** Calls `visit` for each item, and then `done`. Runs synchronously as far as the budget allows. */
   run<Item>(items: Iterable<Item>, visit: (item: Item) => void, done?: () => void): void {
-    const sweep = this.#sweeping(items, visit, done);
+    const sweep = this.#sweep(items, visit, done);
     if (!sweep.next().done) this.#pending.add(sweep);
   }
 
-  *#sweeping<Item>(items: Iterable<Item>, visit: (item: Item) => void, done?: () => void): Steps<void> {
+  *#sweep<Item>(items: Iterable<Item>, visit: (item: Item) => void, done?: () => void): Steps<void> {
     for (const item of items) {
       if (this.#budget === 0) yield;
       this.#budget -= 1;

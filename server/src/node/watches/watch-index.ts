@@ -52,7 +52,7 @@ export class WatchIndex {
    */
   offer(change: Change, touched: Set<Watch>): number {
     let count = 0;
-    for (const watches of this.#covering(change.key)) {
+    for (const watches of this.#watchesCovering(change.key)) {
       count += watches.size;
       for (const watch of watches) if (watch.take(change)) touched.add(watch);
     }
@@ -61,7 +61,7 @@ export class WatchIndex {
 
   /** Whether any watch needs the value that was written to `key` at `revision`. */
   needsValue(key: Key, revision: number): boolean {
-    for (const watches of this.#covering(key)) {
+    for (const watches of this.#watchesCovering(key)) {
       for (const watch of watches) if (watch.needsValue(key, revision)) return true;
     }
     return false;
@@ -71,7 +71,7 @@ export class WatchIndex {
     return this.#all;
   }
 
-  #covering(key: Key): ReadonlySet<Watch>[] {
+  #watchesCovering(key: Key): ReadonlySet<Watch>[] {
     const found: ReadonlySet<Watch>[] = [];
     const exact = this.#exact.get(key);
     if (exact !== undefined) found.push(exact);
@@ -82,6 +82,6 @@ export class WatchIndex {
         if (watches !== undefined) found.push(watches);
       }
     }
-    return this.#ranges.isEmpty ? found : found.concat(this.#ranges.holding(key));
+    return this.#ranges.isEmpty ? found : found.concat(this.#ranges.watchesContaining(key));
   }
 }

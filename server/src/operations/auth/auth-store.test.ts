@@ -73,6 +73,6 @@ it.each<[string, (store: AuthStore) => Promise<unknown>]>([
   waits.begin();
   const asked = ask(store).then(() => "answered");
   expect(await Promise.race([asked, nextTurn().then(() => "waiting")])).toBe("waiting");
-  Array.from(waits.ending());
+  Array.from(waits.end());
   expect(await asked).toBe("answered");
 });

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { repairAuthority } from "./authority.js";
-import { ACKNOWLEDGED, type Frame, framesIn, frameTypes, PREFACE } from "./frames.js";
+import { ACKNOWLEDGED, type Frame, frameTypes, PREFACE, parseFrames } from "./frames.js";
 import { repairedConnection } from "./repaired-connection.js";
 
 /** An empty SETTINGS frame. Many clients send no request until they receive one. */
@@ -61,7 +61,7 @@ class Begin {
 
   /** `bytes` holds everything received so far. */
   read(bytes: Buffer): void {
-    for (const frame of framesIn(bytes, this.#at)) {
+    for (const frame of parseFrames(bytes, this.#at)) {
       if (frame === undefined) {
         this.request ??= "nonsense";
         return;

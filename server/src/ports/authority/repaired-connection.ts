@@ -2,7 +2,7 @@ import type { ServerHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
 import { Duplex, pipeline, Transform, type TransformCallback } from "node:stream";
 import { repairAuthority } from "./authority.js";
-import { framesIn, PREFACE } from "./frames.js";
+import { PREFACE, parseFrames } from "./frames.js";
 
 /** Repairs the `:authority` header of each request in the stream. */
 class Repair extends Transform {
@@ -14,7 +14,7 @@ class Repair extends Transform {
     const bytes = Buffer.concat([this.#rest, chunk]);
     let passed = this.#hasBegun ? 0 : PREFACE.length;
     this.#hasBegun = true;
-    for (const frame of framesIn(bytes, passed)) {
+    for (const frame of parseFrames(bytes, passed)) {
       if (frame !== undefined) repairAuthority(bytes, frame);
       passed = frame?.to ?? bytes.length;
     }

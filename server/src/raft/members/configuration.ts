@@ -168,7 +168,7 @@ function areMembersValid(members: readonly Member[]): boolean {
 const FORMER_ADDRESSES_MAX = 4;
 
 /** Removes `address` from every member's former addresses, because it is now in use. */
-function leaving(members: readonly Member[], address: string): Member[] {
+function withoutFormerAddress(members: readonly Member[], address: string): Member[] {
   return members.map((member) =>
     member.movedFrom?.includes(address) === true ? movedFrom(member, member.movedFrom, address) : member,
   );
@@ -195,7 +195,7 @@ export function applyChange(
       );
       if (taken) return { reason: "memberExists" };
       const added: Member = { id, name, address, role: "learner" };
-      const others = leaving(members, address);
+      const others = withoutFormerAddress(members, address);
       return { configuration: { members: [...others, added].sort((a, b) => a.id - b.id) } };
     }
     case "promote": {
@@ -212,7 +212,7 @@ export function applyChange(
       }
       const former = [member.address, ...(member.movedFrom ?? [])];
       const readdressed = movedFrom({ ...member, address, readdressed: true }, former, address);
-      const others = leaving(members, address);
+      const others = withoutFormerAddress(members, address);
       return { configuration: { members: others.map((other) => (other.id === id ? readdressed : other)) } };
     }
     case "replace": {

@@ -15,7 +15,7 @@ import {
   type Right,
   type TokenRecord,
 } from "./auth-records.js";
-import { needsOf, scopeBelow } from "./needs.js";
+import { listNeeds, scopeBelow } from "./needs.js";
 import type { Scope } from "./rule-index.js";
 import { UserPermissions } from "./user-permissions.js";
 
@@ -135,7 +135,7 @@ export class Auth {
       case "delete":
       case "txn":
       case "range":
-        for (const { right, scope } of needsOf(body)) {
+        for (const { right, scope } of listNeeds(body)) {
           if (!person.may(right, scope)) return denied(person, right, scope);
         }
         return this.#checkLeases(user, body);

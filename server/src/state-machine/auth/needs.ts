@@ -13,7 +13,7 @@ export interface Need {
  * Yields all permissions that an operation requires. Both branches of a transaction are included, because
  * checking only the one taken would reveal the store's contents.
  */
-export function* needsOf(operation: TxnOperation): Generator<Need> {
+export function* listNeeds(operation: TxnOperation): Generator<Need> {
   switch (operation.kind) {
     case "put":
       yield {
@@ -36,8 +36,8 @@ export function* needsOf(operation: TxnOperation): Generator<Need> {
       return;
     case "txn":
       for (const compare of operation.compares) yield needOf(compare);
-      for (const inner of operation.then) yield* needsOf(inner);
-      for (const inner of operation.otherwise) yield* needsOf(inner);
+      for (const inner of operation.then) yield* listNeeds(inner);
+      for (const inner of operation.otherwise) yield* listNeeds(inner);
   }
 }
 

@@ -46,7 +46,7 @@ it("allows a range exactly if every key in it is allowed and none is denied", ()
       .map((key) => rules.filter((rule) => covers(rule, key)))
       .every((found) => found.length > 0 && !found.some(({ deny }) => deny));
     const person = withRules(rules);
-    const isDecided = person.deciding("read", scopeOf({ key: first, end }, false))?.deny === false;
+    const isDecided = person.decidingRule("read", scopeOf({ key: first, end }, false))?.deny === false;
     expect([rules, first, end, reads(person, first, end), isDecided]).toEqual([
       rules,
       first,

@@ -27,7 +27,7 @@ it("permission checks agree with the deciding rule for arbitrary rule sets", () 
       const allowed = person.may(wanted, scope);
       expect([rules, wanted, scope, allowed]).toEqual([
         ...[rules, wanted, scope],
-        person.deciding(wanted, scope)?.deny === false,
+        person.decidingRule(wanted, scope)?.deny === false,
       ]);
       seen.add(allowed);
     }

@@ -70,7 +70,7 @@ export class UserPermissions {
    * Returns the matching deny rule or, failing that, the first matching allow rule. Returns undefined if no
    * rule matches.
    */
-  deciding(right: Right, scope: Scope): Rule | undefined {
+  decidingRule(right: Right, scope: Scope): Rule | undefined {
     const about = this.#rulesAbout(right);
     if (!this.#hasRanges) {
       return (

@@ -182,7 +182,7 @@ export class Mvcc {
    * `previous`.
    * @throws Error if a version is missing from the history.
    */
-  *changesOf(key: Key, from: number, to: number): Generator<Change> {
+  *readChanges(key: Key, from: number, to: number): Generator<Change> {
     const record = this.#records.get(key);
     if (record === undefined) return;
     for (const [, seq] of record.older?.between(from, to) ?? []) {
@@ -222,7 +222,7 @@ export class Mvcc {
   }
 
   /**
-   * Starts an import command at a later revision. The command must finish by calling `raising` with a higher
+   * Starts an import command at a later revision. The command must finish by calling `raiseTo` with a higher
    * revision, because imported changes keep their original revisions, which may be in any order.
    */
   beginImport(revision: number): void {
@@ -276,7 +276,7 @@ export class Mvcc {
   }
 
   /** Compacts the revisions below `revision`, yielding after about every thousand versions. */
-  *compacting(revision: number, budget: StepBudget): Steps<void> {
+  *compact(revision: number, budget: StepBudget): Steps<void> {
     invariant(revision > this.#compactedRevision && revision <= this.#revision, `compaction at ${revision}`);
     this.#compactedRevision = revision;
     this.#revisions.compact(revision);
@@ -299,10 +299,10 @@ export class Mvcc {
   }
 
   /** Jumps to a later revision, as if all earlier ones had existed and been compacted. */
-  *raising(revision: number, budget: StepBudget): Steps<void> {
+  *raiseTo(revision: number, budget: StepBudget): Steps<void> {
     invariant(revision > this.#revision, `a raise from revision ${this.#revision} to ${revision}`);
     this.#revision = revision;
-    yield* this.compacting(revision, budget);
+    yield* this.compact(revision, budget);
   }
 
   /** The seqs of the changes compacted since the last call. */
@@ -317,7 +317,7 @@ export class Mvcc {
    * Changes at or after the compacted revision are added to the change log, up to its capacity. Returns the
    * keys that are attached to leases.
    */
-  *restoring(
+  *restore(
     changes: Iterable<ImageChange>,
     { revision, compactedRevision, lastSeq }: StateMeta,
     budget: StepBudget,
@@ -353,15 +353,15 @@ export class Mvcc {
     }
     if (!logging) this.#changeLog.restart(firstRevision);
     invariant(this.#lastSeq <= lastSeq && this.#revision <= revision, "the history goes past its end");
-    yield* this.#indexing(budget);
+    yield* this.#buildIndexes(budget);
     this.#lastSeq = lastSeq;
     this.#revision = revision;
     this.#compactedRevision = compactedRevision;
-    return this.#onLeases(onLease);
+    return this.#findLeasedKeys(onLease);
   }
 
   /** Yields the keys of these records that are currently attached to a lease. */
-  *#onLeases(ids: Iterable<number>): Generator<KeyOnLease> {
+  *#findLeasedKeys(ids: Iterable<number>): Generator<KeyOnLease> {
     for (const id of ids) {
       const record = this.#records.at(id);
       if (record.lease !== 0) yield record;
@@ -369,15 +369,15 @@ export class Mvcc {
   }
 
   /** Fills the indexes with the keys of all records. */
-  *#indexing(budget: StepBudget): Generator<undefined, void> {
+  *#buildIndexes(budget: StepBudget): Generator<undefined, void> {
     const live: Key[] = [];
     const deleted: Key[] = [];
     for (const record of this.#records.all()) {
       if (budget.endsBeforeKeys(1)) yield;
       (record.exists ? live : deleted).push(record.key);
     }
-    yield* this.live.filling(live, budget);
-    yield* this.deleted.filling(deleted, budget);
+    yield* this.live.fill(live, budget);
+    yield* this.deleted.fill(deleted, budget);
   }
 
   /**

@@ -67,7 +67,7 @@ describe("ordered keys", () => {
     const random = seeded(9);
     const added = new Set(Array.from({ length: count }, () => `k${Math.floor(random() * 1e9)}`));
     const keys = new OrderedKeys();
-    const steps = [...keys.filling([...added], new StepBudget(1))].length;
+    const steps = [...keys.fill([...added], new StepBudget(1))].length;
     // Each part is sorted in a step of its own.
     expect(steps).toBeGreaterThanOrEqual(Math.floor(added.size / 8_192));
     for (let i = 0; i < count / 10; i += 1) {

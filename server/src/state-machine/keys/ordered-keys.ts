@@ -68,7 +68,7 @@ export class OrderedKeys {
   /**
    * Fills the empty set with distinct `keys`, in steps. Takes a third of the time of adding them one by one.
    */
-  *filling(keys: readonly Key[], budget: StepBudget): Generator<undefined, void> {
+  *fill(keys: readonly Key[], budget: StepBudget): Generator<undefined, void> {
     // Partition the keys by sampling and sort each partition separately. Sorting a million keys at once would
     // block the node for half a second.
     const few: Key[] = [];

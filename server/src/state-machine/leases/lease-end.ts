@@ -8,12 +8,7 @@ import type { Lease, LeaseTable } from "./lease.js";
  * changes. The lease is removed first, because keepalives are served between the steps and must see it as
  * ended.
  */
-export function* endingLease(
-  lease: Lease,
-  leases: LeaseTable,
-  writer: Writer,
-  budget: StepBudget,
-): Steps<void> {
+export function* endLease(lease: Lease, leases: LeaseTable, writer: Writer, budget: StepBudget): Steps<void> {
   if (budget.yieldsBefore(1 + (lease.session?.results.size ?? 0))) yield;
   leases.remove(lease);
   // The lease is already removed, so deletes do not modify its key set during this iteration.

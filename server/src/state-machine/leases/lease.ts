@@ -354,7 +354,7 @@ export class LeaseTable {
    * Incrementally restores the leases of a saved state. Their stored results share entry objects through
    * `entries`. Keys are attached afterwards.
    */
-  *restoring(
+  *restore(
     images: Iterable<LeaseImage>,
     nextId: number,
     budget: StepBudget,

@@ -18,7 +18,7 @@ const COUNTED_KEYS = 256;
  * seeking, so the cost follows the number of children, not of keys below them. To continue after a page, set
  * `range.key` to the last child's key and a zero byte.
  */
-export function* readingChildren(
+export function* readChildren(
   mvcc: Mvcc,
   range: Range,
   directory: Key,
@@ -49,7 +49,7 @@ export function* readingChildren(
       children.atLeaf || (range.uncounted === true && entry !== undefined && !hasBelow(cursor, key));
     const isCounted = !isLeaf && range.uncounted !== true;
     const uncounted = isLeaf ? 0 : undefined;
-    const childCount = isCounted ? yield* countingChildren(mvcc, key, revision, budget) : uncounted;
+    const childCount = isCounted ? yield* countChildrenInSteps(mvcc, key, revision, budget) : uncounted;
     page.add({ key, entry: entry && returned(entry, range, place), childCount });
   }
   return { kind: "range", revision: mvcc.revision, entries: page.entries, more, count };
@@ -150,7 +150,7 @@ function isPastSubtree(next: Key | undefined, key: Key): boolean {
 }
 
 /** Counts the direct children of `key` incrementally. */
-function* countingChildren(mvcc: Mvcc, key: Key, revision: number, budget: StepBudget): Steps<number> {
+function* countChildrenInSteps(mvcc: Mvcc, key: Key, revision: number, budget: StepBudget): Steps<number> {
   let count = 0;
   let from: Key | undefined;
   do {

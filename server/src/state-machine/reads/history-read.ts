@@ -25,5 +25,5 @@ export function readHistory(mvcc: Mvcc, { key, from, to }: HistoryRange): Iterab
   if (rejection !== undefined) return rejection;
   if (from < 0) return reject("INVALID_ARGUMENT", "the revision must not be negative");
   if (from !== 0 && from < mvcc.compactedRevision) return checkRevision(mvcc, from) ?? [];
-  return mvcc.changesOf(key, from, last);
+  return mvcc.readChanges(key, from, last);
 }

@@ -7,7 +7,7 @@ import { reject } from "../results/rejection.js";
 import type { ErrorResult, RangeEntry, RangeResult } from "../results/result.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
-import { readingChildren } from "./children-read.js";
+import { readChildren } from "./children-read.js";
 import { Page, type ReadPlace, returned } from "./page.js";
 
 /**
@@ -43,9 +43,9 @@ export function readRange(
 ): RangeResult | Steps<RangeResult> {
   const revision = range.revision === 0 ? mvcc.revision : range.revision;
   if (range.childrenOf !== undefined)
-    return readingChildren(mvcc, range, range.childrenOf, revision, budget, place);
+    return readChildren(mvcc, range, range.childrenOf, revision, budget, place);
   if (range.end === undefined) return readKey(mvcc, range, revision, place);
-  return readingFlat(mvcc, range, range.end, revision, budget, place);
+  return readFlat(mvcc, range, range.end, revision, budget, place);
 }
 
 function readKey(mvcc: Mvcc, range: Range, revision: number, place: ReadPlace): RangeResult {
@@ -55,7 +55,7 @@ function readKey(mvcc: Mvcc, range: Range, revision: number, place: ReadPlace): 
   return { kind: "range", revision: mvcc.revision, entries, more: false, count };
 }
 
-function* readingFlat(
+function* readFlat(
   mvcc: Mvcc,
   range: Range,
   end: Key,

@@ -19,7 +19,7 @@ export interface Measured {
 const MEASURED_KEYS = 256;
 
 /** Incrementally measures the current subtree of `root`, including `root` itself. */
-export function* measuringSubtree(mvcc: Mvcc, root: Key, budget: StepBudget): Steps<Usage> {
+export function* measureSubtreeInSteps(mvcc: Mvcc, root: Key, budget: StepBudget): Steps<Usage> {
   let keys = 0;
   let bytes = 0;
   let from: Key | undefined;

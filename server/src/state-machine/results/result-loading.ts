@@ -64,24 +64,24 @@ export class ResultLoader {
     this.#leftBytes = bytesMax;
   }
 
-  loadingAll(result: Result): Steps<Result> {
-    return this.#loading(result, { leftBytes: Number.POSITIVE_INFINITY });
+  loadAll(result: Result): Steps<Result> {
+    return this.#loadResult(result, { leftBytes: Number.POSITIVE_INFINITY });
   }
 
   /**
    * An oversized result loads only one response's worth of values, leaving the remaining budget to later
    * results.
    */
-  *loadingBounded(result: Result): Steps<Result> {
+  *loadBounded(result: Result): Steps<Result> {
     const fits = storedBytes(result) <= this.#leftBytes;
     const allowed = fits ? this.#leftBytes : Math.min(this.#leftBytes, RESULT_BYTES_MAX);
     const byteBudget = { leftBytes: allowed };
-    const filled = yield* this.#loading(result, byteBudget);
+    const filled = yield* this.#loadResult(result, byteBudget);
     this.#leftBytes -= allowed - byteBudget.leftBytes;
     return filled;
   }
 
-  *#loading(result: Result, byteBudget: ByteBudget): Steps<Result> {
+  *#loadResult(result: Result, byteBudget: ByteBudget): Steps<Result> {
     switch (result.kind) {
       case "put":
         if (this.#budget.yieldsBefore(1)) yield;
@@ -104,7 +104,7 @@ export class ResultLoader {
       }
       case "txn": {
         const results: Result[] = [];
-        for (const part of result.results) results.push(yield* this.#loading(part, byteBudget));
+        for (const part of result.results) results.push(yield* this.#loadResult(part, byteBudget));
         return { ...result, results };
       }
       case "error":

@@ -134,7 +134,7 @@ describe("quotas of subtrees", () => {
     const quotas = new QuotaTable(hash);
     const lanes = () => [hash.a, hash.b];
     const set = (key: string, keys: number, bytes: number) =>
-      finish(quotas.setting({ key, keysMax: 9, bytesMax: 0 }, () => usageOf({ keys, bytes })));
+      finish(quotas.set({ key, keysMax: 9, bytesMax: 0 }, () => usageOf({ keys, bytes })));
     set("/a", 0, 0);
     set("/b", 0, 0);
     const empty = lanes();
@@ -155,7 +155,7 @@ describe("quotas of subtrees", () => {
     // The hash is the same for measured and incrementally counted usage, regardless of earlier limits.
     quotas.changed("/a/x", 2, 70);
     const counted = lanes();
-    finish(quotas.setting({ key: "/a", keysMax: 0, bytesMax: 0 }, () => usageOf({ keys: 0, bytes: 0 })));
+    finish(quotas.set({ key: "/a", keysMax: 0, bytesMax: 0 }, () => usageOf({ keys: 0, bytes: 0 })));
     set("/a", 2, 70);
     expect(lanes()).toEqual(counted);
   });

@@ -90,7 +90,7 @@ export class QuotaTable {
    * Sets or replaces a quota, or removes it if both limits are 0. `measure` computes the subtree's usage. A
    * subtree that already exceeds its new quota can only shrink.
    */
-  *setting(quota: Quota, measure: () => Steps<Usage>): Steps<ErrorResult | undefined> {
+  *set(quota: Quota, measure: () => Steps<Usage>): Steps<ErrorResult | undefined> {
     const { key, keysMax, bytesMax } = quota;
     if (!isMaximum(keysMax) || !isMaximum(bytesMax)) {
       return reject("INVALID_ARGUMENT", "a quota's limits must be non-negative whole numbers");
@@ -114,7 +114,7 @@ export class QuotaTable {
   }
 
   /** Returns the quotas of the subtrees that contain `key`, outermost first. */
-  enclosing(key: Key): QuotaRecord[] {
+  enclosingQuotas(key: Key): QuotaRecord[] {
     const found: QuotaRecord[] = [];
     for (let slash = key.indexOf("/"); slash !== -1; slash = key.indexOf("/", slash + 1)) {
       const quota = this.#quotas.get(key.slice(0, slash));
@@ -127,7 +127,7 @@ export class QuotaTable {
 
   /** Updates the usage after a change to `key` that added `keys` keys (1, 0 or -1) and `bytes` bytes. */
   changed(key: Key, keys: number, bytes: number): void {
-    for (const quota of this.enclosing(key)) {
+    for (const quota of this.enclosingQuotas(key)) {
       quota.keys += keys;
       quota.bytes += bytes;
       this.#count(quota, keys, bytes);

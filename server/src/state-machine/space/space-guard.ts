@@ -53,7 +53,7 @@ export class SpaceGuard {
   checkPut(put: Put): ErrorResult | undefined {
     if (!this.#quotas.isEmpty) {
       const { key, keys, bytes } = this.#effectOf(put);
-      for (const quota of this.#quotas.enclosing(key)) {
+      for (const quota of this.#quotas.enclosingQuotas(key)) {
         const rejection = exceeded(quota, keys, bytes, NO_RESERVE);
         if (rejection !== undefined) return rejection;
       }
@@ -65,7 +65,7 @@ export class SpaceGuard {
    * Returns an error if these writes together would exceed a quota or the space limit. They change distinct
    * keys, except that deletes may overlap.
    */
-  *checkingAll(
+  *checkAll(
     writes: readonly (Put | DeleteRange)[],
     usesReserve: boolean,
     budget: StepBudget,
@@ -74,12 +74,12 @@ export class SpaceGuard {
     if (!writes.some(({ kind }) => kind === "put")) return undefined;
     const reserve = usesReserve && !writes.some(putsValue) ? RESERVE : NO_RESERVE;
     return (
-      (yield* this.#checkingQuotas(writes, reserve, budget)) ??
+      (yield* this.#checkQuotas(writes, reserve, budget)) ??
       this.#checkSpace(this.#versionsOf(writes), reserve)
     );
   }
 
-  *#checkingQuotas(
+  *#checkQuotas(
     writes: readonly (Put | DeleteRange)[],
     reserve: Usage,
     budget: StepBudget,
@@ -87,7 +87,7 @@ export class SpaceGuard {
     if (this.#quotas.isEmpty) return undefined;
     const net = new Map<QuotaRecord, { keys: number; bytes: number }>();
     const count = (key: Key, keys: number, bytes: number): void => {
-      for (const quota of this.#quotas.enclosing(key)) {
+      for (const quota of this.#quotas.enclosingQuotas(key)) {
         const sum = net.get(quota) ?? { keys: 0, bytes: 0 };
         net.set(quota, { keys: sum.keys + keys, bytes: sum.bytes + bytes });
       }
@@ -100,7 +100,7 @@ export class SpaceGuard {
         count(key, keys, bytes);
         continue;
       }
-      for (const key of keysOf(this.#mvcc, write)) {
+      for (const key of walkDeletedKeys(this.#mvcc, write)) {
         if (budget.yieldsBefore(1)) yield;
         if (deleted.get(key)) continue;
         deleted.set(key, true);
@@ -155,7 +155,7 @@ export class SpaceGuard {
 }
 
 /** Yields the existing keys that a delete covers. */
-function* keysOf(mvcc: Mvcc, command: DeleteRange): Generator<Key> {
+function* walkDeletedKeys(mvcc: Mvcc, command: DeleteRange): Generator<Key> {
   for (const range of rangesOf(command)) yield* walkKeys(mvcc, range);
 }
 

@@ -27,10 +27,10 @@ export function holds(
   const { key, end, subtree } = compare;
   return end === undefined && !subtree
     ? comparer.holdsFor(mvcc.get(key), compare)
-    : comparing(mvcc, compare, end, budget, comparer);
+    : compareRangeOrSubtree(mvcc, compare, end, budget, comparer);
 }
 
-function* comparing(
+function* compareRangeOrSubtree(
   mvcc: Mvcc,
   compare: Compare,
   end: Key | undefined,
@@ -40,13 +40,13 @@ function* comparing(
   const { key } = compare;
   if (end !== undefined) {
     return (
-      (yield* comparingAll(mvcc, compare, key, end, budget, comparer)) ??
+      (yield* compareRange(mvcc, compare, key, end, budget, comparer)) ??
       comparer.holdsFor(undefined, compare)
     );
   }
   const own = mvcc.get(key);
   if (own !== undefined && !comparer.holdsFor(own, compare)) return false;
-  const below = yield* comparingAll(mvcc, compare, subtreeStart(key), subtreeEnd(key), budget, comparer);
+  const below = yield* compareRange(mvcc, compare, subtreeStart(key), subtreeEnd(key), budget, comparer);
   return below ?? comparer.holdsFor(own, compare);
 }
 
@@ -54,7 +54,7 @@ function* comparing(
  * Whether the compare holds for every key in [`from`, `end`); "" means no upper bound. Undefined if the range
  * has no keys.
  */
-function* comparingAll(
+function* compareRange(
   mvcc: Mvcc,
   compare: Compare,
   from: Key,

@@ -18,7 +18,7 @@ import { duplicateKey } from "./txn-check.js";
  * evaluated against the initial state. Next, everything that could fail in the chosen branches is checked.
  * Only then are the operations applied, each seeing the effects of the earlier ones.
  */
-export function* applyingTxn(
+export function* applyTxn(
   mvcc: Mvcc,
   writer: Writer,
   spaceGuard: SpaceGuard,
@@ -30,23 +30,23 @@ export function* applyingTxn(
   if (key !== undefined) return reject("INVALID_ARGUMENT", `the transaction changes "${key}" twice`);
   const path: boolean[] = [];
   const comparer = new Comparer(txn.limitsValueReads === true);
-  yield* deciding(mvcc, txn, path, budget, comparer);
+  yield* decideBranches(mvcc, txn, path, budget, comparer);
   const run = new TxnRun(mvcc, writer, path, budget);
   const rejection =
     comparer.rejection ??
     run.check(txn) ??
     (txn.limitsValueReads === true ? checkKeptValues(mvcc, run.rewound().writes(txn)) : undefined) ??
-    (txn.limitsPastReads === true ? yield* run.rewound().measuringPastReads(txn) : undefined) ??
+    (txn.limitsPastReads === true ? yield* run.rewound().measurePastReads(txn) : undefined) ??
     (spaceGuard.isLimited
-      ? yield* spaceGuard.checkingAll(run.rewound().writes(txn), txn.usesReserve === true, budget)
+      ? yield* spaceGuard.checkAll(run.rewound().writes(txn), txn.usesReserve === true, budget)
       : undefined);
-  return rejection ?? (yield* run.rewound().applying(txn));
+  return rejection ?? (yield* run.rewound().apply(txn));
 }
 
 /**
  * Appends the outcome of the transaction's compares, and of those nested in its chosen branch, depth first.
  */
-function* deciding(
+function* decideBranches(
   mvcc: Mvcc,
   txn: Txn,
   path: boolean[],
@@ -63,7 +63,7 @@ function* deciding(
   }
   path.push(succeeded);
   for (const operation of succeeded ? txn.then : txn.otherwise) {
-    if (operation.kind === "txn") yield* deciding(mvcc, operation, path, budget, comparer);
+    if (operation.kind === "txn") yield* decideBranches(mvcc, operation, path, budget, comparer);
   }
 }
 
@@ -112,10 +112,10 @@ class TxnRun {
    * Rejects the transaction if it reads too many bytes at past revisions. Its own writes cannot change those
    * reads, so they are measured before anything is written.
    */
-  *measuringPastReads(txn: Txn): Steps<ErrorResult | undefined> {
+  *measurePastReads(txn: Txn): Steps<ErrorResult | undefined> {
     for (const operation of this.#branch(this.#decision(), txn)) {
       if (operation.kind === "txn") {
-        const rejection = yield* this.measuringPastReads(operation);
+        const rejection = yield* this.measurePastReads(operation);
         if (rejection !== undefined) return rejection;
       } else if (operation.kind === "range" && operation.revision !== 0) {
         const read = readRange(this.#mvcc, { ...operation, bytesMax: this.#pastBytesLeft }, this.#budget);
@@ -140,7 +140,7 @@ class TxnRun {
     return into;
   }
 
-  *applying(txn: Txn): Steps<TxnResult> {
+  *apply(txn: Txn): Steps<TxnResult> {
     const succeeded = this.#decision();
     const results: Result[] = [];
     for (const operation of this.#branch(succeeded, txn)) {
@@ -183,7 +183,7 @@ class TxnRun {
       case "delete":
         return this.#writer.delete(operation, this.#budget);
       case "txn":
-        return this.applying(operation);
+        return this.apply(operation);
     }
   }
 }

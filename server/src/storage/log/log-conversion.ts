@@ -46,7 +46,7 @@ function copyLog(file: string, folder: string, tookPart: boolean): void {
       if (old.owner !== undefined) log.belongTo(old.owner, false);
       log.reset(old.start);
       log.write(old.hardState, []);
-      for (const batch of batches(old.entries())) log.write(undefined, batch);
+      for (const batch of splitIntoBatches(old.entries())) log.write(undefined, batch);
       if (old.announced !== undefined) log.announceInstall(old.announced);
     } finally {
       log.close();
@@ -56,7 +56,7 @@ function copyLog(file: string, folder: string, tookPart: boolean): void {
   }
 }
 
-function* batches(entries: Iterable<LogEntry>): Generator<LogEntry[]> {
+function* splitIntoBatches(entries: Iterable<LogEntry>): Generator<LogEntry[]> {
   let batch: LogEntry[] = [];
   let bytes = 0;
   for (const entry of entries) {

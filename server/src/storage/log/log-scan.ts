@@ -116,7 +116,7 @@ class LogScan {
     this.#at += extent;
     let begins = false;
     let nextBytes: number | undefined;
-    for (const record of this.#recordsOf(body, offset)) {
+    for (const record of this.#readRecords(body, offset)) {
       this.#image.follow(record, (at, bytes) => ({
         segment,
         bytes,
@@ -134,7 +134,7 @@ class LogScan {
     this.#enter(segment + 1, nextBytes);
   }
 
-  *#recordsOf(body: Buffer, offset: number): Generator<LogRecord> {
+  *#readRecords(body: Buffer, offset: number): Generator<LogRecord> {
     try {
       yield* readRecords(body);
     } catch (cause) {

@@ -73,12 +73,12 @@ export class LogStore implements LogStorage {
     if (owner === incarnation) return;
     if (owner !== "") throw new CorruptData("the log belongs to another data directory");
     if (tookPart) throw new CorruptData("the log was emptied: it has no owner record");
-    this.#change(this.#writer.writingMeta({ kind: "owner", owner: incarnation }));
+    this.#change(this.#writer.writeMeta({ kind: "owner", owner: incarnation }));
   }
 
   /** Records durably that a snapshot at this position is about to replace the state, and then this log. */
   announceInstall({ index, term }: LogPosition): void {
-    this.#change(this.#writer.writingMeta({ kind: "announced", position: { index, term } }));
+    this.#change(this.#writer.writeMeta({ kind: "announced", position: { index, term } }));
   }
 
   /** Returns the position recorded by `announceInstall`, unless the log has been reset since. */
@@ -164,7 +164,7 @@ export class LogStore implements LogStorage {
     if (hardState === undefined && entries.length === 0) return;
     this.#enter();
     this.#writer.checkOrder(entries);
-    this.#change(this.#writing({ hardState, entries }));
+    this.#change(this.#writeChange({ hardState, entries }));
   }
 
   /**
@@ -175,7 +175,7 @@ export class LogStore implements LogStorage {
     this.#enterAlone();
     this.#writer.checkOrder(change.entries);
     if (this.#blocks) {
-      this.#change(this.#writing(change));
+      this.#change(this.#writeChange(change));
       done(null);
       return;
     }
@@ -183,7 +183,7 @@ export class LogStore implements LogStorage {
     this.#committing = new Promise((resolve) => {
       ended = resolve;
     });
-    runInBackground(this.#writing(change), (error) => {
+    runInBackground(this.#writeChange(change), (error) => {
       if (error !== null) this.#failure = { cause: error };
       this.#committing = undefined;
       ended();
@@ -196,12 +196,12 @@ export class LogStore implements LogStorage {
     return this.#committing;
   }
 
-  *#writing(change: LogChange): DiskWork {
+  *#writeChange(change: LogChange): DiskWork {
     if (change.leavesLostSegment === true) {
-      yield* this.#writer.leavingLostSegment("background");
+      yield* this.#writer.leaveLostSegment("background");
       if (change.hardState === undefined && change.cut === undefined && change.entries.length === 0) return;
     }
-    yield* this.#writer.writing(change);
+    yield* this.#writer.write(change);
     if (change.cut !== undefined) this.#writer.drop();
   }
 
@@ -216,7 +216,7 @@ export class LogStore implements LogStorage {
   /** Before closing: continues in a new segment if the current one is lost, and if that is possible. */
   leaveLostSegment(): void {
     try {
-      this.#change(this.#writer.leavingLostSegment("blocking"));
+      this.#change(this.#writer.leaveLostSegment("blocking"));
     } catch {
       // The next start reports the lost segment.
     }
@@ -252,12 +252,12 @@ export class LogStore implements LogStorage {
 
   /** Trims the entries up to a position in the log. */
   cut(position: LogPosition): void {
-    this.#change(this.#writing({ entries: [], cut: position }));
+    this.#change(this.#writeChange({ entries: [], cut: position }));
   }
 
   /** Drops every entry: the log starts over after a snapshot at this position. */
   reset({ index, term }: LogPosition): void {
-    this.#change(this.#writer.resetting({ index, term }));
+    this.#change(this.#writer.reset({ index, term }));
     this.#writer.drop();
   }
 
@@ -269,7 +269,7 @@ export class LogStore implements LogStorage {
   close(): void {
     if (!this.#open) return;
     try {
-      if (this.#failure === undefined) this.#change(this.#writer.writingMeta({ kind: "closed" }));
+      if (this.#failure === undefined) this.#change(this.#writer.writeMeta({ kind: "closed" }));
     } finally {
       this.#open = false;
       this.#writer.close();

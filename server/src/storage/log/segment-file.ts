@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
-import { freeingInBackground } from "../background-freeing.js";
+import { freeInBackground } from "../background-freeing.js";
 import { canSyncDirectories, syncDirectory } from "../durable-file.js";
 import { FilePresence } from "../file-presence.js";
 import type { DiskWork } from "./disk-work.js";
@@ -114,7 +114,7 @@ export class SegmentFolder {
   /** Removes an obsolete segment. It is harmless if the file reappears after a crash. */
   remove(number: number): void {
     const file = this.file(number);
-    freeingInBackground([file], () => rmSync(file, { force: true }));
+    freeInBackground([file], () => rmSync(file, { force: true }));
   }
 
   /**
@@ -206,7 +206,7 @@ export class SegmentFile {
   }
 
   /** Writes to the page cache, and waits until the bytes are durable. */
-  *writing(bytes: Buffer, offset: number): DiskWork {
+  *write(bytes: Buffer, offset: number): DiskWork {
     writeFully(this.#descriptor, bytes, offset);
     yield {
       block: () => fdatasyncSync(this.#descriptor),

@@ -4,8 +4,8 @@ import { SMALL_SEGMENT_BYTES, TemporaryFolder } from "./log.test-support.js";
 import { SegmentFolder } from "./segment-file.js";
 import { SegmentSupply } from "./segment-supply.js";
 
-function* taking(supply: SegmentSupply, number: number): DiskWork {
-  expect(yield* supply.taking(number, 0)).toBe(SMALL_SEGMENT_BYTES);
+function* take(supply: SegmentSupply, number: number): DiskWork {
+  expect(yield* supply.take(number, 0)).toBe(SMALL_SEGMENT_BYTES);
 }
 
 it("a failed segment preallocation is retried only when the segment is needed", async () => {
@@ -19,7 +19,7 @@ it("a failed segment preallocation is retried only when the segment is needed", 
     await supply.idle;
   }
   expect(tried).toHaveBeenCalledTimes(1);
-  runBlocking(taking(supply, 2));
+  runBlocking(take(supply, 2));
   expect(folder.numbers).toEqual([2]);
   supply.prepare(3);
   expect(tried).toHaveBeenCalledTimes(2);
@@ -31,7 +31,7 @@ it("a background write waits for the segment being preallocated, instead of crea
   const made = vi.spyOn(folder, "temporaryFile");
   const supply = new SegmentSupply(folder, SMALL_SEGMENT_BYTES);
   supply.prepare(2);
-  expect(await new Promise((done) => runInBackground(taking(supply, 2), done))).toBeNull();
+  expect(await new Promise((done) => runInBackground(take(supply, 2), done))).toBeNull();
   expect(folder.numbers).toEqual([2]);
   expect(made).toHaveBeenCalledTimes(1);
 });

@@ -25,7 +25,7 @@ export class SegmentSupply {
     this.#segmentBytes = segmentBytes;
   }
 
-  /** Starts creating a segment in the background, unless already started. If that fails, `taking` retries. */
+  /** Starts creating a segment in the background, unless already started. If that fails, `take` retries. */
   prepare(number: number): void {
     if (this.#making === number || this.#ready === number) return;
     this.#making = number;
@@ -45,9 +45,9 @@ export class SegmentSupply {
   }
 
   /** Makes sure that a segment of at least `bytesMin` bytes exists durably. Returns its size. */
-  *taking(number: number, bytesMin: number): DiskWork<number> {
+  *take(number: number, bytesMin: number): DiskWork<number> {
     const fits = bytesMin <= this.#segmentBytes;
-    if (fits) yield* this.#awaiting(number);
+    if (fits) yield* this.#waitFor(number);
     const isReady = fits && this.#isReady(number);
     this.stop();
     const bytes = Math.max(this.#segmentBytes, bytesMin);
@@ -62,20 +62,20 @@ export class SegmentSupply {
   }
 
   /**
-   * Tries to get a segment ready for `taking`, and returns whether it is. Unlike `taking`, this does not
+   * Tries to get a segment ready for `take`, and returns whether it is. Unlike `take`, this does not
    * fail, and leaves the last space of a disk to other files. It must run in the background.
    */
-  *preparing(number: number): DiskWork<boolean> {
-    yield* this.#awaiting(number);
+  *tryPrepare(number: number): DiskWork<boolean> {
+    yield* this.#waitFor(number);
     if (this.#isReady(number)) return true;
     if ((freeBytesOf(this.#folder.path) ?? 0) < 2 * this.#segmentBytes) return false;
     this.stop();
     this.prepare(number);
-    yield* this.#awaiting(number);
+    yield* this.#waitFor(number);
     return this.#isReady(number);
   }
 
-  *#awaiting(number: number): DiskWork {
+  *#waitFor(number: number): DiskWork {
     if (this.#making !== number) return;
     this.#isAwaited = true;
     // A synchronous caller cannot wait for the background work, so it creates the segment itself.

@@ -82,7 +82,7 @@ export class SegmentWriter {
     if (isNew) begin(folder, segmentBytes);
     const end = findEnd(folder);
     const writer = new SegmentWriter(folder, segmentBytes, end);
-    runBlocking(writer.#tidying(end.isDirty));
+    runBlocking(writer.#tidy(end.isDirty));
     return writer;
   }
 
@@ -107,29 +107,29 @@ export class SegmentWriter {
    * unsafe: if that sync failed, the next process would read zeros from the page cache while the disk still
    * held the torn data, which would reappear after a later group following a power failure.
    */
-  *#tidying(isDirty: boolean): DiskWork {
+  *#tidy(isDirty: boolean): DiskWork {
     const { numbers } = this.#folder;
     // If the state lacks the missing entries, the segments before them are needed again once those return.
     if (this.image.missingUpTo !== undefined) this.#first = numbers[0] ?? this.#first;
     for (const number of numbers) {
       if (number < this.#first || number > this.#file.number) this.#folder.remove(number);
     }
-    if (this.#offset === 0) yield* this.#beginning(this.image.checkpoint, false);
-    if (isDirty) yield* this.#switchingSegment(0, this.image.checkpoint, false);
+    if (this.#offset === 0) yield* this.#beginSegment(this.image.checkpoint, false);
+    if (isDirty) yield* this.#switchSegment(0, this.image.checkpoint, false);
     this.drop();
   }
 
   /** Makes a change durable, as one group. */
-  *writing({ hardState, entries, cut }: LogChange): DiskWork {
+  *write({ hardState, entries, cut }: LogChange): DiskWork {
     const group = this.#group;
     group.begin();
     if (hardState !== undefined) group.add({ kind: "hardState", hardState });
     if (cut !== undefined) group.add({ kind: "cut", start: cut });
     const places = entries.map((entry) => group.addEntry(entry));
-    yield* this.#reserving(group.extent);
+    yield* this.#reserve(group.extent);
     const segment = this.#file.number;
     const begin = this.#offset;
-    const mask = yield* this.#putting(group);
+    const mask = yield* this.#putGroup(group);
     if (hardState !== undefined) this.image.hardState = hardState;
     if (cut !== undefined) this.image.cut(cut);
     for (const [at, entry] of entries.entries()) {
@@ -154,19 +154,19 @@ export class SegmentWriter {
   }
 
   /** Durably writes a record that is not a log entry. */
-  *writingMeta(record: MetaRecord): DiskWork {
+  *writeMeta(record: MetaRecord): DiskWork {
     this.#group.begin();
     this.#group.add(record);
-    yield* this.#reserving(this.#group.extent);
-    yield* this.#putting(this.#group);
+    yield* this.#reserve(this.#group.extent);
+    yield* this.#putGroup(this.#group);
     this.#follow(record);
   }
 
   /** Starts the log over after a position, in a new segment: earlier ones are no longer needed. */
-  *resetting(start: LogPosition): DiskWork {
+  *reset(start: LogPosition): DiskWork {
     const { hardState, owner } = this.image;
     const checkpoint = { hardState, owner, start, last: start.index, announced: undefined };
-    yield* this.#switchingSegment(0, checkpoint, true);
+    yield* this.#switchSegment(0, checkpoint, true);
   }
 
   /**
@@ -175,11 +175,11 @@ export class SegmentWriter {
    * It passes through the next segment, because the lost files may be put back later. The empty next one would
    * then replace the log's end, and a copy of the current one would not lead to its successor.
    */
-  *leavingLostSegment(mode: "background" | "blocking"): DiskWork {
+  *leaveLostSegment(mode: "background" | "blocking"): DiskWork {
     if (this.#file.presence.check() === "intact") return;
     for (const number of [this.#file.number + 1, this.#file.number + 2]) {
-      if (mode === "background" && !(yield* this.#supply.preparing(number))) return;
-      yield* this.#switchingSegment(0, this.image.checkpoint, false);
+      if (mode === "background" && !(yield* this.#supply.tryPrepare(number))) return;
+      yield* this.#switchSegment(0, this.image.checkpoint, false);
       this.drop();
     }
   }
@@ -190,43 +190,43 @@ export class SegmentWriter {
     });
   }
 
-  *#reserving(extent: number): DiskWork {
+  *#reserve(extent: number): DiskWork {
     if (this.#offset + extent + END_BYTES > this.#bytes)
-      yield* this.#switchingSegment(extent, this.image.checkpoint, false);
+      yield* this.#switchSegment(extent, this.image.checkpoint, false);
     else if (this.#offset > this.#bytes / 2) this.#supply.prepare(this.#file.number + 1);
   }
 
   /** Ends this segment, and begins the next one, with room for a group of `extent` bytes. */
-  *#switchingSegment(extent: number, checkpoint: Checkpoint, isReset: boolean): DiskWork {
+  *#switchSegment(extent: number, checkpoint: Checkpoint, isReset: boolean): DiskWork {
     const number = this.#file.number + 1;
-    const nextBytes = yield* this.#supply.taking(number, CHECKPOINT_BYTES + extent + END_BYTES);
+    const nextBytes = yield* this.#supply.take(number, CHECKPOINT_BYTES + extent + END_BYTES);
     // Opened first: a record that points to a missing file would make the log unreadable.
     const next = new SegmentFile(this.#folder, number, "r+");
     this.segments.add(next);
     // The record could give a truncated segment its full length again, and so hide the loss.
-    if (this.#file.presence.check() !== "truncated") yield* this.#puttingSmall({ kind: "end", nextBytes });
+    if (this.#file.presence.check() !== "truncated") yield* this.#putRecord({ kind: "end", nextBytes });
     this.#file = next;
     this.#bytes = nextBytes;
     this.#offset = 0;
-    yield* this.#beginning(checkpoint, isReset);
+    yield* this.#beginSegment(checkpoint, isReset);
   }
 
-  *#beginning(checkpoint: Checkpoint, isReset: boolean): DiskWork {
+  *#beginSegment(checkpoint: Checkpoint, isReset: boolean): DiskWork {
     const record = { kind: "checkpoint", checkpoint, isReset, segmentBytes: this.#bytes } as const;
-    yield* this.#puttingSmall(record);
+    yield* this.#putRecord(record);
     this.#follow(record);
   }
 
-  *#puttingSmall(record: MetaRecord): DiskWork {
+  *#putRecord(record: MetaRecord): DiskWork {
     this.#small.begin();
     this.#small.add(record);
-    yield* this.#putting(this.#small);
+    yield* this.#putGroup(this.#small);
   }
 
   /** Writes a group and returns its mask. */
-  *#putting(group: GroupWriter): DiskWork<number> {
+  *#putGroup(group: GroupWriter): DiskWork<number> {
     const { bytes, mask } = group.finish(this.#salt, this.#sequence + 1);
-    yield* this.#file.writing(bytes, this.#offset);
+    yield* this.#file.write(bytes, this.#offset);
     this.#sequence += 1;
     this.#offset += bytes.length;
     return mask;
@@ -304,10 +304,10 @@ function writeAgain(
   newest: SegmentFile,
   { segment, offset, bytes }: StoredGroup,
 ): void {
-  if (segment === newest.number) return runBlocking(newest.writing(bytes, offset));
+  if (segment === newest.number) return runBlocking(newest.write(bytes, offset));
   const file = new SegmentFile(folder, segment, "r+");
   try {
-    runBlocking(file.writing(bytes, offset));
+    runBlocking(file.write(bytes, offset));
   } finally {
     file.close();
   }

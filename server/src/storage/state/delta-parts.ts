@@ -18,8 +18,8 @@ const ROWS_PER_LEASE = 4;
  * Encodes a delta for the writer, in parts that are cheap to pass to another thread. Yields undefined where a
  * step should end: after about `bounds.stateStepRowsMax` rows.
  */
-export function* partsOf(delta: StateDelta): Generator<DeltaPart | undefined, void> {
-  const hasUsers = yield* findingUser(delta.changes);
+export function* encodeParts(delta: StateDelta): Generator<DeltaPart | undefined, void> {
+  const hasUsers = yield* searchForUser(delta.changes);
   const isOfLevel14 = delta.members?.some(({ clusterLevel }) => clusterLevel !== undefined) === true;
   yield {
     kind: "begin",
@@ -28,10 +28,13 @@ export function* partsOf(delta: StateDelta): Generator<DeltaPart | undefined, vo
     isOfLevel13: isOfLevel13(delta),
     isOfLevel14,
   };
-  yield* slices(delta.changes, rowsOfChange, (changes) => ({ kind: "changes", ...packChanges(changes) }));
-  yield* slices(delta.forgotten, rowsOfId, (seqs) => ({ kind: "forgotten", seqs }));
-  yield* slices(delta.leasesRemoved, rowsOfId, (ids) => ({ kind: "leasesRemoved", ids }));
-  yield* slices(delta.leases, rowsOfLease, packLeases);
+  yield* encodeSlices(delta.changes, rowsOfChange, (changes) => ({
+    kind: "changes",
+    ...packChanges(changes),
+  }));
+  yield* encodeSlices(delta.forgotten, rowsOfId, (seqs) => ({ kind: "forgotten", seqs }));
+  yield* encodeSlices(delta.leasesRemoved, rowsOfId, (ids) => ({ kind: "leasesRemoved", ids }));
+  yield* encodeSlices(delta.leases, rowsOfLease, packLeases);
   const { quotas, limits, historyId, inventory, meta } = delta;
   const members = delta.members?.map((member) => ({
     id: member.memberId,
@@ -42,7 +45,7 @@ export function* partsOf(delta: StateDelta): Generator<DeltaPart | undefined, vo
   yield { kind: "commit", members, quotas, limits, historyId, inventory, meta: { ...meta, configuration } };
 }
 
-function* slices<Item>(
+function* encodeSlices<Item>(
   items: readonly Item[],
   rowsOf: (item: Item) => number,
   pack: (slice: readonly Item[]) => DeltaPart,
@@ -81,7 +84,7 @@ function packLeases(leases: readonly LeaseImage[]): DeltaPart {
   return { kind: "leases", ids: leases.map(({ id }) => id), ends, keptFrom, buffer: bytes.buffer };
 }
 
-function* findingUser(changes: readonly Change[]): Generator<undefined, boolean> {
+function* searchForUser(changes: readonly Change[]): Generator<undefined, boolean> {
   for (let at = 0; at < changes.length; at += EXAMINED_CHANGES) {
     if (at > 0) yield;
     if (changes.slice(at, at + EXAMINED_CHANGES).some(namesUser)) return true;

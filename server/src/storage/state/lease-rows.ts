@@ -23,7 +23,7 @@ export function verifyLease(file: string, { id, record, checksum }: LeaseRow): v
  * Yields the lease rows in order, starting at the given ID.
  * @throws CorruptData if a row is corrupt.
  */
-export function* leaseRows(db: Database, file: string, from = LOWEST_LEASE_ID): Generator<LeaseRow> {
+export function* readLeaseRows(db: Database, file: string, from = LOWEST_LEASE_ID): Generator<LeaseRow> {
   const rows = db.prepare<[bigint], LeaseRow>(
     `SELECT ${leaseIdIn("id")} AS id, record, checksum FROM lease WHERE lease.id >= ? ORDER BY lease.id`,
   );

@@ -43,7 +43,7 @@ export class MemoryState implements StateStorage {
     };
   }
 
-  *writing(delta: StateDelta): Steps<Promise<void>> {
+  *writeInSteps(delta: StateDelta): Steps<Promise<void>> {
     const budget = new StepBudget(bounds.stateStepRowsMax);
     for (const change of delta.changes) {
       if (budget.yieldsBefore(1)) yield;

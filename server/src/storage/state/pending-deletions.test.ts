@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { connect } from "../sqlite.js";
-import { partsOf } from "./delta-parts.js";
+import { encodeParts } from "./delta-parts.js";
 import {
   contentIn,
   contentOf,
@@ -39,7 +39,7 @@ function compacted() {
   const db = openStateDatabase(file);
   onTestFinished(() => void db.close());
   const writer = new StateWriter(db, file);
-  for (const part of partsOf(t.machine.takeDelta())) if (part !== undefined) writer.write(part);
+  for (const part of encodeParts(t.machine.takeDelta())) if (part !== undefined) writer.write(part);
   const expectCompacted = (checked: string): void => {
     expect(contentIn(checked)).toEqual(contentOf(t.machine));
     expect(sql(checked, "SELECT count(*) FROM large_value")).toBe(KEYS / 2);

@@ -7,7 +7,7 @@ import { LargeValues } from "./large-values.js";
 import { MetaTable } from "./meta-table.js";
 import { PendingDeletions } from "./pending-deletions.js";
 import { formatOf } from "./state-tables.js";
-import { detectingDamage, verifyState } from "./state-verification.js";
+import { verifyState, withDamageDetection } from "./state-verification.js";
 
 /**
  * Copies a consistent snapshot of a state's rows into a new file, which has the same format and no free
@@ -31,7 +31,7 @@ export function copyState(
     });
     // Lets values be inserted while the rows that refer to them are iterated.
     db.unsafeMode(true);
-    detectingDamage(from, () => {
+    withDamageDetection(from, () => {
       db.prepare("ATTACH ? AS source").run(from);
       // A small cache is enough, since each page is used only once.
       db.exec("PRAGMA main.cache_size = 64; PRAGMA source.cache_size = 64; BEGIN");

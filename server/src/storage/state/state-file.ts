@@ -1,6 +1,6 @@
 import type { StateDelta } from "../../state-machine/state-image.js";
 import { UnusableDataDirectory } from "../errors.js";
-import { partsOf } from "./delta-parts.js";
+import { encodeParts } from "./delta-parts.js";
 import { StateReader } from "./state-reader.js";
 import { openStateDatabase } from "./state-tables.js";
 import { verifyState } from "./state-verification.js";
@@ -20,7 +20,7 @@ export class StateFile extends StateReader {
 
   /** Writes a delta and its applied index in one transaction. It is durable after `sync`. */
   write(delta: StateDelta): void {
-    for (const part of partsOf(delta)) if (part !== undefined) this.#writer.write(part);
+    for (const part of encodeParts(delta)) if (part !== undefined) this.#writer.write(part);
     this.#writer.deleteAllPending();
     this.written(delta.meta);
   }

@@ -5,7 +5,7 @@ import type { Key } from "../../state-machine/keys/key.js";
 import type { LeaseImage, StateImage, StateMeta } from "../../state-machine/state-image.js";
 import { damageOf } from "../sqlite.js";
 import { ChangeTable, hasUsersColumn } from "./change-table.js";
-import { leaseRows } from "./lease-rows.js";
+import { readLeaseRows } from "./lease-rows.js";
 import { MetaTable } from "./meta-table.js";
 import { readSettings } from "./settings-tables.js";
 import { decodeLease } from "./state-records.js";
@@ -59,7 +59,7 @@ export class StateReader implements HistoryReader {
   protected written({ lastSeq }: StateMeta): void {
     this.#lastSeq = lastSeq;
     if (!this.db.open || this.#changes.hasUsers) return;
-    this.reading(() => {
+    this.withFileInErrors(() => {
       if (hasUsersColumn(this.db)) this.#changes = new ChangeTable(this.db, this.file);
     });
   }
@@ -69,7 +69,7 @@ export class StateReader implements HistoryReader {
    * @throws CorruptData if it fails its checksum.
    */
   meta(): StateMeta | undefined {
-    return this.reading(() => this.#meta.read());
+    return this.withFileInErrors(() => this.#meta.read());
   }
 
   /**
@@ -82,8 +82,8 @@ export class StateReader implements HistoryReader {
     return {
       meta,
       changes: this.#changes.all(),
-      leases: this.#leases(),
-      ...this.reading(() => readSettings(this.db)),
+      leases: this.#readLeases(),
+      ...this.withFileInErrors(() => readSettings(this.db)),
     };
   }
 
@@ -92,12 +92,12 @@ export class StateReader implements HistoryReader {
    * @throws CorruptData if it is corrupt.
    */
   change(seq: number): Change | undefined {
-    return this.reading(() => this.#changes.get(seq));
+    return this.withFileInErrors(() => this.#changes.get(seq));
   }
 
   /** Like `change`, but with a summary in place of a large value. */
   summarized(seq: number): ImageChange | undefined {
-    return this.reading(() => this.#changes.summarized(seq));
+    return this.withFileInErrors(() => this.#changes.summarized(seq));
   }
 
   /**
@@ -111,11 +111,11 @@ export class StateReader implements HistoryReader {
     seq = 0,
     needsValue: (key: Key, revision: number) => boolean = () => true,
   ): Change[] {
-    return this.reading(() => this.#changes.from(revision, limit, seq, this.#lastSeq, needsValue));
+    return this.withFileInErrors(() => this.#changes.from(revision, limit, seq, this.#lastSeq, needsValue));
   }
 
   /** Runs `read`, adding the file name to any corruption error from SQLite. */
-  protected reading<T>(read: () => T): T {
+  protected withFileInErrors<T>(read: () => T): T {
     try {
       return read();
     } catch (error) {
@@ -123,9 +123,9 @@ export class StateReader implements HistoryReader {
     }
   }
 
-  *#leases(): Generator<LeaseImage> {
+  *#readLeases(): Generator<LeaseImage> {
     try {
-      for (const { id, record } of leaseRows(this.db, this.file)) yield decodeLease(id, record);
+      for (const { id, record } of readLeaseRows(this.db, this.file)) yield decodeLease(id, record);
     } catch (error) {
       throw damageOf(this.file, error);
     }

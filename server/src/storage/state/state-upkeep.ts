@@ -1,6 +1,6 @@
 import type { Database } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
-import { detectingDamage, StateVerification } from "./state-verification.js";
+import { StateVerification, withDamageDetection } from "./state-verification.js";
 import type { StateWriter } from "./state-writer.js";
 
 /** The value of `PRAGMA auto_vacuum` for a file that can shrink. */
@@ -58,7 +58,7 @@ export class StateUpkeep {
     if (this.#pass === undefined && nowMs < this.#nextPassMs) return false;
     const { changes } = this.#writer;
     const file = this.#db.name;
-    const misplaced = detectingDamage(file, () => {
+    const misplaced = withDamageDetection(file, () => {
       this.#pass ??= new StateVerification(this.#db, file);
       return this.#pass.round(changes);
     });

@@ -8,7 +8,7 @@ import { LARGE_PUT, type RowContent } from "./change-row.js";
 import { ChangeTable } from "./change-table.js";
 import { readInventory } from "./inventory-table.js";
 import { hasLargeValue } from "./large-values.js";
-import { LOWEST_LEASE_ID, leaseRows } from "./lease-rows.js";
+import { LOWEST_LEASE_ID, readLeaseRows } from "./lease-rows.js";
 import { MetaTable } from "./meta-table.js";
 import { PendingDeletions } from "./pending-deletions.js";
 import { readSettings } from "./settings-tables.js";
@@ -26,7 +26,7 @@ export class Interrupted extends Error {}
 /**
  * One verification pass over all state tables. It runs in rounds, and deltas may be written between them.
  * Checksums detect corrupt rows, and the stored inventory detects missing ones. Run it within
- * `detectingDamage`.
+ * `withDamageDetection`.
  */
 export class StateVerification {
   /** Bytes of the verified changes without their large values. */
@@ -94,7 +94,7 @@ export class StateVerification {
 
   #verifyLeases(from: bigint): bigint | undefined {
     let bytes = 0;
-    for (const { id, record } of leaseRows(this.#db, this.#file, from)) {
+    for (const { id, record } of readLeaseRows(this.#db, this.#file, from)) {
       if (bytes >= bounds.scrubRoundBytes) return BigInt(id);
       bytes += ROW_COST_BYTES + record.length;
     }
@@ -113,7 +113,7 @@ export class StateVerification {
  * @throws CorruptData when a row is damaged or missing.
  */
 export function verifyState(db: Database, file: string, checkWanted?: () => void, load?: LoadValue): number {
-  return detectingDamage(file, () => {
+  return withDamageDetection(file, () => {
     const pass = new StateVerification(db, file);
     const changes = new ChangeTable(db, file);
     while (!pass.isDone) {
@@ -128,7 +128,7 @@ export function verifyState(db: Database, file: string, checkWanted?: () => void
  * Runs work that can fail only because of corruption or a system error. Constraint violations, unknown
  * columns and undecodable records are all reported as CorruptData.
  */
-export function detectingDamage<Result>(file: string, work: () => Result): Result {
+export function withDamageDetection<Result>(file: string, work: () => Result): Result {
   try {
     return work();
   } catch (thrown) {

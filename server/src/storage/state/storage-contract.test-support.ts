@@ -19,7 +19,7 @@ export function testStorageContract({ directory, open, hasFile }: StorageUnderTe
   let files: DataDirectory;
   let store: StateStorage;
   let t: TestMachine;
-  const write = (): Promise<void> => finish(store.writing(t.machine.takeDelta()));
+  const write = (): Promise<void> => finish(store.writeInSteps(t.machine.takeDelta()));
   const stored = (): unknown => contentOf(StateMachine.open(store.load(), store));
 
   beforeEach(() => {

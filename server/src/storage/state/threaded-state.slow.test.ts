@@ -31,7 +31,7 @@ beforeEach(() => {
 
 afterEach(() => store.close());
 
-const write = ({ machine }: TestMachine): Promise<void> => finish(store.writing(machine.takeDelta()));
+const write = ({ machine }: TestMachine): Promise<void> => finish(store.writeInSteps(machine.takeDelta()));
 
 it("the reader sees tables and columns that the writer thread has added", async () => {
   const t = withLargeValues(2);

@@ -7,7 +7,7 @@ import { replaceDatabase } from "../database-files.js";
 import { CopyUnavailable } from "../errors.js";
 import { FilePresence } from "../file-presence.js";
 import { checkFreeSpace } from "../free-space.js";
-import { partsOf } from "./delta-parts.js";
+import { encodeParts } from "./delta-parts.js";
 import { StateReader } from "./state-reader.js";
 import { openStateDatabase } from "./state-tables.js";
 import { StateThread } from "./state-thread.js";
@@ -42,9 +42,9 @@ export class ThreadedState extends StateReader implements StateStorage {
     return this.#writer.call("open", undefined);
   }
 
-  *writing(delta: StateDelta): Steps<Promise<void>> {
+  *writeInSteps(delta: StateDelta): Steps<Promise<void>> {
     const parts: DeltaPart[] = [];
-    for (const part of partsOf(delta)) {
+    for (const part of encodeParts(delta)) {
       if (part !== undefined) parts.push(part);
       else {
         // Ignore the error here, since sending the last part fails with the same one.
@@ -118,7 +118,7 @@ export class ThreadedState extends StateReader implements StateStorage {
   }
 
   get copyBytes(): number {
-    return this.reading(() => sizeOf(this.db).usedBytes);
+    return this.withFileInErrors(() => sizeOf(this.db).usedBytes);
   }
 
   async backup(file: string, reserveBytes = 0): Promise<StateMeta | undefined> {

@@ -15,23 +15,23 @@ function put(key: string, valueBytes: number): Put {
   return { kind: "put", key, value: "v".repeat(valueBytes), lease: 0, ...plain };
 }
 
-function* times<Body>(count: number, body: (at: number) => Body): Generator<Body> {
+function* repeat<Body>(count: number, body: (at: number) => Body): Generator<Body> {
   for (let at = 0; at < count; at += 1) yield body(at);
 }
 
 /** The contents of each store, which `turns/stores.ts` describes. */
 const stores: Readonly<Record<string, () => Iterable<CommandBody>>> = {
   *keys() {
-    yield* times(500_000, (at) => put(`/stored/flat/${at}`, 64));
-    yield* times(500_000, (at) => put(`/stored/deep/${at % 1_000}/${at}`, 64));
+    yield* repeat(500_000, (at) => put(`/stored/flat/${at}`, 64));
+    yield* repeat(500_000, (at) => put(`/stored/deep/${at % 1_000}/${at}`, 64));
   },
-  leases: () => times(1_000_000, () => ({ kind: "grant", ttlMs: DAY_MS, lease: 0, session: false })),
-  versions: () => times(100_000, () => put("/stored/key", 64)),
-  sessions: () => times(10_000, () => ({ kind: "grant", ttlMs: DAY_MS, lease: 0, session: true })),
-  values: () => times(200, (at) => put(`/stored/${at}`, 1_048_576)),
+  leases: () => repeat(1_000_000, () => ({ kind: "grant", ttlMs: DAY_MS, lease: 0, session: false })),
+  versions: () => repeat(100_000, () => put("/stored/key", 64)),
+  sessions: () => repeat(10_000, () => ({ kind: "grant", ttlMs: DAY_MS, lease: 0, session: true })),
+  values: () => repeat(200, (at) => put(`/stored/${at}`, 1_048_576)),
 };
 
-function* entries(bodies: Iterable<CommandBody>): Generator<Uint8Array> {
+function* encodeEntries(bodies: Iterable<CommandBody>): Generator<Uint8Array> {
   const outside = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined };
   const encoded = (bodies: readonly CommandBody[]): Uint8Array =>
     encodeBatch({ origin: 1n, batchId: 1, commands: bodies.map((body) => ({ ...outside, body })) });
@@ -62,7 +62,7 @@ const write = (): void => {
   for (const log of logs) log.write(undefined, group);
   group = [];
 };
-for (const data of entries(bodies())) {
+for (const data of encodeEntries(bodies())) {
   group.push({ index: first.lastIndex() + group.length + 1, term, kind: "commands", data });
   if (group.length === ENTRIES_PER_WRITE) write();
 }

@@ -48,7 +48,7 @@ export function addAuthService(
     const omitsRoot = place.recursive && rightOf(right) !== "quota" && person.may(rightOf(right), below);
     const withRoot = scopeOf({ key: place.key, end: place.end }, place.recursive);
     const scope = omitsRoot ? below : withRoot;
-    const rule = person.deciding(rightOf(right), scope);
+    const rule = person.decidingRule(rightOf(right), scope);
     return {
       allowed: person.may(rightOf(right), scope),
       ...(rule === undefined ? {} : { rule: toRule(rule) }),
