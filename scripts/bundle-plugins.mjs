@@ -63,11 +63,11 @@ export const descriptors = {
   resolveId: (id) => (withSlashes(id).endsWith("/cli/dist/protobuf.js") ? "\0descriptors" : undefined),
   load(id) {
     if (id !== "\0descriptors") return undefined;
-    const [own, ofEtcd] = [filesOf(proto), filesOf(etcd)];
+    const [own, etcdFiles] = [filesOf(proto), filesOf(etcd)];
     return `import { createRegistry, fromBinary as read, toBinary as write } from "@bufbuild/protobuf";
       import { ${own} } from "@quorate/proto";
-      import { ${ofEtcd} } from "@quorate/proto/etcd";
-      const types = createRegistry(${[...own, ...ofEtcd]});
+      import { ${etcdFiles} } from "@quorate/proto/etcd";
+      const types = createRegistry(${[...own, ...etcdFiles]});
       export const toBinary = ({ typeName }, message) => write(types.getMessage(typeName), message);
       export const fromBinary = ({ typeName }, bytes) => read(types.getMessage(typeName), bytes);`;
   },

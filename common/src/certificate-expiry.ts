@@ -21,16 +21,16 @@ export function authorityExpiry(
   chain: readonly X509Certificate[] = [],
 ): number {
   const expiries = chain.flatMap((certificate) => pathExpiries(certificate, trusted));
-  return latest(expiries.length > 0 ? expiries : trusted.map(expiryOf));
+  return latestExpiry(expiries.length > 0 ? expiries : trusted.map(expiryOf));
 }
 
 /** The expiry of each path from a certificate's issuer to a root. A CA that was renewed gives several. */
 function pathExpiries(certificate: X509Certificate, trusted: readonly X509Certificate[]): number[] {
   const issuers = trusted.filter((ca) => certificate.checkIssued(ca) && certificate.verify(ca.publicKey));
   const others = trusted.filter((ca) => !issuers.includes(ca));
-  return issuers.map((ca) => Math.min(expiryOf(ca), latest(pathExpiries(ca, others))));
+  return issuers.map((ca) => Math.min(expiryOf(ca), latestExpiry(pathExpiries(ca, others))));
 }
 
-function latest(expiries: readonly number[]): number {
+function latestExpiry(expiries: readonly number[]): number {
   return expiries.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...expiries);
 }

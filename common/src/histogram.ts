@@ -29,8 +29,8 @@ export function quantileMs({ boundsMs, counts }: Histogram, share: number): numb
 /** Subtracts an earlier reading from a histogram. Returns `now` if a restart has reset the counts. */
 export function countedSince(now: Histogram, before: Histogram | undefined): Histogram {
   const earlier = before?.counts ?? [];
-  const isAnother = now.counts.some((count, at) => count < (earlier[at] ?? 0));
-  if (isAnother) return now;
+  const wasReset = now.counts.some((count, at) => count < (earlier[at] ?? 0));
+  if (wasReset) return now;
   return { boundsMs: now.boundsMs, counts: now.counts.map((count, at) => count - (earlier[at] ?? 0)) };
 }
 

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { isHandedIn, readableSecrets } from "./readable-secrets.js";
+import { isOnContainerMount, readableSecrets } from "./readable-secrets.js";
 
 /** Creates a file in a folder that everybody can reach, which the user's own temporary folder may not be. */
 function secret(name: string, mode: number): { top: string; file: string } {
@@ -52,5 +52,5 @@ it.each([
   ["a read-only partition", "/ /etc ro,relatime - ext4 /dev/sda2 rw", false],
 ])("tells whether a file was handed to a container: %s", (_, mount, expected) => {
   const mounts = `1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 8:1 ${mount}\n`;
-  expect(isHandedIn("/etc/quorate/key", mounts)).toBe(expected);
+  expect(isOnContainerMount("/etc/quorate/key", mounts)).toBe(expected);
 });

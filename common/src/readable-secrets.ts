@@ -20,7 +20,7 @@ export async function readableSecrets(paths: readonly string[]): Promise<string[
   }
   if (found.size === 0) return [];
   const mounts = await readFile("/proc/self/mountinfo", "utf8").catch(() => "");
-  return [...found].filter((file) => !isHandedIn(file, mounts));
+  return [...found].filter((file) => !isOnContainerMount(file, mounts));
 }
 
 async function ifReadable(path: string): Promise<string | undefined> {
@@ -40,16 +40,16 @@ async function ifReadable(path: string): Promise<string | undefined> {
  *
  * @param mounts the text of /proc/self/mountinfo.
  */
-export function isHandedIn(file: string, mounts: string): boolean {
+export function isOnContainerMount(file: string, mounts: string): boolean {
   const holding = mounts.split("\n").flatMap((line) => {
-    const [own = "", ofFileSystem = ""] = line.split(" - ");
+    const [own = "", fileSystemFields = ""] = line.split(" - ");
     const [, , , source = "", point = "/", flags = ""] = own.split(" ").map(unescaped);
     if (!`${file}/`.startsWith(`${point}/`)) return [];
     const isMoved = source !== "/" && !source.endsWith(point);
-    const isInMemory = /^(?:tmpfs|ramfs) /.test(ofFileSystem);
-    return [{ point, isHanded: flags.split(",").includes("ro") && (isMoved || isInMemory) }];
+    const isInMemory = /^(?:tmpfs|ramfs) /.test(fileSystemFields);
+    return [{ point, isContainerMount: flags.split(",").includes("ro") && (isMoved || isInMemory) }];
   });
-  return holding.sort((a, b) => a.point.length - b.point.length).at(-1)?.isHanded === true;
+  return holding.sort((a, b) => a.point.length - b.point.length).at(-1)?.isContainerMount === true;
 }
 
 function unescaped(field: string): string {

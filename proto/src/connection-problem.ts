@@ -55,6 +55,6 @@ export function connectionProblem(
     .replace(/^No connection established\. Last error: (?:Error: )?/, "")
     .replace(/\.? ?Resolution note: .*$/, "")
     .replace(/ \(\d{4}-\d\d-\d\dT[\d:.]+Z\)$/, "");
-  const isOfCertificate = reason !== details && /certificate/.test(reason);
-  return isOfCertificate ? `the server's certificate was rejected: ${reason}` : reason;
+  const isCertificateError = reason !== details && /certificate/.test(reason);
+  return isCertificateError ? `the server's certificate was rejected: ${reason}` : reason;
 }

@@ -164,7 +164,7 @@ const aboveTheParts = /^server\/src\/node\/(?:node|assembly|event-order|node-sta
 /** The operations layer is protocol-independent. Its only import of `@quorate/proto` is for error names. */
 const protocolFree = "server/src/operations/";
 const errorNames = "server/src/operations/errors.ts";
-const ofProtocols = /^@(?:grpc|bufbuild)\//;
+const protocolPackages = /^@(?:grpc|bufbuild)\//;
 
 /** Folders whose code takes time, randomness and effects as arguments. */
 const pureFolders = ["server/src/raft/", "server/src/state-machine/"];
@@ -223,7 +223,7 @@ function packageProblem(
     return `imports "${specifier}": this directory is pure; take what you need as an argument instead`;
   }
   if (path.startsWith(protocolFree) && !isTestFile(path)) {
-    if (ofProtocols.test(specifier) || (specifier === "@quorate/proto" && path !== errorNames)) {
+    if (protocolPackages.test(specifier) || (specifier === "@quorate/proto" && path !== errorNames)) {
       return `imports "${specifier}": operations know no protocol; translate in api/, and take names of errors from errors.ts`;
     }
   }

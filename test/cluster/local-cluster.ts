@@ -253,7 +253,7 @@ export class LocalCluster implements AsyncDisposable {
    * happens without any fault, so call it only while polling, and otherwise use `answer`.
    */
   async tryStatus(index: number): Promise<NodeStatus | undefined> {
-    return await this.#statuses.of(index, this.endpoints[index] ?? "", this.node(index).pid);
+    return await this.#statuses.tryGet(index, this.endpoints[index] ?? "", this.node(index).pid);
   }
 
   /** Returns the status of a running node, retrying if it is slow to respond on a busy machine. */

@@ -17,7 +17,7 @@ export class Statuses implements AsyncDisposable {
   }
 
   /** Returns the status of the node running as `pid`, or undefined if it does not respond. */
-  async of(index: number, endpoint: string, pid: number | undefined): Promise<NodeStatus | undefined> {
+  async tryGet(index: number, endpoint: string, pid: number | undefined): Promise<NodeStatus | undefined> {
     const key = `${endpoint} ${pid}`;
     const client = this.#take(key) ?? (await this.#connect(index));
     const status = await client.status(endpoint).catch(() => undefined);

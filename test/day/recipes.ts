@@ -6,7 +6,7 @@ import { counter } from "./recipes/counter.js";
 import { cron } from "./recipes/cron.js";
 import { discovery } from "./recipes/discovery.js";
 import { election } from "./recipes/election.js";
-import { flags, turnFlag } from "./recipes/flags.js";
+import { flags, toggleFlag } from "./recipes/flags.js";
 import { ids } from "./recipes/ids.js";
 import { keys } from "./recipes/keys.js";
 import { lock } from "./recipes/lock.js";
@@ -38,7 +38,7 @@ export const requests: Readonly<Record<string, Recipe>> = {
   barrier,
   "queue, send": send,
   "configuration, publish": publish,
-  "flags, publish": turnFlag,
+  "flags, publish": toggleFlag,
   ids,
   transaction: counter,
 };

@@ -145,9 +145,9 @@ export function damagedBytesOf(kind: DescMessage): fc.Arbitrary<Buffer> {
       if (what === "cut") return head;
       if (what === "insert") return Buffer.concat([head, Buffer.from([byte]), tail]);
       if (what === "repeat") return Buffer.concat([head, tail, tail]);
-      const turned = Buffer.from(bytes);
-      if (place < turned.length) turned[place] = byte;
-      return turned;
+      const flipped = Buffer.from(bytes);
+      if (place < flipped.length) flipped[place] = byte;
+      return flipped;
     }, sound),
   );
 }

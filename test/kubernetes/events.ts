@@ -59,7 +59,7 @@ export async function restartOne(installation: Installation): Promise<string> {
   return `ready ${seconds} s after its start`;
 }
 
-export async function restartInTurn(installation: Installation): Promise<string> {
+export async function restartOneByOne(installation: Installation): Promise<string> {
   const before = installation.pods();
   installation.kubectl("rollout", "restart", "statefulset", "quorate");
   await awaitVoters(installation, before.length, before);

@@ -10,8 +10,8 @@ import {
   deleteVolume,
   failToShrink,
   replaceEveryVolume,
-  restartInTurn,
   restartOne,
+  restartOneByOne,
   scale,
 } from "./events.js";
 import { Installation } from "./installation.js";
@@ -139,7 +139,7 @@ export async function runScenario({
       await certificates.awaitInUse(fresh);
     });
   }
-  await step("rolling restart", () => restartInTurn(fresh));
+  await step("rolling restart", () => restartOneByOne(fresh));
   await step("a copy of the volumes in another namespace", async () => {
     using copy = new Installation(kubeconfig, `quorate-copy-${suffix}`);
     stopClient(fresh);

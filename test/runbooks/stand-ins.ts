@@ -6,11 +6,11 @@ import { join } from "node:path";
  * nN in `machines`, which is also its home directory. `services` is the URL that handles systemd's commands.
  */
 export function installStandIns(bin: string, machines: string, services: string): void {
-  const ofSystemd = (name: string): string =>
+  const systemdStandIn = (name: string): string =>
     `exec curl -s --fail-with-body --data-binary "${name} $*" "${services}/$MACHINE"`;
   const scripts = {
-    systemctl: ofSystemd("systemctl"),
-    journalctl: ofSystemd("journalctl"),
+    systemctl: systemdStandIn("systemctl"),
+    journalctl: systemdStandIn("journalctl"),
     "systemd-sysusers": "",
     // The nodes run as the user of the tests.
     chown: `[[ " $* " == *" quorate: "* ]] || PATH=\${PATH#*:} exec chown "$@"`,

@@ -243,22 +243,22 @@ interface AtClient {
   readonly trueMs: number;
 }
 
-interface OfOperation extends AtClient {
+interface OperationFields extends AtClient {
   /** Id of the operation, unique in the run. */
   readonly operation: number;
 }
 
-interface OfWatch extends AtClient {
+interface WatchFields extends AtClient {
   /** Id of the watch, unique in the run. */
   readonly watch: number;
 }
 
-interface OfCopy extends AtClient {
+interface CopyFields extends AtClient {
   /** ID of the cache or configuration. It is unique in the run, and distinct from all watch IDs. */
   readonly copy: number;
 }
 
-interface OfProbe extends AtClient {
+interface ProbeFields extends AtClient {
   /** Id of the probe, unique in the run. */
   readonly probe: number;
 }
@@ -275,42 +275,42 @@ export interface WaitTerms {
   readonly addition?: Addition | undefined;
 }
 
-interface OfSentinel extends AtClient {
+interface SentinelFields extends AtClient {
   /** Id of the watch, unique in the run. */
   readonly sentinel: number;
 }
 
-interface OfLease extends AtClient {
+interface LeaseFields extends AtClient {
   /** Id of the lease; for a session, that of the session. */
   readonly lease: number;
 }
 
-interface OfLock extends AtClient {
+interface LockFields extends AtClient {
   /** Id of the attempt to acquire the lock, unique in the run. */
   readonly attempt: number;
   /** The lock's path. */
   readonly path: string;
 }
 
-interface OfInstance extends AtClient {
+interface InstanceFields extends AtClient {
   /** Path of a service instance's key, unique in the run. */
   readonly path: string;
 }
 
-interface OfPartition extends AtClient {
+interface PartitionFields extends AtClient {
   readonly path: string;
   readonly token: number;
 }
 
 /** Events reported by clients. */
 export type ClientEvent =
-  | (OfOperation & { readonly kind: "invoked"; readonly call: Call })
-  | (OfOperation & { readonly kind: "returned"; readonly answer: Answer })
+  | (OperationFields & { readonly kind: "invoked"; readonly call: Call })
+  | (OperationFields & { readonly kind: "returned"; readonly answer: Answer })
   /** The operation definitely had no effect. */
-  | (OfOperation & { readonly kind: "failed"; readonly code: string })
+  | (OperationFields & { readonly kind: "failed"; readonly code: string })
   /** The operation may have taken effect, or may still do so. */
-  | (OfOperation & { readonly kind: "unknown"; readonly code: string })
-  | (OfWatch & {
+  | (OperationFields & { readonly kind: "unknown"; readonly code: string })
+  | (WatchFields & {
       readonly kind: "watchOpened";
       readonly path: string;
       readonly recursive: boolean;
@@ -331,15 +331,15 @@ export type ClientEvent =
        */
       readonly eager: boolean;
     })
-  | (OfWatch & { readonly kind: "watchDelivered"; readonly events: readonly WatchEventSeen[] })
+  | (WatchFields & { readonly kind: "watchDelivered"; readonly events: readonly WatchEventSeen[] })
   /** The client received a progress notification: all changes up to `revision` have been delivered. */
-  | (OfWatch & { readonly kind: "watchProgress"; readonly revision: number })
+  | (WatchFields & { readonly kind: "watchProgress"; readonly revision: number })
   /** The client read the revision from which a new watch could resume. */
-  | (OfWatch & { readonly kind: "watchBookmark"; readonly revision: number | undefined })
+  | (WatchFields & { readonly kind: "watchBookmark"; readonly revision: number | undefined })
   /** The watch failed with this error code, or was cancelled by the client if `code` is undefined. */
-  | (OfWatch & { readonly kind: "watchEnded"; readonly code: string | undefined })
+  | (WatchFields & { readonly kind: "watchEnded"; readonly code: string | undefined })
   /** The client read a cache and saw these contents. */
-  | (OfCopy & {
+  | (CopyFields & {
       readonly kind: "cacheSeen";
       readonly path: string;
       readonly revision: number;
@@ -348,7 +348,7 @@ export type ClientEvent =
       readonly reached: number;
     })
   /** The client read a configuration and saw these documents, keyed by name. */
-  | (OfCopy & {
+  | (CopyFields & {
       readonly kind: "configSeen";
       readonly revision: number;
       readonly documents: Readonly<Record<string, unknown>>;
@@ -357,26 +357,26 @@ export type ClientEvent =
    * A configuration was published, replacing the version at `ifRevision`, the newest that the publisher had
    * seen.
    */
-  | (OfCopy & {
+  | (CopyFields & {
       readonly kind: "configPublished";
       readonly ifRevision: number;
       readonly revision: number;
       readonly documents: Readonly<Record<string, unknown>>;
     })
-  | (OfCopy & { readonly kind: "copyEnded" })
+  | (CopyFields & { readonly kind: "copyEnded" })
   /** The cluster now owes a probe `what`. */
   | (AtClient & WaitTerms & { readonly kind: "waitBegan"; readonly wait: number; readonly what: string })
   | (AtClient & { readonly kind: "waitEnded"; readonly wait: number })
-  | (OfProbe & { readonly kind: "probeStarted"; readonly plan: ProbePlan })
-  | (OfProbe & { readonly kind: "probeState"; readonly state: StateChange })
+  | (ProbeFields & { readonly kind: "probeStarted"; readonly plan: ProbePlan })
+  | (ProbeFields & { readonly kind: "probeState"; readonly state: StateChange })
   /** The probe's lease or watch has ended, because no node served it for `timeoutMs`. */
-  | (OfProbe & {
+  | (ProbeFields & {
       readonly kind: "probeTimedOut";
       readonly what: "lease" | "watch";
       readonly timeoutMs: number;
     })
   /** The probe's activities have ended. */
-  | (OfProbe & { readonly kind: "probeStopped" })
+  | (ProbeFields & { readonly kind: "probeStopped" })
   /** All dials of a probe, or of a client of the fleet, which has no plan. */
   | (AtClient & {
       readonly kind: "dialled";
@@ -384,41 +384,45 @@ export type ClientEvent =
       readonly plan: ProbePlan | undefined;
     })
   /** The timers, dials and connections that the probe's client has left `after` its last call or `close`. */
-  | (OfProbe & { readonly kind: "probeLeft"; readonly after: string; readonly handles: readonly string[] })
+  | (ProbeFields & {
+      readonly kind: "probeLeft";
+      readonly after: string;
+      readonly handles: readonly string[];
+    })
   /** A watch with progress marks was opened. It ends when no node has served it for `unservedMs`. */
-  | (OfSentinel & { readonly kind: "sentinelOpened"; readonly unservedMs: number })
-  | (OfSentinel & { readonly kind: "sentinelHeard" })
+  | (SentinelFields & { readonly kind: "sentinelOpened"; readonly unservedMs: number })
+  | (SentinelFields & { readonly kind: "sentinelHeard" })
   /**
    * The liveness-probe watch failed with this error code, or was cancelled by the client if `code` is
    * undefined.
    */
-  | (OfSentinel & { readonly kind: "sentinelEnded"; readonly code: string | undefined })
+  | (SentinelFields & { readonly kind: "sentinelEnded"; readonly code: string | undefined })
   /** A lease was granted, or a session opened. `sentMs` is the simulation time of the request. */
-  | (OfLease & { readonly kind: "leaseGranted"; readonly ttlMs: number; readonly sentMs: number })
+  | (LeaseFields & { readonly kind: "leaseGranted"; readonly ttlMs: number; readonly sentMs: number })
   /**
    * A keepalive for `leases` leases, sent at `sentMs` in simulation time, got a response; `ttlMs` is 0 if
    * this lease is gone.
    */
-  | (OfLease & {
+  | (LeaseFields & {
       readonly kind: "keepaliveAnswered";
       readonly sentMs: number;
       readonly ttlMs: number;
       readonly leases: number;
     })
   /** The client's signal reports that the lease may have ended. */
-  | (OfLease & { readonly kind: "leaseLost" })
-  | (OfLease & { readonly kind: "leaseRevoked" })
+  | (LeaseFields & { readonly kind: "leaseLost" })
+  | (LeaseFields & { readonly kind: "leaseRevoked" })
   /** The client has stopped renewing the lease, and lets it expire. */
-  | (OfLease & { readonly kind: "leaseLetGo" })
-  | (OfLock & { readonly kind: "lockWaiting" })
-  | (OfLock & { readonly kind: "lockGranted"; readonly token: number })
+  | (LeaseFields & { readonly kind: "leaseLetGo" })
+  | (LockFields & { readonly kind: "lockWaiting" })
+  | (LockFields & { readonly kind: "lockGranted"; readonly token: number })
   /** The lock's signal reports that the ownership has ended, or may have. */
-  | (OfLock & { readonly kind: "lockLost" })
-  | (OfLock & { readonly kind: "lockReleased" })
+  | (LockFields & { readonly kind: "lockLost" })
+  | (LockFields & { readonly kind: "lockReleased" })
   /** The leader announced a new value; `sentMs` is the simulation time of the request. */
-  | (OfLock & { readonly kind: "proclaimed"; readonly token: number; readonly sentMs: number })
+  | (LockFields & { readonly kind: "proclaimed"; readonly token: number; readonly sentMs: number })
   /** The wait ended without the lock. */
-  | (OfLock & { readonly kind: "lockFailed"; readonly code: string })
+  | (LockFields & { readonly kind: "lockFailed"; readonly code: string })
   /** An etcd client is about to use this lock or election. */
   | (AtClient & { readonly kind: "etcdContending"; readonly path: string })
   /** An etcd client was granted a lock or leadership. `sentMs` is the simulation time of its request. */
@@ -447,24 +451,24 @@ export type ClientEvent =
   /** A read-write lock or semaphore permit was granted, with this queue path and token. */
   | (AtClient & { readonly kind: "sharedGranted"; readonly path: string; readonly token: number })
   /** A service instance was registered. It must be discoverable until it deregisters or its client dies. */
-  | (OfInstance & { readonly kind: "instanceRegistered" })
-  | (OfInstance & { readonly kind: "instanceLeaves" })
+  | (InstanceFields & { readonly kind: "instanceRegistered" })
+  | (InstanceFields & { readonly kind: "instanceLeaves" })
   /**
    * The instance deregistered or failed to register, so its key must be removed. `deleted`: the deletion was
    * acknowledged to the client.
    */
-  | (OfInstance & { readonly kind: "instanceLeft"; readonly deleted: boolean })
+  | (InstanceFields & { readonly kind: "instanceLeft"; readonly deleted: boolean })
   /** The instances that the client currently sees. */
   | (AtClient & { readonly kind: "instancesFound"; readonly paths: readonly string[] })
   /**
    * The client is processing a partition, identified by its lock path, and has not been signalled to stop.
    */
-  | (OfPartition & { readonly kind: "partitionHeld" })
+  | (PartitionFields & { readonly kind: "partitionHeld" })
   /**
    * Work on the partition has ended. `code` is the reason for losing ownership; undefined if it is still
    * owned.
    */
-  | (OfPartition & { readonly kind: "partitionLeft"; readonly code: string | undefined })
+  | (PartitionFields & { readonly kind: "partitionLeft"; readonly code: string | undefined })
   | (AtClient & { readonly kind: "workerJoined" })
   | (AtClient & { readonly kind: "workerLeaves" })
   /** The worker finished leaving the group, so all of its work must have ended. */

@@ -238,9 +238,10 @@ export function readGlobalOptions(
       : [],
   );
   // A context without endpoints is not tied to a cluster, so its credentials are used for any endpoint.
-  const isElsewhere = named === undefined && flags.length > 0 && own.length > 0 && !areAmong(endpoints, own);
+  const isOtherCluster =
+    named === undefined && flags.length > 0 && own.length > 0 && !areAmong(endpoints, own);
   const reserved =
-    context !== undefined && isElsewhere
+    context !== undefined && isOtherCluster
       ? { context: context.name, flags, endpoints: own, ...identity(inContext) }
       : undefined;
   const who = identity(reserved === undefined ? inContext : () => []);

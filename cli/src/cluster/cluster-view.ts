@@ -98,10 +98,10 @@ function strangers(members: readonly Member[], responses: ReadonlyMap<string, St
     .map(({ peerAddress }) => hostOf(peerAddress));
   // In a container network, an endpoint may differ from the one that its member advertises. So also match it
   // by host name against the peer addresses of unreachable members.
-  const isOfOne = (endpoint: string): boolean =>
+  const matchesOneSilentMember = (endpoint: string): boolean =>
     silent.filter((host) => host === hostOf(endpoint)).length === 1;
   return [...responses].flatMap(([endpoint, response]) =>
-    isStatus(response) || advertised.has(endpoint) || isOfOne(endpoint) ? [] : endpoint,
+    isStatus(response) || advertised.has(endpoint) || matchesOneSilentMember(endpoint) ? [] : endpoint,
   );
 }
 

@@ -9,7 +9,7 @@ const TIMEOUT_MS = 2_000;
 /** The status of `/metrics` until a node opens its client port. */
 const STARTING = 503;
 /** What a closed port causes, directly or behind a proxy. A silent host would just time out again. */
-const TURNED_AWAY = /refused|closed|lost|reset/i;
+const CLOSED_PORT_ERROR = /refused|closed|lost|reset/i;
 
 /**
  * Finds the nodes that run but have not opened their client port, as while they wait for their cluster. It
@@ -20,7 +20,7 @@ export async function startingNodes(
   tls: TlsOptions | undefined,
 ): Promise<Map<string, StartingNode>> {
   const silent = view.nodes
-    .filter(({ problem }) => TURNED_AWAY.test(problem ?? ""))
+    .filter(({ problem }) => CLOSED_PORT_ERROR.test(problem ?? ""))
     .map(({ endpoint }) => endpoint);
   const found = [...silent, ...view.strangers].map(async (endpoint) => {
     const node = await startingNodeAt(endpoint, tls).catch(() => undefined);

@@ -20,8 +20,8 @@ export async function reportFailure(error: unknown, terminal: Terminal): Promise
   terminal.error(`quorate: ${oneLine(message)}${advice === undefined ? "" : ` (${advice})`}`);
   if (terminal.env.QUORATE_DEBUG === "1" && error instanceof Error) terminal.error(error.stack ?? "");
   // System errors, such as an unwritable file, are not reported as bugs.
-  const isOfSystem = error instanceof Error && "syscall" in error;
-  if (!(error instanceof QuorateError) && !isOfSystem) {
+  const isSystemError = error instanceof Error && "syscall" in error;
+  if (!(error instanceof QuorateError) && !isSystemError) {
     terminal.error("quorate: this is a bug; QUORATE_DEBUG=1 shows where it happened");
   }
   return exitCodeOf(error);

@@ -15,8 +15,8 @@ export function readPem(path: string, kind: PemKind, prefix = ""): string {
     return pemOf(readFileSync(path), kind);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    const isOfSystem = cause instanceof Error && "code" in cause;
-    const named = isOfSystem && reason.includes(path) ? reason : `${path}: ${reason}`;
-    throw new CommandFailure(exitCode.usage, `${prefix}${named}`, isOfSystem ? { cause } : undefined);
+    const isSystemError = cause instanceof Error && "code" in cause;
+    const named = isSystemError && reason.includes(path) ? reason : `${path}: ${reason}`;
+    throw new CommandFailure(exitCode.usage, `${prefix}${named}`, isSystemError ? { cause } : undefined);
   }
 }

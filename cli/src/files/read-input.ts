@@ -20,7 +20,7 @@ export async function readToEnd(input: AsyncIterable<Uint8Array>, what: string):
   let bytes = 0;
   for await (const chunk of input) {
     bytes += chunk.byteLength;
-    if (bytes > INPUT_BYTES_MAX) throw tooLong(what);
+    if (bytes > INPUT_BYTES_MAX) throw inputTooLongError(what);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);
@@ -39,7 +39,7 @@ export async function readInputFile(path: string, what: string): Promise<Uint8Ar
 }
 
 /** Builds the error for input that exceeds the cluster's size limits. */
-export function tooLong(
+export function inputTooLongError(
   what: string,
   advice = `values are limited to ${VALUE_BYTES_MAX} bytes`,
 ): CommandFailure {

@@ -1,7 +1,7 @@
 import { decodeTextFile, encodingOf } from "@quorate/common/text-encoding";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
-import { INPUT_BYTES_MAX, tooLong } from "./read-input.js";
+import { INPUT_BYTES_MAX, inputTooLongError } from "./read-input.js";
 
 /** What Node.js substitutes for invalid UTF-8. */
 const replacement = "\uFFFD";
@@ -105,7 +105,8 @@ export async function* readLines(
       }
       if (from < chunk.length) rest.push(chunk.subarray(from));
       restBytes += chunk.length - from;
-      if (restBytes > INPUT_BYTES_MAX) throw tooLong(`${what}: line ${number + 1}`, adviceOnLongLine);
+      if (restBytes > INPUT_BYTES_MAX)
+        throw inputTooLongError(`${what}: line ${number + 1}`, adviceOnLongLine);
     }
   } catch (cause) {
     if (cause instanceof CommandFailure || !(cause instanceof Error && "syscall" in cause)) throw cause;

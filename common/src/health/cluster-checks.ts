@@ -77,12 +77,12 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
       ...unreachableNodes.flatMap((node) => ifStarting(node.endpoint, nameOf(node)) ?? []),
     ];
   }
-  const isLed = leadership.state === "led";
+  const hasLeader = leadership.state === "led";
   const [waiting, joined] = [reachable.filter(isWaiting), reachable.filter((node) => !isWaiting(node))];
   const conflicting = joined.filter(({ status }) => status?.conflicting === true);
   // A node without its files has a finding of its own, and does not count as working.
   const others = joined.filter((node) => !conflicting.includes(node) && node.status?.filesLost !== true);
-  const cutOff = isLed ? others.filter(({ status }) => status?.leaderId === undefined) : [];
+  const cutOff = hasLeader ? others.filter(({ status }) => status?.leaderId === undefined) : [];
   const connected = others.filter(
     (node) => !cutOff.includes(node) && node.status?.unheard !== true && node.status?.stalled !== true,
   );
@@ -92,13 +92,13 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
     ...unreachableNodes.map(
       (node) =>
         ifStarting(node.endpoint, nameOf(node)) ??
-        unreachable(node, isLed, isLed && !reachesMajority(survey)),
+        unreachable(node, hasLeader, hasLeader && !reachesMajority(survey)),
     ),
     ...waiting.map(notJoined),
     ...conflicting.map(conflict),
     ...cutOff.map(disconnected),
-    ...(isLed ? connected.flatMap(unreadyVoter) : []),
-    ...margin(working, members, isLed),
+    ...(hasLeader ? connected.flatMap(unreadyVoter) : []),
+    ...margin(working, members, hasLeader),
     ...zones(members),
     ...historyMismatch(reachable),
     ...stateMismatch(reachable),
@@ -108,7 +108,7 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
     ...timings(reachable),
     ...frequentElections(survey),
     ...members.filter(({ clientEndpoint }) => wildcard.test(clientEndpoint)).map(wildcardAddress),
-    ...(isLed ? members.filter(({ learner }) => learner).map(learnerNote) : []),
+    ...(hasLeader ? members.filter(({ learner }) => learner).map(learnerNote) : []),
     ...survey.strangers.map((endpoint): Finding => {
       const found = ifStarting(endpoint, endpoint);
       // The cluster does not depend on a node that is not its member.
@@ -187,25 +187,25 @@ function reachesMajority({ members, nodes }: ClusterSurvey): boolean {
 }
 
 /** Members can be added and removed only while the cluster has a leader. */
-function unreachable(node: NodeSurvey, isLed: boolean, isLikelyRunning = false): Finding {
+function unreachable(node: NodeSurvey, hasLeader: boolean, isLikelyRunning = false): Finding {
   const about = { severity: "wrong", check: "reachable", node: nameOf(node) } as const;
   if (node.endpoint === "") {
     return {
       ...about,
       problem: "it has never joined, or is still receiving the data",
-      advice: `If it is running, wait: the leader's log shows the progress of a snapshot. Otherwise start it as \`quorate member add\` printed${isLed ? ", or remove it: `quorate member remove`" : ""}.`,
+      advice: `If it is running, wait: the leader's log shows the progress of a snapshot. Otherwise start it as \`quorate member add\` printed${hasLeader ? ", or remove it: `quorate member remove`" : ""}.`,
     };
   }
   const why = node.problem === null ? "" : `: ${node.problem}`;
   const problem = `it does not respond at ${node.endpoint}${why}`;
-  const ofCertificate = rejectedCertificateAdvice(why);
-  if (ofCertificate !== undefined) return { ...about, problem, advice: ofCertificate };
+  const certificateAdvice = rejectedCertificateAdvice(why);
+  if (certificateAdvice !== undefined) return { ...about, problem, advice: certificateAdvice };
   if (isLikelyRunning) {
     const advice =
       "The cluster has a leader although no majority responds here, so this node may be running. Check its --client-advertise, or repeat this check inside the cluster's network, for example with `kubectl exec`.";
     return { ...about, problem, advice };
   }
-  const replacement = isLed
+  const replacement = hasLeader
     ? "If it is permanently lost, replace it: `quorate runbook damaged-data-directory`."
     : "It can be replaced only after a leader has been elected.";
   return {
@@ -226,8 +226,12 @@ function wildcardAddress({ name, clientEndpoint }: MemberInfo): Finding {
 }
 
 /** Checks how many more voters can fail before the cluster loses its quorum. */
-function margin(working: readonly NodeSurvey[], members: readonly MemberInfo[], isLed: boolean): Finding[] {
-  if (!isLed) return [];
+function margin(
+  working: readonly NodeSurvey[],
+  members: readonly MemberInfo[],
+  hasLeader: boolean,
+): Finding[] {
+  if (!hasLeader) return [];
   const voters = members.filter(({ learner }) => !learner);
   const running = voters.filter(({ name }) => working.some((node) => node.name === name)).length;
   const spare = running - majorityOf(voters.length);
@@ -424,14 +428,14 @@ function frequentElections({ nodes }: ClusterSurvey): Finding[] {
   const changes = report.leaderships.filter(
     (change) => change.leader !== undefined && change.time.getTime() > sinceMs && !isPlanned(change),
   );
-  const [latest] = changes;
-  if (latest === undefined || changes.length <= LEADER_CHANGES_MAX) return [];
+  const [lastChange] = changes;
+  if (lastChange === undefined || changes.length <= LEADER_CHANGES_MAX) return [];
   return [
     {
       severity: "risky",
       check: "elections",
       node: null,
-      problem: `the leader changed ${changes.length} times within ${span(LEADER_CHANGES_MS)}, most recently because ${latest.reason}`,
+      problem: `the leader changed ${changes.length} times within ${span(LEADER_CHANGES_MS)}, most recently because ${lastChange.reason}`,
       advice:
         "A disk, the network or a CPU is too slow for the election timeout: `quorate runbook slow-disk`.",
     },

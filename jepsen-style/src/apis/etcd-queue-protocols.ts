@@ -77,7 +77,7 @@ export const clientSideQueue: QueueProtocol = {
     const left = countDown(limits);
     const path = entryOf(contender);
     const token = await enqueue(contender, left());
-    await awaitTurn(contender, token, left);
+    await waitForPredecessors(contender, token, left);
     if ((await contender.session.store.get(path, left()))?.createRevision !== token) {
       throw new EtcdError(
         status.NOT_FOUND,
@@ -112,7 +112,11 @@ async function enqueue(contender: Contender, limits: Limits): Promise<number> {
   return Number(revision);
 }
 
-async function awaitTurn({ session, name }: Contender, token: number, left: () => Limits): Promise<void> {
+async function waitForPredecessors(
+  { session, name }: Contender,
+  token: number,
+  left: () => Limits,
+): Promise<void> {
   // No entry can precede revision 1, and a maximum create revision of 0 would mean no limit.
   if (token === 1) return;
   const predecessor = {

@@ -58,10 +58,10 @@ function explainRefutation<Call>(
   // The search assumed that the indeterminate operations in the order took effect.
   const indeterminate = longestPrefix.length - definitePrefix;
   const others = indeterminate === 0 ? "" : ` and ${indeterminate} with an unknown outcome`;
-  const of = `${definitePrefix} of ${count(definiteOperations, "completed operation")}${others}`;
+  const progress = `${definitePrefix} of ${count(definiteOperations, "completed operation")}${others}`;
   return [
     verdict,
-    `  longest order found: ${of}`,
+    `  longest order found: ${progress}`,
     ...(omitted > 0 ? [`    ... ${omitted} earlier operations omitted`] : []),
     ...tail.map((operation) => `    ${show(operation)}`),
     `  the state is then ${state}`,

@@ -14,10 +14,10 @@ export const ROUND_STEPS_MAX = 65_536;
 export const CACHE_WORDS_MAX = 2 ** 27;
 
 /**
- * How much the memory of a search may grow in one turn, in 32-bit words (32 MiB): a few candidates can create
- * millions of states.
+ * How much the memory of a search may grow in one round, in 32-bit words (32 MiB): a few candidates can
+ * create millions of states.
  */
-const TURN_WORDS_MAX = 2 ** 23;
+const ROUND_WORDS_MAX = 2 ** 23;
 
 /**
  * Maximum search steps spent on finding the longest valid order of a partition already known to be illegal.
@@ -33,13 +33,13 @@ export interface CheckOptions {
   /** Memory for all searches together, in 32-bit words; default {@link CACHE_WORDS_MAX}. */
   readonly cacheWordsMax?: number;
   /**
-   * Called after each turn of an undecided search. Returns true if memory is exhausted, even though
+   * Called after each round of an undecided search. Returns true if memory is exhausted, even though
    * `cacheWordsMax` may not be reached.
    */
   readonly isMemoryFull?: () => boolean;
   /**
    * Called with the number of decided partitions and the total, whenever one is decided, and also with the
-   * progress of a search after each turn that leaves it undecided.
+   * progress of a search after each round that leaves it undecided.
    */
   readonly progress?: (decided: number, partitions: number, search?: SearchProgress) => void;
 }
@@ -97,7 +97,7 @@ interface PartitionSearch<Call> {
   /** The number of operations whose outcome is known. */
   readonly completed: number;
   stepsLeft: number;
-  /** Memory that the search holds between its turns, in 32-bit words. */
+  /** Memory that the search holds between rounds, in 32-bit words. */
   words: number;
 }
 
@@ -106,7 +106,7 @@ interface PartitionSearch<Call> {
  * its invocation and its completion, behave as the model says. Operations that did not happen must not be in
  * the list.
  *
- * Partitions are searched in turns with growing budgets, so a hard one cannot hide an easily refuted one.
+ * Partitions are searched in rounds with growing budgets, so a hard one cannot hide an easily refuted one.
  */
 export function checkLinearizability<Call>(
   model: Model<Call>,
@@ -120,7 +120,7 @@ export function checkLinearizability<Call>(
   const unknown = (reason: string): Verdict<Call> => {
     return { kind: "unknown", reason, undecided: [...undecided], partitions: parts.size };
   };
-  // Most partitions are decided in the first round, so each is prepared only when its turn comes.
+  // Most partitions are decided in the first round, so each is prepared only when it is reached.
   let open: Iterable<PartitionSearch<Call>> = prepareSearches(model, parts, stepsMax);
   let words = 0;
 
@@ -130,7 +130,7 @@ export function checkLinearizability<Call>(
       if (options.shouldStop?.() === true) return unknown("the time limit was reached");
       const steps = Math.min(budget, part.stepsLeft);
       part.stepsLeft -= steps;
-      const wordsMax = part.words + TURN_WORDS_MAX;
+      const wordsMax = part.words + ROUND_WORDS_MAX;
       words -= part.words;
       part.words = 0;
       switch (part.search.advance(steps, wordsMax)) {
@@ -206,7 +206,9 @@ function decided(isLegal: boolean, start: () => CombinedSearch): PartitionSearch
     explained: 0,
     get longest() {
       const search = start();
-      return search.advance(EXPLANATION_STEPS_MAX, TURN_WORDS_MAX) === "illegal" ? search.longest : undefined;
+      return search.advance(EXPLANATION_STEPS_MAX, ROUND_WORDS_MAX) === "illegal"
+        ? search.longest
+        : undefined;
     },
   };
 }

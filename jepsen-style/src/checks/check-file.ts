@@ -69,7 +69,7 @@ export async function checkFile(request: CheckRequest, options: FileCheckOptions
         if (done.length === threads || report.verdict === "illegal") resolve(done);
       };
       for (let index = 0; index < threads; index++) {
-        const worker = startWorker(request, { index, of: threads }, options);
+        const worker = startWorker(request, { index, count: threads }, options);
         workers.push(worker);
         worker.on("message", (message: WorkerMessage) => {
           switch (message.kind) {
@@ -106,7 +106,7 @@ export async function checkFile(request: CheckRequest, options: FileCheckOptions
 }
 
 function startWorker(request: CheckRequest, share: Share, options: FileCheckOptions): Worker {
-  const memoryMib = Math.ceil((options.memoryMib ?? MEMORY_MIB.standard) / 2 / share.of);
+  const memoryMib = Math.ceil((options.memoryMib ?? MEMORY_MIB.standard) / 2 / share.count);
   const task: WorkerTask = {
     request,
     share,

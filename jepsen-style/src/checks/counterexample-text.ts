@@ -32,7 +32,7 @@ export const ABRIDGED = "irrelevant details of the calls are omitted";
  */
 export function drawCounterexample(
   { abridged, excerpt, operations, orders }: Counterexample,
-  of: number,
+  total: number,
 ): string[] {
   const drawn = operations.slice(-OPERATIONS_DRAWN_MAX);
   const hidden = operations.length - drawn.length;
@@ -44,7 +44,7 @@ export function drawCounterexample(
   const column = (time: number): number => Math.floor(scale * (time - start));
   const subject = excerpt ? "surround the first that no order explains" : "show the violation";
   return [
-    `  ${operations.length} of ${of} operations ${subject}; time runs to the right${abridged ? `, and ${ABRIDGED}` : ""}:`,
+    `  ${operations.length} of ${total} operations ${subject}; time runs to the right${abridged ? `, and ${ABRIDGED}` : ""}:`,
     ...(excerpt && excerpt.earlier > 0 ? [`    ${describeStart(excerpt)}`] : []),
     ...(hidden > 0 ? [`    ${hidden} earlier operations omitted`] : []),
     ...drawn.map(({ begins, ends, process, invokeLine, completionLine }, at) => {

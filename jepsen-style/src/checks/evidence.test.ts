@@ -65,15 +65,15 @@ describe("the evidence for ok", () => {
     expect(verdictOf(threw, { output: 2 })).toBe("illegal");
   });
 
-  test.each([1, 2, 3])("ok names the keys that nothing observed, in %i threads", (of) => {
+  test.each([1, 2, 3])("ok names the keys that nothing observed, in %i threads", (count) => {
     const lines = [
       ...["a", "b", "c"].map((key) => ({ f: "write", key, input: 1, call: 1, return: 2 })),
       { f: "read", key: "/a", output: null, call: 3, return: 4 },
       { f: "read", key: "b", call: 3 },
       { f: "read", key: "c", output: 1, call: 3, return: 4 },
     ].map((record) => JSON.stringify(record));
-    const shares = Array.from({ length: of }, (_, index) =>
-      checkTexts([{ lines }], { model: { name: "register" } }, { index, of }, {}),
+    const shares = Array.from({ length: count }, (_, index) =>
+      checkTexts([{ lines }], { model: { name: "register" } }, { index, count }, {}),
     );
     expect(mergeReports(shares, 0)).toMatchObject({
       verdict: "ok",

@@ -31,7 +31,7 @@ function txn(key: number, value: unknown, returned: unknown): object[] {
   ];
 }
 
-const whole = { index: 0, of: 1 };
+const whole = { index: 0, count: 1 };
 const check = (model: ModelChoice, ...lines: (string | object)[]): CheckReport =>
   checkShare({ file: file(lines), model }, whole, {});
 

@@ -26,11 +26,11 @@ export interface Share {
   /** The zero-based index of this share of the keys. */
   readonly index: number;
   /** The number of shares. */
-  readonly of: number;
+  readonly count: number;
 }
 
 /** The share that contains all keys, for a check in a single thread. */
-export const ALL_KEYS: Share = { index: 0, of: 1 };
+export const ALL_KEYS: Share = { index: 0, count: 1 };
 
 /** Options for checking one thread's subset of the keys. */
 export type ShareOptions = Omit<CheckOptions, "progress"> &
@@ -54,15 +54,15 @@ export function checkShare(request: CheckRequest, share: Share, options: ShareOp
 
 /** Whether a check failed because of its files, its options or its model. */
 export function isInputProblem(error: unknown): error is Error {
-  const isOfFile = error instanceof Error && "syscall" in error;
-  return isOfFile || [HistoryError, InputError, ModelError].some((kind) => error instanceof kind);
+  const isSystemError = error instanceof Error && "syscall" in error;
+  return isSystemError || [HistoryError, InputError, ModelError].some((kind) => error instanceof kind);
 }
 
 /** Like {@link checkShare}, for a history from any source. */
 export function checkTexts(
   texts: readonly HistoryText[],
   request: CheckSettings,
-  { index, of }: Share,
+  { index, count }: Share,
   options: ShareOptions,
 ): CheckReport {
   const { dialect, independent } = request;
@@ -76,7 +76,7 @@ export function checkTexts(
     throw new InputError("--isolation: applies only to transactional models, such as list-append");
   return withModel({ name, initial, custom: options.custom }, (model, decode) => {
     const startedAt = performance.now();
-    const wants = (key: number | string | undefined): boolean => of === 1 || hash(key) % of === index;
+    const wants = (key: number | string | undefined): boolean => count === 1 || hash(key) % count === index;
     const reader = new HistoryReader(decode, {
       dialect,
       independent,

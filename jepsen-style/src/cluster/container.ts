@@ -19,7 +19,7 @@ export class Container {
   readonly #engine: ContainerEngine;
   readonly #name: string;
   readonly #attachment: Attachment;
-  #lastTurn: Promise<void> = Promise.resolve();
+  #lastAction: Promise<void> = Promise.resolve();
   #isPaused = false;
   /** The number of active faults that disconnect this container. */
   #cuts = 0;
@@ -42,7 +42,7 @@ export class Container {
    * startCommand}, which exits with the server.
    */
   signal(signal: NodeJS.Signals, waiting: ChildProcess): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       switch (signal) {
         case "SIGSTOP":
           this.#isPaused = await this.#runCommand(waiting, "pause");
@@ -61,13 +61,13 @@ export class Container {
   /** Takes the node off the network of its peers, until {@link connect}. */
   disconnect(): Promise<void> {
     this.#cuts += 1;
-    return this.#inTurn(() => this.#attach());
+    return this.#enqueue(() => this.#attach());
   }
 
   /** Undoes one call of {@link disconnect}. */
   connect(): Promise<void> {
     this.#cuts -= 1;
-    return this.#inTurn(() => this.#attach());
+    return this.#enqueue(() => this.#attach());
   }
 
   async #resume(waiting: ChildProcess): Promise<void> {
@@ -105,10 +105,10 @@ export class Container {
     }
   }
 
-  #inTurn(action: () => Promise<void>): Promise<void> {
-    const turn = this.#lastTurn.then(action);
+  #enqueue(action: () => Promise<void>): Promise<void> {
+    const done = this.#lastAction.then(action);
     // The error goes to the caller, and must not block the next queued action.
-    this.#lastTurn = turn.catch(() => undefined);
-    return turn;
+    this.#lastAction = done.catch(() => undefined);
+    return done;
   }
 }

@@ -42,12 +42,12 @@ function writtenBytes(path: string): number {
 function flipBit(path: string, random: Random): Damage {
   const at = random.below(writtenBytes(path));
   const sound = bytesAt(path, at, 1);
-  const turned = Buffer.from([(sound[0] ?? 0) ^ (1 << random.below(8))]);
-  writeAt(path, at, turned);
+  const flipped = Buffer.from([(sound[0] ?? 0) ^ (1 << random.below(8))]);
+  writeAt(path, at, flipped);
   return {
     description: `a bit flipped at byte ${at} of ${basename(path)}`,
     undo: () => {
-      if (bytesAt(path, at, 1).equals(turned)) writeAt(path, at, sound);
+      if (bytesAt(path, at, 1).equals(flipped)) writeAt(path, at, sound);
     },
   };
 }

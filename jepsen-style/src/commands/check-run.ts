@@ -46,7 +46,7 @@ export interface CheckArguments {
 export async function runCheck(args: CheckArguments): Promise<void> {
   const progress = new ProgressLine(process.stderr);
   try {
-    const report = await check(args, (latest) => progress.show(wordsOf(latest)));
+    const report = await check(args, (current) => progress.show(wordsOf(current)));
     progress.end();
     console.log(args.output === "json" ? JSON.stringify(report) : report.explanation);
     if (args.output === "human") for (const note of report.notes ?? []) console.error(`note: ${note}`);

@@ -87,7 +87,7 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
 };
 
 function faultTargetOf({ secure, with: kind }: MatrixArguments): FaultTarget {
-  return { isOwn: true, secure, inContainers: kind === "containers" };
+  return { startsServers: true, secure, inContainers: kind === "containers" };
 }
 
 /** A workload and the nemesis to run it under, if any. */

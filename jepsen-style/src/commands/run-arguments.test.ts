@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type FaultTarget, ownClusterOf, parseNemeses, parseWorkloads } from "./run-arguments.js";
 
-const own = { isOwn: true, secure: false };
+const own = { startsServers: true, secure: false };
 
 describe("workload and nemesis lists", () => {
   test("parses workload and nemesis names, and removes duplicates", () => {
@@ -40,10 +40,10 @@ describe("workload and nemesis lists", () => {
   test("selects only nemeses that apply to the cluster, and explains the others", () => {
     const namesFor = (hurt: FaultTarget) => parseNemeses("all", hurt).map(({ name }) => name);
     expect(namesFor(own)).not.toContain("corruption");
-    expect(namesFor({ isOwn: true, secure: true })).toContain("corruption");
-    expect(namesFor({ isOwn: false, secure: true })).toEqual(["client-kill", "client-pause"]);
+    expect(namesFor({ startsServers: true, secure: true })).toContain("corruption");
+    expect(namesFor({ startsServers: false, secure: true })).toEqual(["client-kill", "client-pause"]);
     expect(() => parseNemeses("corruption", own)).toThrow("cannot use corruption: it needs --secure");
-    expect(() => parseNemeses("kill", { isOwn: false, secure: false })).toThrow(
+    expect(() => parseNemeses("kill", { startsServers: false, secure: false })).toThrow(
       "cannot use kill: faults can be injected only into servers that the run starts",
     );
   });

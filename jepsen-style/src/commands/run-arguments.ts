@@ -192,7 +192,7 @@ export function importWorkloads(value: string): Promise<Workload[]> {
 /** The target of the nemeses. */
 export interface FaultTarget {
   /** Whether the run starts the servers. Otherwise only its own clients can be attacked. */
-  readonly isOwn: boolean;
+  readonly startsServers: boolean;
   /** Whether the cluster uses mutual TLS. */
   readonly secure: boolean;
   /** Whether its servers run in containers; default no. */
@@ -203,14 +203,17 @@ export interface FaultTarget {
  * Parses a list of nemeses, or `none`. `all` selects every nemesis that the cluster and this machine support.
  * Throws {@link InputError} for an unknown or unsupported nemesis.
  */
-export function parseNemeses(value: string, { isOwn, secure, inContainers = false }: FaultTarget): Nemesis[] {
+export function parseNemeses(
+  value: string,
+  { startsServers, secure, inContainers = false }: FaultTarget,
+): Nemesis[] {
   if (value.trim() === "none") return [];
   const chosen = select("nemesis", value, NEMESES);
   // The list may be empty because of an unset shell variable.
   if (chosen.length === 0)
     throw new InputError(`--nemesis: expected one or more of ${namesOf(NEMESES)}; all or none`);
   const missingOf = ({ name, targetsClients, secureOnly, missing }: Nemesis): string | undefined => {
-    if (!isOwn && targetsClients !== true)
+    if (!startsServers && targetsClients !== true)
       return "faults can be injected only into servers that the run starts";
     if (inContainers && !CONTAINER_NEMESES.some((other) => other.name === name)) {
       return `containers support only ${namesOf(CONTAINER_NEMESES)}`;

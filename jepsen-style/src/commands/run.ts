@@ -198,19 +198,19 @@ function optionsOf(args: RunArguments, custom: readonly Workload[]): RunOptions 
   if (inContainers && args.api !== "native")
     throw new InputError(`--api ${args.api}: only for --with processes`);
   const running = endpointsOf(args.api, endpoints, args["etcd-endpoints"]);
-  const isOwn = running === undefined;
+  const startsServers = running === undefined;
   const names = args.workload ?? WORKLOADS_STANDARD[args.api === "native" ? "native" : "etcd"];
   const workloads = parseWorkloads(names, args.secure, args.api, custom);
   return {
     workloads,
     api: args.api,
     interrupts: args.interruptions,
-    nemeses: parseNemeses(nemesis ?? (isOwn ? NEMESIS_STANDARD : "none"), {
-      isOwn,
+    nemeses: parseNemeses(nemesis ?? (startsServers ? NEMESIS_STANDARD : "none"), {
+      startsServers,
       secure: args.secure,
       inContainers,
     }),
-    cluster: isOwn ? ownClusterOf(args) : runningClusterOf(running, args, custom),
+    cluster: startsServers ? ownClusterOf(args) : runningClusterOf(running, args, custom),
     timeLimitS: args["time-limit"],
     rate: args.rate,
     keys: args.keys,

@@ -40,8 +40,8 @@ const ATTACH = "sleep 0.1 & strace -q -o /dev/null -p $!; exit $?";
 
 /** Returns the reason why strace cannot be used on this machine, or undefined if it can. */
 function missingStrace(): string | undefined {
-  const isThere = spawnSync("strace", ["--version"], { stdio: "ignore" }).status === 0;
-  if (!isThere) return "strace, which injects the disk faults, is not installed";
+  const isInstalled = spawnSync("strace", ["--version"], { stdio: "ignore" }).status === 0;
+  if (!isInstalled) return "strace, which injects the disk faults, is not installed";
   const env = { ...process.env, LC_ALL: "C" };
   const { stderr } = spawnSync("sh", ["-c", ATTACH], { env, encoding: "utf8" });
   return stderr.includes("Operation not permitted")

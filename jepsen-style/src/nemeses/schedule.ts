@@ -38,7 +38,7 @@ export interface NemesisEvent {
   readonly description: string;
 }
 
-/** Yields the nemeses in shuffled rounds, so that each gets its turn early and equally often. */
+/** Yields the nemeses in shuffled rounds, so that each runs early and equally often. */
 function* shuffleInRounds<Each>(nemeses: readonly Each[], random: Random): Generator<Each, never> {
   for (;;) yield* random.shuffle(nemeses);
 }
@@ -62,7 +62,7 @@ export async function runNemeses<Target extends Subject>(
    */
   const active = new Map<string, Promise<void>>();
   const failures: unknown[] = [];
-  const turns = shuffleInRounds(nemeses, random);
+  const sequence = shuffleInRounds(nemeses, random);
   let gapMs = GAP_MIN_MS;
   try {
     for (let strikes = 0; !signal.aborted && failures.length === 0; strikes++) {
@@ -70,7 +70,7 @@ export async function runNemeses<Target extends Subject>(
         if (strikes > 0) await recovered(cluster, active, signal);
         await pauseFor(Math.max(CALM_MS, calmMs), signal);
       }
-      const nemesis = turns.next().value;
+      const nemesis = sequence.next().value;
       const { name } = nemesis;
       if (active.has(name)) {
         await active.get(name);

@@ -40,7 +40,7 @@ describe("the report of a run", () => {
       { time: 45_000_000, action: "heal", ...fault },
     ];
     writeFileSync(nemesis, strikes.map((line) => `${JSON.stringify(line)}\n`).join(""));
-    const check = checkShare({ file: history, model: { name: "register" } }, { index: 0, of: 1 }, {});
+    const check = checkShare({ file: history, model: { name: "register" } }, { index: 0, count: 1 }, {});
     const record = readRecord(history, nemesis);
     return renderReport({
       title: "a run",

@@ -35,7 +35,7 @@ export class Tally {
   }
 
   /** Returns the number of calls to `f` with the given outcome. */
-  of(f: string, type: keyof OutcomeCounts): number {
+  count(f: string, type: keyof OutcomeCounts): number {
     return this.#counts.get(f)?.[type] ?? 0;
   }
 

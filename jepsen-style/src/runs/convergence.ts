@@ -17,7 +17,7 @@ export type Convergence =
 /** Waits until all nodes have the same applied index, and then compares their state hashes. */
 export async function awaitConvergence(cluster: Subject, signal: AbortSignal): Promise<Convergence> {
   const deadline = performance.now() + FINAL_TIMEOUT_MS;
-  let latest = "no node responded";
+  let lastProblem = "no node responded";
   while (performance.now() < deadline && !signal.aborted) {
     const statuses = await cluster.statuses();
     const [first] = statuses;
@@ -31,8 +31,8 @@ export async function awaitConvergence(cluster: Subject, signal: AbortSignal): P
         return { kind: "diverged", appliedIndex, hashes };
       }
     }
-    latest = statuses.map(({ name, appliedIndex }) => `${name} applied ${appliedIndex}`).join(", ");
+    lastProblem = statuses.map(({ name, appliedIndex }) => `${name} applied ${appliedIndex}`).join(", ");
     await pauseFor(RETRY_PAUSE_MS, signal);
   }
-  return { kind: "unsettled", reason: latest };
+  return { kind: "unsettled", reason: lastProblem };
 }

@@ -51,12 +51,12 @@ export function vacuities({ workloads, faults, nemeses, expected }: Activity): s
   return [
     ...(ok < floor ? [`vacuous: ${ok} operations succeeded, but at least ${floor} were expected`] : []),
     ...workloads.flatMap(({ name, tally, functions }) =>
-      functions.filter((f) => tally.of(f, "ok") === 0).map((f) => `vacuous: no ${f} of ${name} succeeded`),
+      functions.filter((f) => tally.count(f, "ok") === 0).map((f) => `vacuous: no ${f} of ${name} succeeded`),
     ),
     ...workloads.flatMap(({ name, tally, byApi = {}, functions }) =>
       Object.entries(byApi).flatMap(([api, own]) =>
         functions
-          .filter((f) => tally.of(f, "ok") > 0 && own.of(f, "ok") === 0)
+          .filter((f) => tally.count(f, "ok") > 0 && own.count(f, "ok") === 0)
           .map((f) => `vacuous: no ${f} of ${name} succeeded through the ${api} API`),
       ),
     ),

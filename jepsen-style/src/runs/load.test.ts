@@ -33,7 +33,7 @@ const nobody: Subject = {
 };
 
 /** Runs without clients, and returns the duration as a multiple of the time limit. */
-async function lastedFor(isEnough: () => boolean): Promise<number> {
+async function lastedFor(hasEnoughActivity: () => boolean): Promise<number> {
   const recording = new Recording(registerWorkload, directory);
   const startedAtMs = performance.now();
   await runLoadAndFaults({ timeLimitS: TIME_LIMIT_S, rate: 1, concurrency: 0 }, nobody, {
@@ -41,7 +41,7 @@ async function lastedFor(isEnough: () => boolean): Promise<number> {
     recordings: [recording],
     faults: {},
     keys: [],
-    isEnough,
+    hasEnoughActivity,
     nemesisLog: join(directory, "nemesis.jsonl"),
     injectFaults: async () => undefined,
     report: () => undefined,

@@ -46,7 +46,7 @@ export interface Experiment {
     signal: AbortSignal,
   ) => Promise<void>;
   /** Whether the run has had enough activity for a conclusive verdict. */
-  readonly isEnough: () => boolean;
+  readonly hasEnoughActivity: () => boolean;
   readonly report: (line: string) => void;
   readonly signal: AbortSignal;
 }
@@ -92,7 +92,17 @@ export async function runLoadAndFaults(
     clientProcesses = false,
   }: LoadOptions,
   subject: Subject,
-  { random, recordings, faults, keys, nemesisLog, injectFaults, isEnough, report, signal }: Experiment,
+  {
+    random,
+    recordings,
+    faults,
+    keys,
+    nemesisLog,
+    injectFaults,
+    hasEnoughActivity,
+    report,
+    signal,
+  }: Experiment,
 ): Promise<ClientWait[]> {
   // Not AbortSignal.timeout: Node.js 20 may garbage-collect such a signal if only AbortSignal.any refers to
   // it.
@@ -100,7 +110,7 @@ export async function runLoadAndFaults(
   const end = (): void => ending.abort();
   const startedAt = performance.now();
   const look = (): void => {
-    if (isEnough() || performance.now() - startedAt > OVERTIME_MAX * timeLimitS * 1_000) end();
+    if (hasEnoughActivity() || performance.now() - startedAt > OVERTIME_MAX * timeLimitS * 1_000) end();
     else timer = setTimeout(look, RETRY_PAUSE_MS);
   };
   let timer = setTimeout(look, timeLimitS * 1_000);

@@ -128,7 +128,8 @@ export async function run(
       nemesisLog,
       injectFaults,
       // Do not extend the run after a server problem, since its verdict cannot be `ok` anyway.
-      isEnough: () => subject.problems.length > 0 || vacuities(activity).length + doubts().length === 0,
+      hasEnoughActivity: () =>
+        subject.problems.length > 0 || vacuities(activity).length + doubts().length === 0,
       report,
       signal,
     });

@@ -18,7 +18,7 @@ let signedOut: SignedOut = () => undefined;
 /**
  * Set while the user is signed out. Other requests are not sent, since each would be rejected and audited.
  */
-let isOut = false;
+let isSignedOut = false;
 
 /** Registers the callback for when the node no longer accepts the user's credentials. */
 export function onSignedOut(listener: SignedOut): void {
@@ -78,7 +78,7 @@ function waitMsOf(thrown: unknown): number | undefined {
 }
 
 async function callOnce<Result>(name: string, request: object): Promise<Result> {
-  if (isOut && !/^(?:me|sign-\w+)$/.test(name))
+  if (isSignedOut && !/^(?:me|sign-\w+)$/.test(name))
     throw new ApiError("UNAUTHENTICATED", "your session has expired: sign in again");
   const body = JSON.stringify(request);
   let response: Response;
@@ -93,7 +93,7 @@ async function callOnce<Result>(name: string, request: object): Promise<Result> 
     throw new ApiError("UNREACHABLE", NO_RESPONSE);
   }
   const result: unknown = await response.json().catch(() => ({}));
-  if (name === "sign-in") isOut = !response.ok;
+  if (name === "sign-in") isSignedOut = !response.ok;
   if (response.ok) return result as Result;
   const { error } = result as { error?: Partial<ApiError> | string };
   const {
@@ -103,7 +103,7 @@ async function callOnce<Result>(name: string, request: object): Promise<Result> 
     retryAfterMs,
   } = typeof error === "object" ? error : {};
   if (code === "UNAUTHENTICATED" && name !== "sign-in") {
-    isOut = true;
+    isSignedOut = true;
     signedOut();
   }
   throw new ApiError(code, message, revision, retryAfterMs);

@@ -26,11 +26,11 @@ export function useLoaded<Value>(
   keys: readonly unknown[],
   everyMs?: number,
 ): Loaded<Value> {
-  const [state, setState] = useState<{ value?: Value; problem?: string; of?: string }>({});
+  const [state, setState] = useState<{ value?: Value; problem?: string; loadedName?: string }>({});
   const [wanted, setWanted] = useState(0);
   const name = JSON.stringify(keys);
-  const latest = useRef(load);
-  latest.current = load;
+  const currentLoad = useRef(load);
+  currentLoad.current = load;
   useEffect(() => {
     let isOver = false;
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -38,7 +38,7 @@ export function useLoaded<Value>(
       let nextMs = everyMs;
       if (!document.hidden || everyMs === undefined) {
         const startMs = performance.now();
-        const next = await latest.current().then(
+        const next = await currentLoad.current().then(
           (value) => ({ value }),
           (thrown: unknown) => {
             if (isTransient(thrown)) nextMs ??= RETRY_MS;
@@ -48,9 +48,9 @@ export function useLoaded<Value>(
         if (isOver) return;
         if (nextMs !== undefined) nextMs = Math.max(nextMs, PAUSE * (performance.now() - startMs));
         setState((before) => ({
-          ...(before.of === name && "problem" in next ? before : {}),
+          ...(before.loadedName === name && "problem" in next ? before : {}),
           ...next,
-          of: name,
+          loadedName: name,
         }));
       }
       if (nextMs !== undefined) timer = setTimeout(go, nextMs);
@@ -62,7 +62,7 @@ export function useLoaded<Value>(
     };
   }, [name, wanted, everyMs]);
   const reload = useCallback(() => setWanted((count) => count + 1), []);
-  const isCurrent = state.of === name;
+  const isCurrent = state.loadedName === name;
   return {
     value: isCurrent ? state.value : undefined,
     problem: isCurrent ? state.problem : undefined,

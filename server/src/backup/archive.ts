@@ -55,7 +55,7 @@ export async function* generateArchive(source: ArchiveSource, count: ArchiveCoun
   await beforePiece();
   const header = headerOf(source);
   // Read nothing at revision 0: the store was empty, and a read would interpret 0 as the current revision.
-  const ranges = revision === 0 ? [] : withUsers ? [authRange, ofClients] : [ofClients];
+  const ranges = revision === 0 ? [] : withUsers ? [authRange, clientKeyRange] : [clientKeyRange];
   // The leases go in the last field of the header, which older versions ignore.
   yield checksum.add(`${JSON.stringify(header).slice(0, -1)},"leases":[`);
   for await (const text of generateLeases(source)) yield checksum.add(text);
@@ -120,7 +120,7 @@ async function* generateLeases({ node, beforePiece }: ArchiveSource): AsyncGener
 }
 
 /** The range that covers all client keys. */
-const ofClients = { key: firstKey, end: "" } as const;
+const clientKeyRange = { key: firstKey, end: "" } as const;
 
 interface Piece {
   readonly text: string;
@@ -138,10 +138,10 @@ function pieceOf({ machine }: ArchiveSource["node"], revision: number, { key, en
     const page = read(machine, { key: next, end }, revision);
     for (const { entry } of page.entries) {
       if (entry === undefined) continue;
-      const isOfClient = end === ofClients.end;
-      const line = isOfClient ? lineOf(entry) : savedLine(entry);
+      const isClientKey = end === clientKeyRange.end;
+      const line = isClientKey ? lineOf(entry) : savedLine(entry);
       if (line !== undefined) text += `${line}\n`;
-      if (isOfClient) keys += 1;
+      if (isClientKey) keys += 1;
     }
     const last = page.entries.at(-1);
     if (!page.more || last === undefined) return { text, keys, next: undefined };

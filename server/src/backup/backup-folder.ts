@@ -35,8 +35,8 @@ export class BackupFolder {
       return readdir(this.#path);
     });
     const found = names.flatMap((name) => {
-      const [, of, time = ""] = /^quorate-([0-9a-f]{16})-(\d{8}T\d{6}Z)\.quorate$/.exec(name) ?? [];
-      return of === history ? [{ file: join(this.#path, name), madeMs: timeOf(time) }] : [];
+      const [, fileHistory, time = ""] = /^quorate-([0-9a-f]{16})-(\d{8}T\d{6}Z)\.quorate$/.exec(name) ?? [];
+      return fileHistory === history ? [{ file: join(this.#path, name), madeMs: timeOf(time) }] : [];
     });
     const distanceMs = ({ madeMs }: KeptBackup): number => Math.abs(aroundMs - madeMs);
     return found.sort((a, b) => distanceMs(a) - distanceMs(b));

@@ -13,7 +13,7 @@ import {
   txn,
 } from "../state-machine/machine.test-support.js";
 import { decodeBatch, encodeBatch } from "./command-codec.js";
-import { asUnderstood, formatOfCommand, UnknownFormat } from "./command-format.js";
+import { downgradeCommand, formatOfCommand, UnknownFormat } from "./command-format.js";
 
 function roundTrip(body: CommandBody): CommandBody | undefined {
   const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
@@ -138,7 +138,7 @@ describe("command codec", () => {
     const fence = { key: "/lock", token: 5, owner: "firstQueued" } as const;
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: put("/a") };
     const proposed = (known: number) => {
-      const understood = asUnderstood(command, (format) => format <= known);
+      const understood = downgradeCommand(command, (format) => format <= known);
       const commands = understood === undefined ? [] : [understood];
       const bytes = encodeBatch({ origin: 1n, batchId: 1, commands });
       return decodeBatch(bytes, known).commands[0]?.fence;
@@ -154,13 +154,13 @@ describe("command codec", () => {
     const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [command] });
     expect(decodeBatch(bytes).commands[0]?.fence).toEqual(fence);
     expect(() => decodeBatch(bytes, 4)).toThrow(UnknownFormat);
-    expect(asUnderstood(command, (format) => format <= 5)).toBe(command);
-    expect(asUnderstood(command, (format) => format <= 4)).toBeUndefined();
+    expect(downgradeCommand(command, (format) => format <= 5)).toBe(command);
+    expect(downgradeCommand(command, (format) => format <= 4)).toBeUndefined();
   });
 
   it("a value over 1 MiB is not proposed while a member is known not to support it", () => {
     const accepted = (body: CommandBody, known: number): boolean =>
-      asUnderstood(
+      downgradeCommand(
         { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body },
         (format) => format <= known,
       ) !== undefined;
@@ -175,7 +175,7 @@ describe("command codec", () => {
   it("a command carries its user and attribution only once every member supports each", () => {
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body: put("/a") };
     const proposed = (known: number) => {
-      const understood = asUnderstood({ ...command, user: "anna" }, (format) => format <= known);
+      const understood = downgradeCommand({ ...command, user: "anna" }, (format) => format <= known);
       const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: understood ? [understood] : [] });
       const { user, attributed } = decodeBatch(bytes, known).commands[0] ?? {};
       return [user, attributed];
@@ -183,24 +183,24 @@ describe("command codec", () => {
     expect(proposed(8)).toEqual(["anna", true]);
     expect(proposed(7)).toEqual(["anna", undefined]);
     expect(proposed(5)).toEqual([undefined, undefined]);
-    expect(asUnderstood({ ...command, user: "" }, () => true)).toEqual({ ...command, user: "" });
+    expect(downgradeCommand({ ...command, user: "" }, () => true)).toEqual({ ...command, user: "" });
   });
 
   it("an authenticated command on a key range within a directory is proposed only if every member supports it", () => {
     const body = txn([], [del("/app/fo", { end: "/app/fp" })], []);
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body, user: "anna" };
-    expect(asUnderstood(command, (format) => format <= 10)).toBeUndefined();
+    expect(downgradeCommand(command, (format) => format <= 10)).toBeUndefined();
     const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [command] });
     expect(() => decodeBatch(bytes, 10)).toThrow(UnknownFormat);
     expect(decodeBatch(bytes).commands).toMatchObject([{ body }]);
-    expect(asUnderstood({ ...command, user: "" }, (format) => format <= 10)).toBeDefined();
+    expect(downgradeCommand({ ...command, user: "" }, (format) => format <= 10)).toBeDefined();
   });
 
   it("a transaction requests the quota reserve only once every member supports it", () => {
     const plain = txn([], [put("/claim", "")], []);
     const body = { ...plain, usesReserve: true } as const;
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
-    expect(asUnderstood(command, (format) => format <= 11)).toEqual({ ...command, body: plain });
+    expect(downgradeCommand(command, (format) => format <= 11)).toEqual({ ...command, body: plain });
     const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [command] });
     expect(() => decodeBatch(bytes, 11)).toThrow(UnknownFormat);
     expect(decodeBatch(bytes).commands).toMatchObject([{ body }]);
@@ -252,7 +252,7 @@ describe("lock queues shared by native and etcd clients", () => {
     const entry = put("/lock", "", { sequential: true, lease: 1, unlessEtcdQueued: true });
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: txn([], [txn([], [entry])]) };
     const formatAt = (level: number) => {
-      const understood = asUnderstood(command, (format) => format <= level);
+      const understood = downgradeCommand(command, (format) => format <= level);
       return understood && formatOfCommand(understood);
     };
     expect([formatAt(13), formatAt(12), formatAt(4)]).toEqual([13, 5, 1]);

@@ -91,35 +91,35 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator, aft
  * Returns undefined if the command requires an unsupported feature: a shared fence, permission checks on part
  * of a directory, a restored lease, a large lease ID, or a value over 1 MiB.
  */
-export function asUnderstood(
+export function downgradeCommand(
   command: Command,
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
   // For older members, a withdrawal that names itself as its predecessor fails without using its number.
   if (body.kind === "acknowledge" && !understands(levelOf("acknowledgements"))) {
-    return asUnderstood({ ...command, after: command.sequence, body: withdrawal }, understands);
+    return downgradeCommand({ ...command, after: command.sequence, body: withdrawal }, understands);
   }
   // Older members do not support `after`, which keeps a session's writes in call order. They apply writes in
   // log order.
   if (command.after !== undefined && !understands(levelOf("writeOrder"))) {
-    return asUnderstood({ ...command, after: undefined }, understands);
+    return downgradeCommand({ ...command, after: undefined }, understands);
   }
   // Older members would not store the client description, and their state would diverge.
   if (body.kind === "grant" && body.client !== undefined && !understands(levelOf("clientInfo"))) {
     const { client: _, ...grant } = body;
-    return asUnderstood({ ...command, body: grant }, understands);
+    return downgradeCommand({ ...command, body: grant }, understands);
   }
   // Older members keep every lease private to its user.
   if (body.kind === "grant" && body.isShared === true && !understands(levelOf("etcdAuth"))) {
     const { isShared: _, ...grant } = body;
-    return asUnderstood({ ...command, body: grant }, understands);
+    return downgradeCommand({ ...command, body: grant }, understands);
   }
   // `understands(1)` is false until every voter of a new cluster has announced its format. Allow large values
   // meanwhile, since no member is known to be too old.
   if (hasLargeValue(body) && understands(1) && !understands(levelOf("valuesOver1MiB"))) return undefined;
   if (body.kind === "grant" && body.allowsAnyId !== true && isLargeId(body.lease)) {
-    return asUnderstood({ ...command, body: { ...body, allowsAnyId: true } }, understands);
+    return downgradeCommand({ ...command, body: { ...body, allowsAnyId: true } }, understands);
   }
   if (body.kind === "grant" && formatOf(body) === levelOf("leaseIds") && !understands(levelOf("leaseIds"))) {
     const { firstId, ...grant } = body;
@@ -127,20 +127,20 @@ export function asUnderstood(
     // Older members do not support `firstId`, so request an explicit random lease ID instead. Sessions cannot
     // request an ID; their clients rely on the history ID to detect a replaced cluster.
     const lease = grant.session ? 0 : firstId - LEASE_ID_MAX;
-    return asUnderstood({ ...command, body: { ...grant, lease } }, understands);
+    return downgradeCommand({ ...command, body: { ...grant, lease } }, understands);
   }
   if (fence?.owner === "firstContender" && !understands(levelOf("sharedLockQueue"))) {
-    return asUnderstood({ ...command, fence: { ...fence, owner: "firstQueued" } }, understands);
+    return downgradeCommand({ ...command, fence: { ...fence, owner: "firstQueued" } }, understands);
   }
   if (checksEtcdQueue(body) && !understands(levelOf("sharedLockQueue"))) {
-    return asUnderstood({ ...command, body: withoutEtcdQueueChecks(body) }, understands);
+    return downgradeCommand({ ...command, body: withoutEtcdQueueChecks(body) }, understands);
   }
   if (body.kind === "grant" && body.secretHash !== undefined && !understands(levelOf("sessionSecrets"))) {
     const { secretHash: _, ...grant } = body;
-    return asUnderstood({ ...command, body: grant }, understands);
+    return downgradeCommand({ ...command, body: grant }, understands);
   }
   if (body.kind === "txn" && body.usesReserve === true && !understands(levelOf("quotaReserve"))) {
-    return asUnderstood({ ...command, body: { ...body, usesReserve: undefined } }, understands);
+    return downgradeCommand({ ...command, body: { ...body, usesReserve: undefined } }, understands);
   }
   if (
     body.kind === "txn" &&
@@ -148,7 +148,7 @@ export function asUnderstood(
     readsPast(body) &&
     understands(levelOf("pastReadLimit"))
   ) {
-    return asUnderstood({ ...command, body: { ...body, limitsPastReads: true } }, understands);
+    return downgradeCommand({ ...command, body: { ...body, limitsPastReads: true } }, understands);
   }
   if (
     body.kind === "txn" &&
@@ -156,12 +156,12 @@ export function asUnderstood(
     valueReadsOf(body) > UNCOUNTED_VALUE_READS_MAX &&
     understands(levelOf("valueReadLimits"))
   ) {
-    return asUnderstood({ ...command, body: { ...body, limitsValueReads: true } }, understands);
+    return downgradeCommand({ ...command, body: { ...body, limitsValueReads: true } }, understands);
   }
   if (user !== undefined && user !== "") {
     if (!understands(levelOf("partialRanges")) && hasPartialRange(body)) return undefined;
     if (understands(levelOf("authors"))) return { ...command, attributed: true };
-    if (!understands(levelOf("users"))) return asUnderstood({ ...command, user: undefined }, understands);
+    if (!understands(levelOf("users"))) return downgradeCommand({ ...command, user: undefined }, understands);
   }
   if (fence === undefined || fence.owner === "firstBelow" || understands(levelOf("queuedFences")))
     return command;

@@ -173,7 +173,7 @@ function entryToRecord(entry: Entry, childCount = 0): StoredEntry {
 }
 
 function entryFromRecord(record: StoredEntry): Entry {
-  const ofNobody = {
+  const unattributed = {
     key: keyFromBytes(record.key),
     value: valueFromBytes(record.value),
     createRevision: Number(record.createRevision),
@@ -181,7 +181,7 @@ function entryFromRecord(record: StoredEntry): Entry {
     version: Number(record.version),
     lease: leaseIdOf(record.leaseId),
   };
-  const entry = attributed(ofNobody, record.user);
+  const entry = attributed(unattributed, record.user);
   return record.valueOmitted ? { ...entry, valueOmitted: true } : entry;
 }
 

@@ -83,6 +83,6 @@ export function changeRejected(message: string): Failure {
   return { kind: "failure", code: "MEMBERSHIP_REFUSED", message };
 }
 
-export const tooNew: Failure = changeRejected(
+export const unsupportedByOldMember: Failure = changeRejected(
   "every member must run a version that supports this change: upgrade the oldest, which `quorate member list` shows",
 );

@@ -375,8 +375,8 @@ export async function renderMetrics(
   });
   // prom-client names three gauges like counters, which Prometheus's linter rejects. Left untyped, they pass
   // and keep their names.
-  const ofProcess = (await registry.metrics()).replace(/^(# TYPE \S+_total) gauge$/gm, "$1 untyped");
-  return `${lines.join("\n")}\n${ofProcess}`;
+  const processMetrics = (await registry.metrics()).replace(/^(# TYPE \S+_total) gauge$/gm, "$1 untyped");
+  return `${lines.join("\n")}\n${processMetrics}`;
 }
 
 function histogram(name: string, labels: Readonly<Record<string, string>>, taken: Durations): string[] {

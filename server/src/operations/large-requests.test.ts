@@ -3,7 +3,7 @@ import { levelOf } from "@quorate/common/feature-levels";
 import { beforeEach, describe, expect, it } from "vitest";
 import { bounds } from "../bounds.js";
 import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
-import { asUnderstood } from "../codec/command-format.js";
+import { downgradeCommand } from "../codec/command-format.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
 import { Proposals, sessionless } from "../node/requests/proposals.js";
 import type { Command, Range, Txn, TxnOperation } from "../state-machine/index.js";
@@ -134,7 +134,7 @@ describe("a read-only transaction", () => {
     expect(await run(body, {}, { key: "/lock", token: 1, owner: "firstQueued" })).toMatchObject({
       code: "FENCED",
     });
-    state.turnOn("anna");
+    state.enableAuth("anna");
     expect(await run(body, { client: clientOf("stranger") })).toMatchObject({ code: "PERMISSION_DENIED" });
   });
 
@@ -157,7 +157,7 @@ describe("a read-only transaction", () => {
 
 describe("a transaction that writes and reads past revisions", () => {
   function logged(body: Txn, format: number): Command {
-    const command = asUnderstood(sessionless(body), (needed) => needed <= format) ?? sessionless(body);
+    const command = downgradeCommand(sessionless(body), (needed) => needed <= format) ?? sessionless(body);
     const [decoded] = decodeBatch(
       encodeBatch({ origin: 1n, batchId: 1, commands: [command] }),
       format,

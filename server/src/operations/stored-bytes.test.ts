@@ -1,7 +1,7 @@
 import { levelOf } from "@quorate/common/feature-levels";
 import { beforeAll, expect, it, vi } from "vitest";
 import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
-import { asUnderstood } from "../codec/command-format.js";
+import { downgradeCommand } from "../codec/command-format.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { finish, omitsValues, type Relation, type Result, type Txn } from "../state-machine/index.js";
 import { compareValue, del, put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
@@ -24,7 +24,7 @@ const compares = (count: number, relation: Relation) =>
 
 /** Applies a transaction as a cluster of that feature level does. */
 function replicated(body: Txn, level = LEVEL): Result | undefined {
-  const command = asUnderstood(sessionless(body), (needed) => needed <= level);
+  const command = downgradeCommand(sessionless(body), (needed) => needed <= level);
   const { commands } = decodeBatch(
     encodeBatch({ origin: 1n, batchId: 1, commands: command ? [command] : [] }),
     level,

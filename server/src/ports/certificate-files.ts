@@ -174,8 +174,9 @@ export class CertificateFiles {
     const nowMs = Date.now();
     const leftMs = this.#read.expiresMs - nowMs;
     const hasExpired = leftMs <= 0;
-    const isNews = hasExpired && !this.#hasLoggedExpiry;
-    if (leftMs > bounds.certificateExpiryWarnedMs || (nowMs - this.#warnedMs < DAY_MS && !isNews)) return;
+    const isNewlyExpired = hasExpired && !this.#hasLoggedExpiry;
+    if (leftMs > bounds.certificateExpiryWarnedMs || (nowMs - this.#warnedMs < DAY_MS && !isNewlyExpired))
+      return;
     this.#warnedMs = nowMs;
     this.#hasLoggedExpiry = hasExpired;
     const until = new Date(this.#read.expiresMs).toISOString();

@@ -29,15 +29,15 @@ export class DiallingCredentials extends ChannelCredentials {
   override _createSecureConnector(
     ...[target, options, callCredentials]: Parameters<ChannelCredentials["_createSecureConnector"]>
   ): Connector {
-    const ofTheMoment = (): Connector =>
+    const currentConnector = (): Connector =>
       ChannelCredentials.createFromSecureContext(
         createSecureContext(this.#files.current.context),
         this.#verify,
       )._createSecureConnector(target, options, callCredentials);
-    const first = ofTheMoment();
+    const first = currentConnector();
     return {
       connect: async (socket) => {
-        const made = await ofTheMoment().connect(socket);
+        const made = await currentConnector().connect(socket);
         const problem =
           made.socket instanceof TLSSocket
             ? this.#connections.admit(made.socket, this.#files.current.revocations)

@@ -7,7 +7,7 @@ import { bounds } from "../bounds.js";
  *
  * Invariant: responses to ClientHellos use a budget of time, which refills in full while the event loop is
  * idle, and at `handshakeBusyShare` otherwise. A caller queues only once it has sent something, and holds
- * nothing after its turn, so a slow or silent one delays nobody. A caller that has left gets no turn.
+ * nothing once its handshake has begun, so a slow or silent one delays nobody. One that has left is skipped.
  */
 export class HandshakeQueue {
   /** All callers whose handshakes have not begun. */
@@ -23,7 +23,7 @@ export class HandshakeQueue {
    */
   #servesNewest = false;
 
-  /** Calls `begin` at the caller's turn, with its bytes unread. `ConnectionBounds` limits the callers. */
+  /** Calls `begin` when the caller is next, with its bytes unread. `ConnectionBounds` limits the callers. */
   add(socket: Socket, begin: () => void): void {
     if (socket.destroyed) return;
     const drop = (): void => {
@@ -72,12 +72,12 @@ export class HandshakeQueue {
     if (this.#isScheduled || this.#queue.size === 0) return;
     this.#isScheduled = true;
     this.#refill();
-    const afterPoll = (): void => void setImmediate(() => void this.#turn());
+    const afterPoll = (): void => void setImmediate(() => void this.#beginHandshakes());
     if (this.#budgetMs > 0) afterPoll();
     else setTimeout(afterPoll, Math.ceil(-this.#budgetMs));
   }
 
-  async #turn(): Promise<void> {
+  async #beginHandshakes(): Promise<void> {
     this.#refill();
     for (const pass of this.#servesNewest ? [...this.#queue.values()].reverse() : this.#queue.values()) {
       if (this.#budgetMs <= 0) break;

@@ -177,7 +177,7 @@ async function tracingOf(node: string, logger: Logger): Promise<Tracing | undefi
 /** Returns the underlying operating system error, if there is one, and otherwise the error itself. */
 function causeOf(error: unknown, { dataDir, name }: ServerOptions): unknown {
   // Binding a port can also fail with a system error, which must not be blamed on the data directory.
-  return error instanceof ConfigurationError ? error : (SystemFailure.of(error, dataDir, name) ?? error);
+  return error instanceof ConfigurationError ? error : (SystemFailure.from(error, dataDir, name) ?? error);
 }
 
 /**

@@ -13,9 +13,9 @@ const FIRST_DELAY = 1 / 20;
  * Delay between the first campaigns of two voters, long enough for an election. Staggering them avoids split
  * votes.
  */
-const TURN = 1 / 16;
+const SLOT_DELAY = 1 / 16;
 /** Number of staggered campaign slots; in large clusters, the remaining voters share the last one. */
-const TURNS_MAX = 4;
+const SLOTS_MAX = 4;
 /** Bounds of the random delay before the second campaign, which leaves time for an election on slow disks. */
 const SECOND_DELAY_MIN = 1 / 5;
 const SECOND_DELAY_MAX = 1 / 2;
@@ -39,7 +39,7 @@ export class EarlyCampaigns {
   readonly #config: EarlyConfig;
   #gone = false;
   #left = 0;
-  #turn = 0;
+  #slot = 0;
 
   constructor(config: EarlyConfig) {
     this.#config = config;
@@ -58,13 +58,13 @@ export class EarlyCampaigns {
   }
 
   /**
-   * Called when the leader's connections close, or at startup. `turn` is this node's zero-based rank among
+   * Called when the leader's connections close, or at startup. `rank` is this node's zero-based rank among
    * the remaining voters.
    */
-  leaderGone(turn: number): void {
+  leaderGone(rank: number): void {
     this.#gone = true;
     this.#left = CAMPAIGNS_MAX;
-    this.#turn = Math.min(turn, TURNS_MAX - 1);
+    this.#slot = Math.min(rank, SLOTS_MAX - 1);
   }
 
   /** Called when this node hears from a leader or becomes the leader. */
@@ -101,7 +101,7 @@ export class EarlyCampaigns {
     const { electionTicks, random } = this.#config;
     if (this.#left === 0) return undefined;
     if (this.#left === CAMPAIGNS_MAX) {
-      return Math.ceil(FIRST_DELAY * electionTicks) + this.#turn * Math.ceil(TURN * electionTicks);
+      return Math.ceil(FIRST_DELAY * electionTicks) + this.#slot * Math.ceil(SLOT_DELAY * electionTicks);
     }
     const share = SECOND_DELAY_MIN + random() * (SECOND_DELAY_MAX - SECOND_DELAY_MIN);
     return Math.ceil(share * electionTicks);

@@ -151,12 +151,12 @@ export function handleHeartbeatResult(raft: RaftCore, from: number, result: Hear
   progress.tickToEcho = result.tick;
   // An up-to-date follower is probed too: only a probe response moves it to `replicate`, and there may be no
   // new entries for a long time.
-  const isUnsure = progress.state === "probe" || progress.matchIndex < raft.log.lastIndex;
+  const needsProbe = progress.state === "probe" || progress.matchIndex < raft.log.lastIndex;
   // Heartbeats overtake entries, so the last probe may still be in flight, and resending megabytes on each
   // heartbeat would saturate the link. An empty probe queues behind it instead. If the first probe was lost,
   // the entries follow the response to the empty one.
   const isRepeated = progress.awaitsProbe;
-  if (progress.resume() && isUnsure && progress.state !== "snapshot") {
+  if (progress.resume() && needsProbe && progress.state !== "snapshot") {
     // Sent even without entries: if an earlier message was lost, the follower's rejection tells where to
     // continue. It is empty if the window is full, and its response then replaces any that were lost.
     sendAppend(raft, from, progress, isRepeated || progress.paused);

@@ -320,7 +320,8 @@ export interface Raise {
 }
 
 /**
- * Imports keys and leases from another store, preserving their revisions, versions and IDs. See `applyImport`.
+ * Imports keys and leases from another store, preserving their revisions, versions and IDs. See
+ * `applyImport`.
  */
 export interface Import {
   readonly kind: "import";

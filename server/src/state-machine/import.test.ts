@@ -111,7 +111,7 @@ describe("an import", () => {
   });
 
   it("an import requires an administrator", () => {
-    const t = new TestMachine().turnOn("root");
+    const t = new TestMachine().enableAuth("root");
     const rules = [{ key: "", recursive: true, deny: false, rights: ["read", "write", "delete"] as const }];
     t.by("root", put(authKey("role", "rw"), authValue<"role">({ administrator: false, rules })));
     t.by("root", put(authKey("user", "ann"), authValue<"user">({ id: "ann", roles: ["rw"] })));

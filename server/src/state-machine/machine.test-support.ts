@@ -67,7 +67,7 @@ export class TestMachine {
   }
 
   /** Turns authentication on, with these users as administrators. */
-  turnOn(...users: readonly string[]): this {
+  enableAuth(...users: readonly string[]): this {
     this.run(put(authKey("role", "all"), authValue<"role">({ administrator: true, rules: [] })));
     for (const user of users) {
       this.run(put(authKey("user", user), authValue<"user">({ id: user, roles: ["all"] })));
@@ -78,8 +78,8 @@ export class TestMachine {
 
   /** Applies one command outside any session, attributed to its user. */
   by(user: string, body: CommandBody): Result {
-    const ofNobody = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
-    return this.command({ ...ofNobody, user, attributed: true });
+    const sessionless = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
+    return this.command({ ...sessionless, user, attributed: true });
   }
 
   /** Grants a lease and returns its id. */

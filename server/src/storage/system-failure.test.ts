@@ -57,18 +57,19 @@ describe("operating system errors", () => {
   });
 
   it("a system error message names the directory, member, cause and remedy, and says that the data is intact", () => {
-    const refusal = SystemFailure.of(coded("SQLITE_FULL", "database or disk is full"), "/data/n1", "n1");
+    const refusal = SystemFailure.from(coded("SQLITE_FULL", "database or disk is full"), "/data/n1", "n1");
     expect(refusal?.message).toBe(
       '/data/n1, the data directory of member "n1": its disk is full (SQLITE_FULL: database or disk is full). It is not damaged: free some space (`df -h /data/n1` shows the usage), then start the node on it again',
     );
-    expect(SystemFailure.of(refusal, "/data/n1", "n1")).toBe(refusal);
-    expect(SystemFailure.of(new Error("a defect"), "/data/n1", "n1")).toBeUndefined();
+    expect(SystemFailure.from(refusal, "/data/n1", "n1")).toBe(refusal);
+    expect(SystemFailure.from(new Error("a defect"), "/data/n1", "n1")).toBeUndefined();
   });
 });
 
 it("distinguishes a missing directory from an inaccessible one", () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-refusal-"));
-  const said = (): string | undefined => SystemFailure.of(coded("EACCES"), join(dir, "in/n1"), "n1")?.message;
+  const said = (): string | undefined =>
+    SystemFailure.from(coded("EACCES"), join(dir, "in/n1"), "n1")?.message;
   // Root can enter any directory.
   const isRoot = process.geteuid?.() === 0;
   try {

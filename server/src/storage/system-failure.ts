@@ -24,11 +24,11 @@ export class SystemFailure extends Error {
    * Wraps the underlying operating system error with a message that names the directory, its member and a
    * remedy; undefined if there is no such error.
    */
-  static of(error: unknown, directory: string, member: string): SystemFailure | undefined {
+  static from(error: unknown, directory: string, member: string): SystemFailure | undefined {
     if (error instanceof SystemFailure) return error;
     const found = findOsError(error);
     if (found === undefined) return undefined;
-    const { kind, cause } = isVague(found.kind) ? (tryToWrite(directory) ?? found) : found;
+    const { kind, cause } = mayHideCause(found.kind) ? (tryToWrite(directory) ?? found) : found;
     const { happened, remedy } = explain(kind, directory, pathOf(cause) ?? directory);
     const message = `${directory}, the data directory of member "${member}": ${happened} (${messageOf(cause)}). It is not damaged: ${remedy}, then start the node on it again`;
     return new SystemFailure(kind, message, cause);
@@ -39,7 +39,7 @@ export class SystemFailure extends Error {
  * Whether SQLite's error may hide the real cause: it identifies a full disk, but not an exceeded quota or
  * process limit.
  */
-function isVague(kind: OsErrorKind): boolean {
+function mayHideCause(kind: OsErrorKind): boolean {
   return kind === "device" || kind === "unopened";
 }
 

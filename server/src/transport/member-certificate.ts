@@ -47,9 +47,9 @@ export function judgeCertificate(
   const names = known.namesOf(claim.id);
   // A leader whose address changed is already known, but may still be replicating that change.
   const learnsMembers = known.knownLeader !== 0 && !(wasAccepted && known.knownLeader === claim.id);
-  if (names?.some((name) => isFor(certificate, name)) === true) return "its own";
+  if (names?.some((name) => matchesName(certificate, name)) === true) return "its own";
   const mayLackEntry = (names === undefined || claim.readdressed) && !learnsMembers;
-  if (mayLackEntry && isFor(certificate, hostOf(claim.address))) return "unsettled";
+  if (mayLackEntry && matchesName(certificate, hostOf(claim.address))) return "unsettled";
   const shown = certificate.subjectaltname ?? "nobody";
   const problem =
     names === undefined
@@ -62,7 +62,7 @@ export function judgeCertificate(
  * Whether any subject alternative name, including a wildcard, matches this name or IP address. The common
  * name is ignored.
  */
-function isFor(certificate: PeerCertificate, name: string): boolean {
+function matchesName(certificate: PeerCertificate, name: string): boolean {
   if (certificate.subjectaltname === undefined || name === "") return false;
   const withoutName = { ...certificate, subject: { ...certificate.subject, CN: "" } };
   return checkServerIdentity(name, withoutName) === undefined;

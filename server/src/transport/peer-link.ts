@@ -214,7 +214,7 @@ export class PeerLink {
       this.#lastProblems.delete(address);
     }
     if (this.#closed || this.#addresses.includes(this.#dialled)) return;
-    this.#turnTo(this.#addresses[0]);
+    this.#switchTo(this.#addresses[0]);
     this.#restart();
   }
 
@@ -316,7 +316,7 @@ export class PeerLink {
     return targets;
   }
 
-  #turnTo(address: string): void {
+  #switchTo(address: string): void {
     this.#dialled = address;
     this.#logger = this.#peersLogger.child({ peer: this.handshake.to, address });
   }
@@ -326,7 +326,7 @@ export class PeerLink {
     const addresses = this.#addresses;
     const dialled = this.#dialled;
     const next = addresses[(addresses.indexOf(dialled) + 1) % addresses.length];
-    if (next !== undefined && next !== dialled) this.#turnTo(next);
+    if (next !== undefined && next !== dialled) this.#switchTo(next);
     this.#dial();
   }
 

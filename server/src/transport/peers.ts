@@ -182,9 +182,9 @@ export class Peers {
   #replace(id: number, address: string, wasGuest: boolean): void {
     const link = this.#links.get(id);
     const reached = link?.reachedAt;
-    const isThere = link?.isConnected === true && !wasGuest;
+    const isConnectedMember = link?.isConnected === true && !wasGuest;
     this.#drop(id);
-    const first = isThere && reached !== undefined ? reached : address;
+    const first = isConnectedMember && reached !== undefined ? reached : address;
     const addresses = this.#addressesOf(id, first, ...(reached === undefined ? [] : [reached]));
     this.#dial(id, addresses, { reached, seenAt: link?.seenAt });
     if (link !== undefined) this.#options.onMessagesLost(id);

@@ -95,7 +95,7 @@ class WriteTimeout {
 /**
  * Node.js does not report a stream's own flow control window, so this rules out the other reasons to wait: a
  * queue on the link, which delays a ping, and a connection window that runs out. `unsaturated` is called
- * after a delay, in which a stream that has just got its turn completes its write.
+ * after a delay, in which a stream that has just been served completes its write.
  */
 function ifUnsaturated(session: Http2Session, unsaturated: () => void): void {
   const windowEnd = bytesSentOn(session) + (session.state.remoteWindowSize ?? 0);

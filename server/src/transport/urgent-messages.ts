@@ -28,21 +28,21 @@ export class UrgentMessages {
   }
 
   sort(messages: readonly Written<PeerMessage>[], nowMs: number): Sorted {
-    const mayStay = nowMs - this.#urgentHeartbeatMs < this.#stayMs && messages.some(isOfEntries);
+    const mayStay = nowMs - this.#urgentHeartbeatMs < this.#stayMs && messages.some(isAppendOrResult);
     const urgent: Written<PeerMessage>[] = [];
     const others: Written<PeerMessage>[] = [];
     for (const message of messages) {
-      (isUrgent(message) && !(mayStay && isOfHeartbeat(message)) ? urgent : others).push(message);
+      (isUrgent(message) && !(mayStay && isHeartbeatOrResult(message)) ? urgent : others).push(message);
     }
-    if (urgent.some(isOfHeartbeat)) this.#urgentHeartbeatMs = nowMs;
+    if (urgent.some(isHeartbeatOrResult)) this.#urgentHeartbeatMs = nowMs;
     return { urgent, others };
   }
 }
 
-function isOfHeartbeat({ message }: Written<PeerMessage>): boolean {
+function isHeartbeatOrResult({ message }: Written<PeerMessage>): boolean {
   return message.case === "heartbeat" || message.case === "heartbeatResult";
 }
 
-function isOfEntries({ message }: Written<PeerMessage>): boolean {
+function isAppendOrResult({ message }: Written<PeerMessage>): boolean {
   return message.case === "appendEntries" || message.case === "appendEntriesResult";
 }

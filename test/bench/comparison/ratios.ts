@@ -4,11 +4,11 @@ import type { Outcome } from "./outcome.js";
 export function ratiosOf<Of>(
   own: Outcome<Of> | undefined,
   other: Outcome<Of> | undefined,
-  of: (run: Of) => number,
+  figureOf: (run: Of) => number,
 ): number[] {
   if (own === undefined || other === undefined || "unmeasured" in own || "unmeasured" in other) return [];
   return own.runs.flatMap((run, round) => {
     const beside = other.runs[round];
-    return beside === undefined ? [] : of(run) / of(beside);
+    return beside === undefined ? [] : figureOf(run) / figureOf(beside);
   });
 }

@@ -122,7 +122,13 @@ export function figures({ systems, rows }: Results): Table {
       row.outcomes.flatMap((outcome, i) =>
         "unmeasured" in outcome
           ? []
-          : [[...named(row), systems[i]?.title ?? "", ...columns.map(([, of]) => middle(outcome, of))]],
+          : [
+              [
+                ...named(row),
+                systems[i]?.title ?? "",
+                ...columns.map(([, figureOf]) => middle(outcome, figureOf)),
+              ],
+            ],
       ),
     ),
   ];
@@ -149,8 +155,8 @@ function named({ case: name, size }: Row): [title: string, load: string] {
 }
 
 /** Formats the median of all runs, or a dash if there were none. */
-function middle(outcome: Outcome<Run>, of: (run: Run) => number): string {
-  return "unmeasured" in outcome ? "–" : inDigits(median(outcome.runs.map(of)));
+function middle(outcome: Outcome<Run>, figureOf: (run: Run) => number): string {
+  return "unmeasured" in outcome ? "–" : inDigits(median(outcome.runs.map(figureOf)));
 }
 
 /**

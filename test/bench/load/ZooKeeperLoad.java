@@ -149,7 +149,7 @@ public final class ZooKeeperLoad {
         String own = ((OpResult.CreateResult) results.get(1)).getPath();
         List<Op> leave = List.of(Op.delete(own, -1), Op.delete(lock, -1));
         Runnable release = () -> client.multi(leave, (left, leftPath, leftContext, leftResults) -> answered.accept(left), null);
-        awaitTurn(client, lock, own, holdMs == 0 ? release : () -> timer.schedule(release, holdMs, TimeUnit.MILLISECONDS));
+        awaitOwnership(client, lock, own, holdMs == 0 ? release : () -> timer.schedule(release, holdMs, TimeUnit.MILLISECONDS));
       }, null);
     };
   }
@@ -162,12 +162,12 @@ public final class ZooKeeperLoad {
   }
 
   private static void acquire(ZooKeeper client, Consumer<String> owned) {
-    StringCallback entered = (code, path, context, own) -> awaitTurn(client, LOCK, own, () -> owned.accept(own));
+    StringCallback entered = (code, path, context, own) -> awaitOwnership(client, LOCK, own, () -> owned.accept(own));
     client.create(LOCK + "/", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL, entered, null);
   }
 
   /** ZooKeeper's lock recipe: the lowest node owns the lock, and each of the others waits for its predecessor to go. */
-  private static void awaitTurn(ZooKeeper client, String lock, String own, Runnable owned) {
+  private static void awaitOwnership(ZooKeeper client, String lock, String own, Runnable owned) {
     client.getChildren(lock, false, (code, path, context, names) -> {
       Optional<String> before =
           names.stream().map(name -> lock + "/" + name).filter(name -> name.compareTo(own) < 0).max(String::compareTo);
@@ -176,10 +176,10 @@ public final class ZooKeeperLoad {
         return;
       }
       Watcher gone = event -> {
-        if (event.getType() == Watcher.Event.EventType.NodeDeleted) awaitTurn(client, lock, own, owned);
+        if (event.getType() == Watcher.Event.EventType.NodeDeleted) awaitOwnership(client, lock, own, owned);
       };
       client.exists(before.get(), gone, (existsCode, existsPath, existsContext, stat) -> {
-        if (stat == null) awaitTurn(client, lock, own, owned);
+        if (stat == null) awaitOwnership(client, lock, own, owned);
       }, null);
     }, null);
   }

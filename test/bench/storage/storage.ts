@@ -76,8 +76,8 @@ async function measured(cases: StorageCase[], filling: Filling, withEtcd: boolea
   const notes: string[] = [];
   for (const { title, product } of products) {
     const figures: Figures = {};
-    const measure: Measure = async (of, measurement) => {
-      const chosen = of.filter((name) => cases.includes(name)).join(", ");
+    const measure: Measure = async (covered, measurement) => {
+      const chosen = covered.filter((name) => cases.includes(name)).join(", ");
       if (chosen === "") return;
       process.stderr.write(`${title}: ${chosen} …\n`);
       try {

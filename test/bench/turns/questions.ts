@@ -19,7 +19,7 @@ export interface RequestContext {
 export interface MeasuredRequest {
   readonly title: string;
   /** The stores on which to run the request; all by default. */
-  readonly of?: readonly Store[];
+  readonly stores?: readonly Store[];
   readonly ask: (asked: RequestContext) => Promise<unknown>;
 }
 
@@ -93,86 +93,94 @@ export const questions: readonly MeasuredRequest[] = [
   { title: "/metrics", ask: metrics },
   {
     title: "a list of 10,000 keys",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ client }) => client.list("/stored/flat", { limit: 10_000 }),
   },
   {
     title: "ten such lists at once",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ client }) => Promise.all(Array.from({ length: 10 }, () => client.list("/stored/flat"))),
   },
   {
     title: "a list of directories with 500 keys each",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ client }) => client.list("/stored/deep"),
   },
   {
     title: "a list of a directory with 500,000 keys",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ client }) => client.list("/stored"),
   },
   {
     title: "a list in a transaction",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ client }) => client.txn({ then: [op.list("/stored/flat", { limit: 1_000 })] }),
   },
-  { title: "the size of a subtree", of: ["keys"], ask: ({ client }) => client.stat("/stored") },
+  { title: "the size of a subtree", stores: ["keys"], ask: ({ client }) => client.stat("/stored") },
   {
     title: "a quota on it",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ client }) => client.quota.set("/stored", { keysMax: 2_000_000 }),
   },
   {
     title: "50,000 keys by a walk",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ client }) => take(client.walk("/stored/flat"), 50_000),
   },
   {
     title: "300,000 sorted keys in one answer of etcd's API",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ cluster }) => byEtcd(cluster, newestFirst("/stored/flat/1", "/stored/flat/4")),
   },
   {
     title: "55 MiB in one answer of etcd's API",
-    of: ["values"],
+    stores: ["values"],
     ask: ({ cluster }) => byEtcd(cluster, newestFirst("/stored/10", "/stored/15")),
   },
   {
     title: "all leases by etcd's API",
-    of: ["leases"],
+    stores: ["leases"],
     ask: ({ cluster }) => byEtcd(cluster, (etcd) => etcd.call("leaseLeases", {})),
   },
-  { title: "values, four at a time", of: ["values"], ask: ({ client }) => client.list("/stored") },
+  { title: "values, four at a time", stores: ["values"], ask: ({ client }) => client.list("/stored") },
   {
     title: "a watch that begins with 50,000 keys",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ client }) => take(client.watch("/stored/flat", { recursive: true, initial: true }), 50_000),
   },
   {
     title: "a watch that begins with all of them",
-    of: ["values"],
+    stores: ["values"],
     ask: ({ client }) => take(client.watch("/stored", { recursive: true, initial: true }), 200),
   },
-  { title: "all leases", of: ["leases", "sessions"], ask: ({ client }) => take(client.leases(), 1_000_000) },
-  { title: "65,536 leases kept alive by one call", of: ["leases"], ask: keepManyAlive },
+  {
+    title: "all leases",
+    stores: ["leases", "sessions"],
+    ask: ({ client }) => take(client.leases(), 1_000_000),
+  },
+  { title: "65,536 leases kept alive by one call", stores: ["leases"], ask: keepManyAlive },
   {
     title: "the whole history of the key",
-    of: ["versions"],
+    stores: ["versions"],
     ask: ({ client }) => take(client.history("/stored/key"), 100_000),
   },
-  { title: "a watch from 90,000 changes back", of: ["keys", "versions"], ask: watchFromAfar },
-  { title: "a backup", of: ["keys", "values"], ask: backup },
+  { title: "a watch from 90,000 changes back", stores: ["keys", "versions"], ask: watchFromAfar },
+  { title: "a backup", stores: ["keys", "values"], ask: backup },
   { title: "another leader", ask: ({ client }) => client.transferLeadership().then(() => sleep(5_000)) },
   { title: "a snapshot for a follower", ask: snapshot },
   // A store with the maximum number of leases cannot open a session.
-  { title: "the first change by a user", of: ["keys", "versions", "sessions", "values"], ask: changeByUser },
-  { title: "the end of a lease with 100,000 keys", of: ["keys"], ask: endOfLease },
+  {
+    title: "the first change by a user",
+    stores: ["keys", "versions", "sessions", "values"],
+    ask: changeByUser,
+  },
+  { title: "the end of a lease with 100,000 keys", stores: ["keys"], ask: endOfLease },
   {
     title: "a delete of 500,000 keys",
-    of: ["keys"],
+    stores: ["keys"],
     ask: ({ cluster }) => asRoot(cluster, (root) => root.delete("/stored/deep", { recursive: true })),
   },
-  { title: "a watch from before that delete", of: ["keys"], ask: watchLastRevision },
+  { title: "a watch from before that delete", stores: ["keys"], ask: watchLastRevision },
 ];
 
 /** Tokens of the clusters on which authentication was turned on. */

@@ -55,8 +55,8 @@ async function measured(store: Store, asked: string): Promise<string[][]> {
   const client = await cluster.connect({ session: false, requestTimeoutMs: REQUEST_TIMEOUT_MS });
   const turns = new LongTurns(cluster);
   const rows: string[][] = [];
-  for (const { title, of, ask } of questions) {
-    if (!title.includes(asked) || !(of?.includes(store) ?? true)) continue;
+  for (const { title, stores: suitable, ask } of questions) {
+    if (!title.includes(asked) || !(suitable?.includes(store) ?? true)) continue;
     const leader = await cluster.waitForLeader();
     turns.take();
     const isAnswered = await ask({ cluster, client }).then(

@@ -5,7 +5,7 @@ import { PACE_MS, type RecipeContext } from "../recipe-context.js";
 
 const variants = { old: "/cart", new: "/checkout" };
 
-export async function turnFlag({ quorate, worked }: RecipeContext): Promise<void> {
+export async function toggleFlag({ quorate, worked }: RecipeContext): Promise<void> {
   await using config = await quorate.config("/flags/shop", flagSchemas);
   const before = config.documents.flags.flags.checkout?.defaultVariant;
   const checkout = { state: "ENABLED", variants, defaultVariant: before === "old" ? "new" : "old" } as const;

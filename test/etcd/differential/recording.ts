@@ -13,16 +13,16 @@ import { steps } from "./steps.js";
 /** The recording: a header line, then one line per sequence of steps. */
 const FILE = fileURLToPath(new URL("recording.jsonl", import.meta.url.replace("/test/dist/", "/test/")));
 
-const ofKeys = fc.sample(steps, { seed: 1, numRuns: 15 });
-const ofRights = fc.sample(authSteps, { seed: 1, numRuns: 5 });
-const sequences = [...ofKeys, ...ofRights];
+const keySequences = fc.sample(steps, { seed: 1, numRuns: 15 });
+const authSequences = fc.sample(authSteps, { seed: 1, numRuns: 5 });
+const sequences = [...keySequences, ...authSequences];
 const stepsHash = createHash("sha256").update(textOf(sequences)).digest("hex");
 
 async function transcriptsOf(client: EtcdClient): Promise<Transcript[]> {
   const transcripts: Transcript[] = [];
-  for (const given of ofKeys) transcripts.push(await transcriptOf(client, given));
+  for (const given of keySequences) transcripts.push(await transcriptOf(client, given));
   await using authenticating = await Authenticating.begin(client);
-  for (const given of ofRights) transcripts.push(await authenticating.transcriptOf(given));
+  for (const given of authSequences) transcripts.push(await authenticating.transcriptOf(given));
   return transcripts;
 }
 

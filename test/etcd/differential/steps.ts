@@ -219,13 +219,13 @@ const targets = new Set(["createRevision", "modRevision"]);
 export function rebased(request: unknown, base: bigint, firstLease: bigint): unknown {
   if (typeof request !== "object" || request === null || request instanceof Uint8Array) return request;
   if (Array.isArray(request)) return request.map((each) => rebased(each, base, firstLease));
-  const of = request as Readonly<Record<string, unknown>>;
+  const fields = request as Readonly<Record<string, unknown>>;
   return Object.fromEntries(
-    Object.entries(of).map(([name, given]) => {
-      const isTarget = name === "value" && targets.has(String(of.case));
+    Object.entries(fields).map(([name, given]) => {
+      const isTarget = name === "value" && targets.has(String(fields.case));
       if ((revisions.has(name) || isTarget) && typeof given === "bigint")
         return [name, given === 0n ? 0n : given + base];
-      const isLease = name === "lease" || name === "ID" || (name === "value" && of.case === "lease");
+      const isLease = name === "lease" || name === "ID" || (name === "value" && fields.case === "lease");
       if (isLease && typeof given === "bigint") return [name, given === 0n ? 0n : given + firstLease];
       return [name, rebased(given, base, firstLease)];
     }),

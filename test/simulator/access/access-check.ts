@@ -98,7 +98,7 @@ export class AccessCheck {
       const { hello, operations } = message as SessionRequest;
       if (hello !== undefined && hello.sessionId !== 0n) open.freshRefusals = false;
       for (const { sequence, operation } of operations) {
-        const asked = ofStore(operation);
+        const asked = keyValueOperation(operation);
         // A retry may get the stored result of the first attempt.
         const first = open.pending.get(sequence)?.revision ?? revision;
         if (asked !== undefined) open.pending.set(sequence, { asked, revision: first });
@@ -113,7 +113,7 @@ export class AccessCheck {
       }
     } else {
       const name = path.slice(UNARY.length).toLowerCase();
-      const asked = ofStore({ case: name, value: message } as Asked);
+      const asked = keyValueOperation({ case: name, value: message } as Asked);
       if (asked !== undefined) open.pending.set(0n, { asked, revision });
     }
   }
@@ -293,10 +293,16 @@ function tokenIn(metadata: Metadata): string | undefined {
 }
 
 /** Returns the operation if it is a key-value operation, and otherwise undefined. */
-function ofStore({ case: name, value }: { readonly case: string | undefined; readonly value?: unknown }) {
-  const isOfStore =
+function keyValueOperation({
+  case: name,
+  value,
+}: {
+  readonly case: string | undefined;
+  readonly value?: unknown;
+}) {
+  const isKeyValue =
     name === "get" || name === "list" || name === "put" || name === "delete" || name === "txn";
-  return isOfStore ? ({ case: name, value } as Asked) : undefined;
+  return isKeyValue ? ({ case: name, value } as Asked) : undefined;
 }
 
 /**

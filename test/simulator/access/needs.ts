@@ -23,7 +23,7 @@ export function needsOf(asked: Asked): Need[] {
       return [
         { right: "write", path, recursive: sequential },
         ...(returnPrevious ? [{ right: "read", path, recursive: false } as const] : []),
-        ...ofFence(fence),
+        ...fenceNeeds(fence),
       ];
     }
     case "delete": {
@@ -31,29 +31,29 @@ export function needsOf(asked: Asked): Need[] {
       return [
         { right: "delete", path, recursive },
         ...(returnPrevious ? [{ right: "read", path, recursive } as const] : []),
-        ...ofFence(fence),
+        ...fenceNeeds(fence),
       ];
     }
     case "txn":
-      return ofTxn(asked.value);
+      return txnNeeds(asked.value);
     case undefined:
       return [];
   }
 }
 
-function ofTxn({ compares, then, otherwise, fence }: TxnRequest): Need[] {
+function txnNeeds({ compares, then, otherwise, fence }: TxnRequest): Need[] {
   return [
-    ...compares.map(ofCompare),
+    ...compares.map(compareNeed),
     ...[...then, ...otherwise].flatMap(({ operation }) => needsOf(operation)),
-    ...ofFence(fence),
+    ...fenceNeeds(fence),
   ];
 }
 
-function ofCompare({ path, recursive, target }: Compare): Need {
+function compareNeed({ path, recursive, target }: Compare): Need {
   return { right: target.case === "value" ? "read" : "list", path, recursive };
 }
 
-function ofFence(fence: Fence | undefined): Need[] {
+function fenceNeeds(fence: Fence | undefined): Need[] {
   return fence === undefined ? [] : [{ right: "list", path: fence.key, recursive: true }];
 }
 

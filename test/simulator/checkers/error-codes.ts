@@ -29,7 +29,10 @@ const expected: ReadonlySet<string> = new Set<QuorateErrorCode>([
 ]);
 
 /** Errors that occur only when authentication was on. */
-const ofUsers: ReadonlySet<string> = new Set<QuorateErrorCode>(["PERMISSION_DENIED", "UNAUTHENTICATED"]);
+const authErrorCodes: ReadonlySet<string> = new Set<QuorateErrorCode>([
+  "PERMISSION_DENIED",
+  "UNAUTHENTICATED",
+]);
 
 /**
  * CODE: every error that a client receives is documented, is not an internal error, and does not blame a
@@ -37,7 +40,7 @@ const ofUsers: ReadonlySet<string> = new Set<QuorateErrorCode>(["PERMISSION_DENI
  */
 export function checkCode(event: ClientEvent, wasAsked: boolean): void {
   const code = codeOf(event);
-  if (code === undefined || expected.has(code) || (wasAsked && ofUsers.has(code))) return;
+  if (code === undefined || expected.has(code) || (wasAsked && authErrorCodes.has(code))) return;
   violated("CODE", `client ${event.client} was told ${code} by ${event.kind}`, { ...event });
 }
 

@@ -206,7 +206,7 @@ export class WatchCheck {
     if (revision < started.reached) this.#watched.wrong(`${what} after revision ${started.reached}`);
     const { position } = this.#passed(started, revision - 1, what);
     const next = this.#watched.nextFrom(position);
-    if (next === undefined || !isOf(next.change, event)) this.#notDue(what, next?.change);
+    if (next === undefined || !matchesEvent(next.change, event)) this.#notDue(what, next?.change);
     this.#checkPrevious(next.change, event);
     if (this.#watched.opened.eager && this.#last?.revision === revision && this.#last.trueMs !== trueMs) {
       this.#watched.wrong(`delivered revision ${revision} in parts`, { from: this.#last.trueMs, trueMs });
@@ -304,7 +304,7 @@ export class WatchCheck {
   }
 }
 
-function isOf(change: Change, { kind, path, revision, entry, user = "" }: WatchEventSeen): boolean {
+function matchesEvent(change: Change, { kind, path, revision, entry, user = "" }: WatchEventSeen): boolean {
   if (change.key !== path || change.revision !== revision || userOf(change) !== user) return false;
   return kindOf(change) === kind && sameSeen(change.entry, entry);
 }

@@ -65,16 +65,16 @@ LowSpaceHandOver.prototype.tick = deciding("shortage", LowSpaceHandOver.prototyp
 const { step, changeMembership, transferLeadership, reportDisconnected, reportStarted } = Raft.prototype;
 
 /** Responses to a leader, and messages that only a leader sends. */
-const ofFollowers: ReadonlySet<string> = new Set(["appendEntriesResult", "heartbeatResult"]);
-const ofLeaders: ReadonlySet<string> = new Set(["appendEntries", "heartbeat", "installSnapshot"]);
+const followerMessages: ReadonlySet<string> = new Set(["appendEntriesResult", "heartbeatResult"]);
+const leaderMessages: ReadonlySet<string> = new Set(["appendEntries", "heartbeat", "installSnapshot"]);
 
 Raft.prototype.step = function (this: Raft, from, message): void {
   step.call(this, from, message);
   // A message from an earlier term may be a delayed duplicate, so it does not show that the sender is alive.
   if (!("term" in message) || message.term !== this.term) return;
   judge((_court, knowledge, nowMs) => {
-    if (ofFollowers.has(message.kind)) knowledge.answered(from, nowMs);
-    if (this.leader === from && ofLeaders.has(message.kind)) knowledge.leaderHeardMs = nowMs;
+    if (followerMessages.has(message.kind)) knowledge.answered(from, nowMs);
+    if (this.leader === from && leaderMessages.has(message.kind)) knowledge.leaderHeardMs = nowMs;
   });
 };
 

@@ -28,12 +28,12 @@ export function observeReads(told: ReadListener): void {
     told.confirmed(currentProcess(), from, context, index);
     plainGrant.call(this, from, context, index);
   };
-  Reads.prototype.collect = function (this: Reads, fresh, ofLeases): void {
+  Reads.prototype.collect = function (this: Reads, fresh, isKeepAlive): void {
     const served = told.collected(currentProcess());
     const counted: typeof fresh = (failure) => {
       if (failure === undefined) served();
       fresh(failure);
     };
-    plainCollect.call(this, counted, ofLeases);
+    plainCollect.call(this, counted, isKeepAlive);
   };
 }

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import type { FileStatus } from "./file-system.js";
 import { writeFileSync } from "./file-system.js";
 import { OpenFile, type OpenFlags } from "./open-file.js";
-import { currentDisk, turn } from "./simulated-disk.js";
+import { currentDisk, nextTurn } from "./simulated-disk.js";
 
 // Implements the subset of node:fs/promises that the server uses, on the current process's simulated disk. As
 // in Node, every call takes effect in a later event-loop iteration.
@@ -21,7 +21,7 @@ export class FileHandle {
     length: number = buffer.length - offset,
     position: number | null = null,
   ): Promise<{ readonly bytesRead: number; readonly buffer: Target }> {
-    await turn();
+    await nextTurn();
     return { bytesRead: this.#file.read(buffer.subarray(offset, offset + length), position), buffer };
   }
 
@@ -31,7 +31,7 @@ export class FileHandle {
     length: number = buffer.length - offset,
     position: number | null = null,
   ): Promise<{ readonly bytesWritten: number; readonly buffer: Source }> {
-    await turn();
+    await nextTurn();
     return { bytesWritten: this.#file.write(buffer.subarray(offset, offset + length), position), buffer };
   }
 
@@ -39,7 +39,7 @@ export class FileHandle {
     buffers: readonly Uint8Array[],
     position: number | null = null,
   ): Promise<{ readonly bytesWritten: number; readonly buffers: readonly Uint8Array[] }> {
-    await turn();
+    await nextTurn();
     const joined = buffers.length === 1 ? buffers[0] : undefined;
     return { bytesWritten: this.#file.write(joined ?? Buffer.concat([...buffers]), position), buffers };
   }
@@ -54,22 +54,22 @@ export class FileHandle {
   }
 
   async truncate(length = 0): Promise<void> {
-    await turn();
+    await nextTurn();
     this.#file.truncate(length);
   }
 
   async stat(): Promise<FileStatus> {
-    await turn();
+    await nextTurn();
     return { size: this.#file.size, isFile: () => true, isDirectory: () => false };
   }
 
   async readFile(): Promise<Buffer> {
-    await turn();
+    await nextTurn();
     return this.#file.readAll();
   }
 
   async close(): Promise<void> {
-    await turn();
+    await nextTurn();
     this.#file.close();
   }
 }
@@ -79,7 +79,7 @@ export async function open(path: string, flags: OpenFlags = "r", _mode?: number)
   const disk = currentDisk();
   const boot = disk.bootNumber;
   disk.enter(boot);
-  await turn();
+  await nextTurn();
   disk.enter(boot);
   return new FileHandle(OpenFile.open(disk, resolve(path), flags));
 }

@@ -25,7 +25,7 @@ import { Volume } from "./volume.js";
  */
 export type WriteKind = "sqlite" | "commit" | "background" | "sync" | "backgroundSync" | "file" | "names";
 
-const ofSqlite: ReadonlySet<WriteKind> = new Set(["sqlite", "commit", "background"]);
+const sqliteWrites: ReadonlySet<WriteKind> = new Set(["sqlite", "commit", "background"]);
 const syncing: ReadonlySet<WriteKind> = new Set(["sqlite", "background", "sync", "backgroundSync"]);
 
 /** The kind of crash: a process crash preserves the page cache, and a power failure does not. */
@@ -210,14 +210,14 @@ export class SimulatedDisk implements LogObserver {
       case "full":
         if (kind === "names") return apply("unsynced");
         this.onFault?.("diskFull");
-        throw ofSqlite.has(kind)
+        throw sqliteWrites.has(kind)
           ? new DiskFailure("SQLITE_FULL", "database or disk is full")
           : new DiskFailure("ENOSPC", "ENOSPC: no space left on device, write");
       case "syncError":
         if (kind === "names") return apply("unsynced");
         this.onFault?.("diskError");
         if (fate.effect !== "none") apply(fate.effect);
-        throw ofSqlite.has(kind)
+        throw sqliteWrites.has(kind)
           ? new DiskFailure("SQLITE_IOERR_FSYNC", "disk I/O error")
           : new DiskFailure("EIO", "EIO: i/o error, fsync");
     }
@@ -272,8 +272,8 @@ export class SimulatedDisk implements LogObserver {
       await new Promise<void>((resolved) => setTimeout(resolved, copyMs));
       return;
     }
-    await turn();
-    await turn();
+    await nextTurn();
+    await nextTurn();
   }
 
   // ---- Access from outside ----
@@ -344,7 +344,7 @@ function numberOf(path: string): number {
 }
 
 /** Resolves in the next turn of the event loop, which the simulator schedules. */
-export function turn(): Promise<void> {
+export function nextTurn(): Promise<void> {
   return new Promise((resolved) => setImmediate(resolved));
 }
 

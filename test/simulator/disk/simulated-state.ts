@@ -18,7 +18,7 @@ import { replaceDatabase } from "../../../server/src/storage/database-files.js";
 import { CorruptData } from "../../../server/src/storage/errors.js";
 import { checkFreeSpace } from "../../../server/src/storage/free-space.js";
 import type { Inode } from "./inode.js";
-import { currentDisk, type SimulatedDisk, turn } from "./simulated-disk.js";
+import { currentDisk, nextTurn, type SimulatedDisk } from "./simulated-disk.js";
 import type { StateDatabase } from "./state-database.js";
 
 /** A model of the SQLite state store, kept on the current process's disk. */
@@ -109,7 +109,7 @@ export class SimulatedState implements StateStorage {
   async separateValues(): Promise<void> {}
 
   async verify(): Promise<number> {
-    await turn();
+    await nextTurn();
     return this.#inode.bytes.length;
   }
 

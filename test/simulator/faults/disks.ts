@@ -73,8 +73,8 @@ function unblockWrites(world: World, { process }: SimulatedNode): void {
 /** Merges active faults, taking the highest rate or longest duration of each. */
 function worst(usual: DiskFaults, held: Iterable<ActiveFault>): DiskFaults {
   const all = [usual, ...held];
-  const highest = (of: (faults: ActiveFault) => number | undefined): number =>
-    Math.max(...all.map((each) => of(each) ?? 0));
+  const highest = (measure: (faults: ActiveFault) => number | undefined): number =>
+    Math.max(...all.map((each) => measure(each) ?? 0));
   return {
     crashBefore: highest(({ crashBefore }) => crashBefore),
     crashUnsynced: highest(({ crashUnsynced }) => crashUnsynced),

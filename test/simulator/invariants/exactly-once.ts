@@ -45,7 +45,7 @@ export class ExactlyOnce {
         lowestPending,
       });
     }
-    const results = this.#of(sessionId);
+    const results = this.#resultsOf(sessionId);
     const first = results.get(sequence);
     if (first === undefined) {
       if (isKept(result)) results.set(sequence, result);
@@ -64,7 +64,7 @@ export class ExactlyOnce {
     return true;
   }
 
-  #of(sessionId: number): Map<number, Result> {
+  #resultsOf(sessionId: number): Map<number, Result> {
     let results = this.#results.get(sessionId);
     if (results === undefined) {
       results = new Map();

@@ -19,8 +19,8 @@ export class Incarnations {
     const life = parseLineage(text);
     if (life === undefined)
       violated("ID", `member ${member} does not say which life it is in`, { node, text });
-    const of = `${node} ${member}`;
-    const newest = this.#newest.get(of);
+    const nodeAndMember = `${node} ${member}`;
+    const newest = this.#newest.get(nodeAndMember);
     if (newest !== undefined) {
       const isSame = life.number === newest.number && life.nonce === newest.nonce;
       const kept = life.before[life.number - newest.number - 1];
@@ -38,6 +38,6 @@ export class Incarnations {
         );
       }
     }
-    this.#newest.set(of, life);
+    this.#newest.set(nodeAndMember, life);
   }
 }

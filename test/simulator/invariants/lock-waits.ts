@@ -72,7 +72,7 @@ export class LockWaits {
   /** Checks for stuck waiters and leftover entries at the end of a run. */
   finish(settledMs: number, trueMs: number): void {
     for (const [attempt, { client, path, endedMs, granted }] of this.#attempts) {
-      const entry = this.#entries.of(attempt);
+      const entry = this.#entries.entryOf(attempt);
       if (entry === undefined) continue;
       const { goneMs } = entry;
       const details = { attempt, client, ...entry, endedMs, settledMs, trueMs };

@@ -32,7 +32,7 @@ export class QueueEntries {
   readonly #byAttempt = new Map<number, ContenderEntry>();
   readonly #byKey = new Map<string, ContenderEntry>();
 
-  of(attempt: number): ContenderEntry | undefined {
+  entryOf(attempt: number): ContenderEntry | undefined {
     return this.#byAttempt.get(attempt);
   }
 

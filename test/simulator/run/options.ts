@@ -259,16 +259,16 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
     historyKeptMs: random.pick([0, 1_000, 5_000]),
     spaceBytesMax: random.pick([0, 50_000, 2_147_483_648]),
   };
-  const ofRights = random.fork(RIGHTS_SALT).chance(RIGHTS_SHARE);
-  const ofLargeValues = random.fork(LARGE_SALT).chance(LARGE_SHARE);
-  const ofEtcd = random.fork(ETCD_SALT).chance(ETCD_SHARE);
+  const testsRights = random.fork(RIGHTS_SALT).chance(RIGHTS_SHARE);
+  const testsLargeValues = random.fork(LARGE_SALT).chance(LARGE_SHARE);
+  const testsEtcd = random.fork(ETCD_SALT).chance(ETCD_SHARE);
   const containers = random.fork(CONTAINERS_SALT);
-  const ofContainers = containers.chance(CONTAINERS_SHARE);
+  const testsContainers = containers.chance(CONTAINERS_SHARE);
   const mostly = random.fork(OUTAGES_SALT).chance(OUTAGES_SHARE) ? "outages" : drawn.theme;
-  const base = ofContainers ? "containers" : containers.chance(CLONES_SHARE) ? "clones" : mostly;
+  const base = testsContainers ? "containers" : containers.chance(CLONES_SHARE) ? "clones" : mostly;
   const common = narrow.chance(NARROW_THEME_SHARE) ? "narrowLinks" : base;
-  const usual = ofLargeValues ? "largeValues" : ofEtcd ? "etcd" : common;
-  const theme = overrides.theme ?? (ofRights ? "rights" : usual);
+  const usual = testsLargeValues ? "largeValues" : testsEtcd ? "etcd" : common;
+  const theme = overrides.theme ?? (testsRights ? "rights" : usual);
   const concentrated = { ...drawn, theme, ...concentrate(theme, random) };
   const versions = overrides.versions ?? drawn.versions;
   const { workloads: chosen } = concentrated;

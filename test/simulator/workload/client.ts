@@ -186,7 +186,7 @@ export class WorkloadClient {
     const early: StateChange[] = [];
     const sentMs = currentWorld().nowMs;
     try {
-      const token = options.credentials?.ofSomebody();
+      const token = options.credentials?.pickUser();
       const quorate = await connect(options.endpoints, {
         // Set explicitly for determinism: the default depends on how the simulator was started.
         applicationName: "workload",

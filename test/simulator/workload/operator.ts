@@ -30,7 +30,7 @@ export class Credentials {
   }
 
   /** Picks a user for the current process. Returns a getter for its current token. */
-  ofSomebody(): () => string {
+  pickUser(): () => string {
     const user = currentProcess().random.fork(USER_SALT).pick(users);
     return () => this.secretOf(user);
   }
@@ -60,7 +60,7 @@ export class Operator {
     await this.#add(quorate, "operator", ["operators"]);
     for (const role of roles) await this.#until(() => this.#setRole(quorate, role));
     for (const user of users) await this.#add(quorate, user, roles);
-    await this.#turnOn(quorate);
+    await this.#enableAuth(quorate);
     const { random } = currentProcess();
     while (!this.#stopping()) {
       await this.#pause(random.exponential(this.#changeMs));
@@ -72,7 +72,7 @@ export class Operator {
   }
 
   /** Enables authentication. An earlier attempt may have succeeded with its response lost. */
-  async #turnOn(quorate: Quorate): Promise<void> {
+  async #enableAuth(quorate: Quorate): Promise<void> {
     await this.#until(async () => {
       if (!(await quorate.auth.whoAmI()).enabled) await quorate.auth.enable();
     });
@@ -94,7 +94,7 @@ export class Operator {
     } else {
       await this.#once(() => quorate.auth.disable());
       await this.#pause(random.exponential(PAUSE_MS));
-      await this.#turnOn(quorate);
+      await this.#enableAuth(quorate);
     }
   }
 

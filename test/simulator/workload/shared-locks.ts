@@ -28,7 +28,7 @@ export async function runSharedLocks(context: ClientContext): Promise<void> {
   while (!stopping()) {
     await sleep(random.exponential(thinkMs * 2));
     if (stopping()) return;
-    if (random.chance(BREAKS_CHANCE)) await breakTurn(context);
+    if (random.chance(BREAKS_CHANCE)) await evictFirstWaiter(context);
     const drawn = random.next();
     const hold = async (acquiring: Promise<Lock | Permit | undefined>): Promise<void> => {
       try {
@@ -85,17 +85,17 @@ async function holdWebLock(context: ClientContext, isExclusive: boolean): Promis
 async function holdAsReleased({ quorate, recorder, random, sleep, stopping }: ClientContext): Promise<void> {
   const holders = `${semaphorePath}/held`;
   try {
-    const turn = await quorate.lock(`${semaphorePath}/turn`, options);
+    const firstWaiter = await quorate.lock(`${semaphorePath}/turn`, options);
     let path: string;
     try {
       while ((await quorate.list(holders)).nodes.length >= PERMITS) {
-        if (turn.signal.aborted || stopping()) return;
+        if (firstWaiter.signal.aborted || stopping()) return;
         await sleep(50);
       }
       await sleep(random.exponential(20));
-      ({ path } = await quorate.put(holders, "", { sequential: true, lease: "session", fence: turn }));
+      ({ path } = await quorate.put(holders, "", { sequential: true, lease: "session", fence: firstWaiter }));
     } finally {
-      await turn.release();
+      await firstWaiter.release();
     }
     await sleep(random.exponential(300));
     await quorate.delete(path);
@@ -104,12 +104,12 @@ async function holdAsReleased({ quorate, recorder, random, sleep, stopping }: Cl
   }
 }
 
-async function breakTurn({ quorate, recorder }: ClientContext): Promise<void> {
+async function evictFirstWaiter({ quorate, recorder }: ClientContext): Promise<void> {
   try {
     const { nodes } = await quorate.list(`${semaphorePath}/turn`, { limit: 1 });
     for (const { path } of nodes) await quorate.delete(path);
   } catch (error) {
-    recorder.failed("breakTurn", error);
+    recorder.failed("evictFirstWaiter", error);
   }
 }
 

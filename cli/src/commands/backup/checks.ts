@@ -44,14 +44,14 @@ export async function checkBackup(file: string, terminal: Terminal): Promise<Che
 }
 
 function problemOfHead({ revision, quotas, leases = [] }: BackupHeader): string | undefined {
-  if (!isFrom(0, revision)) return "its revision is invalid";
+  if (!areIntegersAtLeast(0, revision)) return "its revision is invalid";
   const isQuota = ({ path, keysMax, bytesMax }: BackupHeader["quotas"][number]): boolean =>
-    typeof path === "string" && (path === "/" || isKeyName(path)) && isFrom(0, keysMax, bytesMax);
+    typeof path === "string" && (path === "/" || isKeyName(path)) && areIntegersAtLeast(0, keysMax, bytesMax);
   if (!isListOf(quotas, isQuota)) return "a quota is invalid";
   const areLeases = isListOf(
     leases,
     ({ id, ttlMs, remainingMs, user }) =>
-      typeof user === "string" && isLeaseId(id) && isFrom(1, ttlMs, remainingMs),
+      typeof user === "string" && isLeaseId(id) && areIntegersAtLeast(1, ttlMs, remainingMs),
   );
   return areLeases ? undefined : "a lease is invalid";
 }
@@ -65,7 +65,7 @@ function problemOfUsers({ head, authRecords = [] }: OpenBackup): string | undefi
   return administrators.size > 0 ? undefined : "authentication is on, but no user is an administrator";
 }
 
-function isFrom(least: number, ...numbers: readonly number[]): boolean {
+function areIntegersAtLeast(least: number, ...numbers: readonly number[]): boolean {
   return numbers.every((number) => Number.isSafeInteger(number) && number >= least);
 }
 

@@ -64,8 +64,8 @@ export async function issueForNode(request: NodeRequest, terminal: Terminal): Pr
     const ca = join(dir, `${authority}.crt`);
     warnIfOutlived(ca, days, terminal);
     const crl = revocationListPath(dir, authority);
-    const ofPort = { cert, key, ca, ...(existsSync(crl) ? { crl } : {}) };
-    for (const [kind, file] of Object.entries(ofPort)) {
+    const portFiles = { cert, key, ca, ...(existsSync(crl) ? { crl } : {}) };
+    for (const [kind, file] of Object.entries(portFiles)) {
       const copy = `${port}-${kind}.pem`;
       copies.set(copy, file);
       files.set(`${port}-tls-${kind}`, machine === undefined ? file : join(machine, copy));

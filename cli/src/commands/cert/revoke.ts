@@ -28,11 +28,11 @@ export const certRevoke = defineCommand({
   async run({ name, dir: given }, context) {
     const dir = authorityFolder(given, context.terminal);
     const files = filesOf(dir, name);
-    const ofAuthority = files.find((file) => readCertificate(file).ca);
-    if (ofAuthority !== undefined) {
+    const authorityFile = files.find((file) => readCertificate(file).ca);
+    if (authorityFile !== undefined) {
       throw new CommandFailure(
         exitCode.usage,
-        `${ofAuthority} is a CA certificate: revoking it would lock out every node and client whose certificate it signed. To replace a CA, see \`quorate runbook replace-ca\``,
+        `${authorityFile} is a CA certificate: revoking it would lock out every node and client whose certificate it signed. To replace a CA, see \`quorate runbook replace-ca\``,
       );
     }
     const fileOf = new Map(files.map((file) => [readCertificate(file), file]));
@@ -83,16 +83,16 @@ export async function revokeSigned(
  * both.
  */
 function filesOf(dir: string, name: string): readonly string[] {
-  const ofNode = [`${name}.crt`, `${name}-peer.crt`].map((file) => join(dir, file)).filter(existsSync);
-  const ofClient = join(dir, `client-${name}.crt`);
-  if (ofNode.length > 0 && existsSync(ofClient)) {
+  const nodeFiles = [`${name}.crt`, `${name}-peer.crt`].map((file) => join(dir, file)).filter(existsSync);
+  const clientFile = join(dir, `client-${name}.crt`);
+  if (nodeFiles.length > 0 && existsSync(clientFile)) {
     throw new CommandFailure(
       exitCode.usage,
-      `both a node and a client are named ${name}: pass the certificate's file instead, such as ${ofClient}`,
+      `both a node and a client are named ${name}: pass the certificate's file instead, such as ${clientFile}`,
     );
   }
-  if (ofNode.length > 0) return ofNode;
-  const file = existsSync(ofClient) ? ofClient : name;
+  if (nodeFiles.length > 0) return nodeFiles;
+  const file = existsSync(clientFile) ? clientFile : name;
   if (existsSync(file)) return [file];
   throw new CommandFailure(
     exitCode.usage,

@@ -11,7 +11,7 @@ const batchErrorCodes: readonly QuorateErrorCode[] = [
 const etcdBatchErrors = /request is too large|larger than max|too many operations|permission denied/;
 
 /** Whether the size of a batch, or one of its keys, may have caused the error. */
-function isAboutBatch(error: unknown): boolean {
+function mayBeCausedByBatch(error: unknown): boolean {
   if (error instanceof CommandFailure) return etcdBatchErrors.test(error.message);
   return batchErrorCodes.some((code) => hasCode(error, code));
 }
@@ -30,7 +30,7 @@ export async function writeBatch(
     await write(batch, isLast);
   } catch (error) {
     const [first, second] = batch;
-    if (first === undefined || !isAboutBatch(error)) throw error;
+    if (first === undefined || !mayBeCausedByBatch(error)) throw error;
     if (second === undefined) throw await failureOf(first, error);
     const middle = batch.length >> 1;
     await writeBatch(batch.slice(0, middle), write, false);

@@ -61,12 +61,12 @@ export async function compareWithEtcd(
     const { key } = original;
     for (; own.done !== true && Buffer.compare(own.value.key, key) < 0; own = await here.next())
       differs("surplus", own.value.entry.path);
-    const isThere = own.done !== true && Buffer.compare(own.value.key, key) === 0;
-    const entry = isThere && own.done !== true ? own.value.entry : undefined;
+    const existsInQuorate = own.done !== true && Buffer.compare(own.value.key, key) === 0;
+    const entry = existsInQuorate && own.done !== true ? own.value.entry : undefined;
     const difference = entry === undefined ? "missing" : differenceOf(entry, original, isPreserved);
     if (difference === undefined) found.same += 1;
     else differs("different", `${nameOfBytes(Buffer.from(key))}: ${difference}`);
-    if (isThere) own = await here.next();
+    if (existsInQuorate) own = await here.next();
     progress(found.same + found.different.count);
   }
   for (; own.done !== true; own = await here.next()) differs("surplus", own.value.entry.path);

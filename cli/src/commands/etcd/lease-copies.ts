@@ -26,7 +26,7 @@ export class LeaseCopies implements CopyLeases {
   readonly #etcd: Pick<EtcdClient, "lease">;
   readonly #leases = new Map<bigint, Promise<LeaseCopy | undefined>>();
   /** Maps each leased key to its etcd lease ID. */
-  readonly #ofKeys = new Map<string, bigint>();
+  readonly #leaseIdsByKey = new Map<string, bigint>();
   readonly #keyCounts = new Map<bigint, number>();
 
   constructor(client: Quorate, etcd: Pick<EtcdClient, "lease">) {
@@ -42,7 +42,7 @@ export class LeaseCopies implements CopyLeases {
    * Returns the substitute for an etcd lease. Undefined if the lease has expired in etcd; the watch then
    * delivers the deletes of its keys.
    */
-  async of(id: bigint, key: string): Promise<LeaseId | undefined> {
+  async substituteFor(id: bigint, key: string): Promise<LeaseId | undefined> {
     const known = this.#leases.get(id) ?? this.#grant(id, key);
     this.#leases.set(id, known);
     const copy = await known;
@@ -56,14 +56,14 @@ export class LeaseCopies implements CopyLeases {
     const left = new Set<bigint>();
     for (const { key, value, lease } of changes) {
       const name = Buffer.from(key).toString("latin1");
-      const from = this.#ofKeys.get(name);
+      const from = this.#leaseIdsByKey.get(name);
       if (from !== undefined) {
-        this.#ofKeys.delete(name);
+        this.#leaseIdsByKey.delete(name);
         this.#count(from, -1);
         left.add(from);
       }
       if (value === undefined || lease === 0n) continue;
-      this.#ofKeys.set(name, lease);
+      this.#leaseIdsByKey.set(name, lease);
       this.#count(lease, 1);
     }
     for (const id of left) {
@@ -85,14 +85,14 @@ export class LeaseCopies implements CopyLeases {
     const ttlMs = (await this.#etcd.lease(id))?.ttlMs;
     if (ttlMs === undefined) return undefined;
     if (ttlMs <= TTL_MAX_MS) return await withRetry(() => client.lease(ttlMs));
-    const tooLong = new CommandFailure(
+    const ttlTooLongError = new CommandFailure(
       exitCode.failed,
       `cannot copy ${key}: its lease has a TTL of ${span(ttlMs)}, and one of more than a day requires an administrator and cluster version 13`,
     );
-    if (!(await hasFeature(client, "restoredLeases"))) throw tooLong;
+    if (!(await hasFeature(client, "restoredLeases"))) throw ttlTooLongError;
     const lease = { id: leaseIdOf(id), ttlMs, remainingMs: ttlMs, user: "" };
     await withRetry(() => client.restoreLease(lease)).catch((error: unknown) => {
-      throw hasCode(error, "PERMISSION_DENIED") ? tooLong : error;
+      throw hasCode(error, "PERMISSION_DENIED") ? ttlTooLongError : error;
     });
     return { id: lease.id, revoke: () => client.revokeLease(lease.id) };
   }

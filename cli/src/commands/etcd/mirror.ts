@@ -90,11 +90,15 @@ async function startOf(
   const first = await etcd.revision(rangeBelow(path));
   await checkOther(client, etcd);
   if (!force) {
-    const ofEtcd = placeOf((await client.get(nameOfBytes(keys.checkpoint)))?.value);
-    const ofStore = placeOf((await etcd.entryOf(single(keys.checkpoint)))?.value);
-    if (ofEtcd?.of === etcd.clusterId && ofStore !== undefined && ofStore.of === client.historyId) {
+    const etcdCheckpoint = placeOf((await client.get(nameOfBytes(keys.checkpoint)))?.value);
+    const storeCheckpoint = placeOf((await etcd.entryOf(single(keys.checkpoint)))?.value);
+    if (
+      etcdCheckpoint?.of === etcd.clusterId &&
+      storeCheckpoint !== undefined &&
+      storeCheckpoint.of === client.historyId
+    ) {
       terminal.error("quorate: resuming where the mirror stopped");
-      return { etcdFrom: ofEtcd.revision + 1, storeFrom: ofStore.revision + 1 };
+      return { etcdFrom: etcdCheckpoint.revision + 1, storeFrom: storeCheckpoint.revision + 1 };
     }
     await checkEmpty(client, path);
   }
@@ -147,7 +151,7 @@ function onOneLease({ client, keys, lease }: Mirrored): CopyLeases {
     return id;
   };
   return {
-    async of() {
+    async substituteFor() {
       marked ??= mark();
       return await marked;
     },
@@ -169,19 +173,19 @@ async function run(
   ]);
   try {
     await using etcdLease = new CopyLease(etcdLeases(etcd, keys.marker));
-    using ofEtcd = new EtcdSide(etcd, rangeBelow(path), keys, etcdLease, etcdFrom);
-    await using ofStore = await StoreSide.open(client, operations, { path, keys, lease, from: storeFrom });
+    using etcdSide = new EtcdSide(etcd, rangeBelow(path), keys, etcdLease, etcdFrom);
+    await using storeSide = await StoreSide.open(client, operations, { path, keys, lease, from: storeFrom });
     const toStore: Direction = {
-      from: ofEtcd,
-      of: etcd.clusterId,
-      to: ofStore,
+      from: etcdSide,
+      sourceId: etcd.clusterId,
+      to: storeSide,
       revision: etcdFrom - 1,
       copied: 0,
     };
     const toEtcd: Direction = {
-      from: ofStore,
-      of: client.historyId ?? "",
-      to: ofEtcd,
+      from: storeSide,
+      sourceId: client.historyId ?? "",
+      to: etcdSide,
       revision: storeFrom - 1,
       copied: 0,
     };

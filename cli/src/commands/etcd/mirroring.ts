@@ -16,7 +16,7 @@ const OWN_PARTS = 2;
 export interface Direction {
   readonly from: MirrorSide;
   /** The ID of the source store. */
-  readonly of: string;
+  readonly sourceId: string;
   readonly to: MirrorSide;
   /** All changes up to this source revision have been copied. */
   revision: number;
@@ -61,14 +61,14 @@ async function copy(
   keys: MirrorKeys,
   isCheckpointDue: boolean,
 ): Promise<void> {
-  const { from, of, to } = direction;
+  const { from, sourceId, to } = direction;
   const { changes, revision } = from.take();
   const newest = await newestOf(from, lastOfKeys(changes.filter(({ key }) => !isMirrorKey(keys, key))));
   const ends = leaseEnds(changes, keys);
   const lapsed = newest.filter((change) => ends.has(change.revision));
   const { originals, deletes } = await sortOutLapsed(lapsed, to, keys);
   for (const batch of changeBatches(originals, OWN_PARTS)) {
-    await writeBatch(batch, (part) => from.write(part, { of: back.of, revision: back.revision }));
+    await writeBatch(batch, (part) => from.write(part, { of: back.sourceId, revision: back.revision }));
   }
   const due = newest.filter((change) => !ends.has(change.revision) || deletes.has(change));
   const batches = changeBatches(due, OWN_PARTS);
@@ -76,11 +76,14 @@ async function copy(
     // Advance the checkpoint only with the last batch, so that a restart before then replays all of the
     // batches.
     await writeBatch(batch, (part, isLast) =>
-      to.write(part, { of, revision: isLast && at === batches.length - 1 ? revision : direction.revision }),
+      to.write(part, {
+        of: sourceId,
+        revision: isLast && at === batches.length - 1 ? revision : direction.revision,
+      }),
     );
     direction.copied += batch.length;
   }
-  if (batches.length === 0 && isCheckpointDue) await to.write([], { of, revision });
+  if (batches.length === 0 && isCheckpointDue) await to.write([], { of: sourceId, revision });
   direction.revision = revision;
 }
 

@@ -18,8 +18,8 @@ export async function withRetry<Result>(request: () => Promise<Result>): Promise
     try {
       return await request();
     } catch (error) {
-      const isPassing = passing.some((code) => hasCode(error, code));
-      if (!isPassing || performance.now() - sinceMs > RETRY_TIMEOUT_MS) throw error;
+      const isTransient = passing.some((code) => hasCode(error, code));
+      if (!isTransient || performance.now() - sinceMs > RETRY_TIMEOUT_MS) throw error;
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
   }

@@ -9,7 +9,7 @@ import { withRetry } from "./retry.js";
 /** Decides which lease each copied key is attached to. */
 export interface CopyLeases {
   /** Returns this cluster's lease for a key attached to the etcd lease `id`; undefined for none. */
-  of(id: bigint, key: string): Promise<LeaseId | undefined>;
+  substituteFor(id: bigint, key: string): Promise<LeaseId | undefined>;
   /** Called after each transaction, with its changes. */
   written(changes: readonly EtcdChange[]): Promise<void>;
 }
@@ -39,7 +39,7 @@ export class RewritingTarget implements CopyTarget {
   async #operation({ key, value, lease }: EtcdChange): Promise<TxnOp> {
     const name = nameOfBytes(Buffer.from(key));
     if (value === undefined) return this.#op.delete(name);
-    const copy = lease === 0n ? undefined : await this.#leases.of(lease, name);
+    const copy = lease === 0n ? undefined : await this.#leases.substituteFor(lease, name);
     return this.#op.put(name, value, copy === undefined ? {} : { lease: copy });
   }
 }

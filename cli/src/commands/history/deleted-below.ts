@@ -58,16 +58,16 @@ async function largestSince(
     unservedTimeoutMs: UNSERVED_TIMEOUT_MS,
   });
   let largest: Deletion | undefined;
-  let latest: Deletion | undefined;
+  let lastDeletion: Deletion | undefined;
   for await (const change of changes) {
     // The first progress event marks the end of the history.
     if (change.kind === "progress") break;
     if (change.path === path || (change.previous?.lease ?? 0) !== 0) continue;
-    latest =
-      change.revision === latest?.revision
-        ? { ...latest, keys: latest.keys + 1 }
+    lastDeletion =
+      change.revision === lastDeletion?.revision
+        ? { ...lastDeletion, keys: lastDeletion.keys + 1 }
         : { revision: change.revision, keys: 1, first: change.path };
-    if (latest.keys >= (largest?.keys ?? 0)) largest = latest;
+    if (lastDeletion.keys >= (largest?.keys ?? 0)) largest = lastDeletion;
   }
   return largest;
 }

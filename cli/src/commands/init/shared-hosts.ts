@@ -17,7 +17,9 @@ export function sharedHosts({ dir, plan }: PlannedFolders): string[] {
       (file) => hostsIn(file, name).hosts,
     ),
   );
-  const ofAll = first.filter((host) => others.length > 0 && others.every((hosts) => hasHost(hosts, host)));
-  const ofNodes = readHosts(nodes.flatMap(({ name, peerAddress }) => [name, peerAddress])).hosts;
-  return distinctHosts([...plan.hosts, ...distinctHosts(ofAll, [...LOCAL_HOSTS, ...ofNodes])]);
+  const commonHosts = first.filter(
+    (host) => others.length > 0 && others.every((hosts) => hasHost(hosts, host)),
+  );
+  const nodeHosts = readHosts(nodes.flatMap(({ name, peerAddress }) => [name, peerAddress])).hosts;
+  return distinctHosts([...plan.hosts, ...distinctHosts(commonHosts, [...LOCAL_HOSTS, ...nodeHosts])]);
 }

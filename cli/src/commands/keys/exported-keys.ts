@@ -1,5 +1,5 @@
 import { misreadJson } from "../../files/near-json.js";
-import { INPUT_BYTES_MAX, tooLong } from "../../files/read-input.js";
+import { INPUT_BYTES_MAX, inputTooLongError } from "../../files/read-input.js";
 import { strayCharacterHint } from "../../files/text.js";
 import { type ExportedKey, exportedRecord, invalidLine, parsedLine } from "./exported-key.js";
 import { normalizedRecords } from "./foreign-records.js";
@@ -76,7 +76,7 @@ class Document {
   add(line: string): void {
     this.#length += line.length + 1;
     if (this.#length > INPUT_BYTES_MAX)
-      throw tooLong(`import: the document at line ${this.#firstLine}`, SPLIT_ADVICE);
+      throw inputTooLongError(`import: the document at line ${this.#firstLine}`, SPLIT_ADVICE);
     this.#lines.push(line);
   }
 

@@ -16,14 +16,14 @@ export interface NormalizedRecord {
  */
 export function normalizedRecords(parsed: unknown, line: number): readonly NormalizedRecord[] {
   if (Array.isArray(parsed)) return parsed.flatMap((record) => normalizedRecords(record, line));
-  const asItIs = [{ record: parsed, hasFlags: false }];
-  if (typeof parsed !== "object" || parsed === null) return asItIs;
+  const unchanged = [{ record: parsed, hasFlags: false }];
+  if (typeof parsed !== "object" || parsed === null) return unchanged;
   if ("header" in parsed) return "kvs" in parsed ? normalizedRecords(parsed.kvs, line) : [];
   const { key, value, flags, lease } = lowerCase(parsed);
-  if (typeof key !== "string") return asItIs;
+  if (typeof key !== "string") return unchanged;
   if ("create_revision" in parsed)
     return [{ record: record(decodeKey(key, line), value, lease), hasFlags: false }];
-  if (flags === undefined) return asItIs;
+  if (flags === undefined) return unchanged;
   // Skip an empty folder created in Consul's UI. In Quorate, a directory exists only while it contains a key.
   if (key.endsWith("/") && (value ?? "") === "") return [];
   // Consul keys never begin with "/". If one did, it would still map to a distinct key.

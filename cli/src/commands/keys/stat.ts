@@ -32,16 +32,16 @@ function statText(path: string, found: SubtreeStat): string {
   const limit =
     spaceBytesMax === GROWTH_STOPPED
       ? ", history included; puts are rejected: too many nodes are low on disk space or memory"
-      : `${of(spaceBytesMax)}, history included`;
+      : `${limitSuffix(spaceBytesMax)}, history included`;
   return fieldLines([
     ["path", path],
     ["revision", String(revision)],
-    ["keys", `${keys}${of(quota?.keysMax ?? 0)}`],
-    ["bytes", `${bytes}${of(quota?.bytesMax ?? 0)}`],
+    ["keys", `${keys}${limitSuffix(quota?.keysMax ?? 0)}`],
+    ["bytes", `${bytes}${limitSuffix(quota?.bytesMax ?? 0)}`],
     ...(path === "/" ? [["space", `${spaceBytes}${limit}`] as const] : []),
   ]);
 }
 
-function of(maximum: number): string {
+function limitSuffix(maximum: number): string {
   return maximum === 0 ? "" : ` of ${maximum}`;
 }

@@ -39,16 +39,16 @@ export const who = defineCommand({
   async run(argv, context) {
     const { key: given = "/", consistency, filter } = argv;
     const key = argv.recursive ? withoutSlash(given) : await lockKeyOf(given, context, consistency);
-    const isMany = argv.recursive || key === "/";
+    const isRecursive = argv.recursive || key === "/";
     const { contenders, cells, total } = await withClient(context, { session: "none" }, async (client) => {
-      const read = await (isMany ? contendersBelow : readContenders)(client, key, { consistency });
-      const warning = isMany ? undefined : innerQueueWarning(key, read.contenders);
+      const read = await (isRecursive ? contendersBelow : readContenders)(client, key, { consistency });
+      const warning = isRecursive ? undefined : innerQueueWarning(key, read.contenders);
       if (warning !== undefined) context.terminal.error(`quorate: warning: ${warning}`);
       const queued = read.contenders.filter((each) => isSelected(context.prefix, each.key));
       // Looking up a lease or a session needs a quorum.
       const found = await withOwners(consistency === "serializable" ? undefined : client, queued);
       const cellsOf = ({ state, name, token, etcdLease, ...each }: (typeof found)[number]): string[] => [
-        ...(isMany ? [each.key] : []),
+        ...(isRecursive ? [each.key] : []),
         state,
         valueLine(Buffer.from(name)) || (etcdLease === undefined ? "-" : `etcd lease ${etcdLease}`),
         String(token),
@@ -64,12 +64,12 @@ export const who = defineCommand({
     });
     if (contenders.length === 0) {
       if (context.output.structured) context.output.document({ key, contenders }, () => "", contenders);
-      const none = isMany
+      const none = isRecursive
         ? "no lock is held at or below this path"
         : "there is no holder; add --recursive to include the locks below it";
       throw new CommandFailure(exitCode.failed, `${key}: ${total > 0 ? "nothing matches --filter" : none}`);
     }
-    const headings = [...(isMany ? ["LOCK"] : []), "", "WHO", "TOKEN", "CLIENT", "TIME"];
+    const headings = [...(isRecursive ? ["LOCK"] : []), "", "WHO", "TOKEN", "CLIENT", "TIME"];
     const text = (): string => `${fittedLines(headings, cells, context.terminal.columns).join("\n")}\n`;
     context.output.document({ key, contenders }, text, contenders);
   },

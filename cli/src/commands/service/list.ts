@@ -34,15 +34,18 @@ export const serviceList = defineCommand({
   ],
   async run(argv, context) {
     const { service = "/", filter } = argv;
-    const isMany = argv.recursive || service === "/";
+    const isRecursive = argv.recursive || service === "/";
     const all = await withClient(context, { session: "none" }, async (client) => {
       const found: { readonly instance: ListedInstance; readonly lease: number }[] = [];
-      for (const path of isMany ? await servicesBelow(client, service) : [service]) {
+      for (const path of isRecursive ? await servicesBelow(client, service) : [service]) {
         for (const entry of await listEntries(client, path, {})) {
           const details = parseInstance(entry.text());
           if (details === undefined) continue;
           const id = entry.path.slice(path.length + 1);
-          found.push({ instance: { ...(isMany && { service: path }), id, ...details }, lease: entry.lease });
+          found.push({
+            instance: { ...(isRecursive && { service: path }), id, ...details },
+            lease: entry.lease,
+          });
         }
       }
       const clients = await clientsOf(
@@ -53,7 +56,9 @@ export const serviceList = defineCommand({
     });
     const instances = all.filter((instance) => matches(filter, instanceCells(instance)));
     const none =
-      all.length > 0 ? "no instance matches --filter" : `no instances ${isMany ? "below" : "of"} ${service}`;
+      all.length > 0
+        ? "no instance matches --filter"
+        : `no instances ${isRecursive ? "below" : "of"} ${service}`;
     context.output.document(
       { service, instances },
       () =>

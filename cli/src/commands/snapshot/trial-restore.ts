@@ -26,13 +26,13 @@ export async function tryRestore(
     await repair.restoreSnapshot({ from, to, ...MEMBER }, borrowed);
     return undefined;
   } catch (error) {
-    if (error instanceof Error && (to === undefined || isLimitOfMachine(error))) return error.message;
+    if (error instanceof Error && (to === undefined || isMachineLimitation(error))) return error.message;
     throw error;
   }
 }
 
 /** Matches errors by name, because the server's bundle has its own copies of the classes. */
-function isLimitOfMachine({ name, code, cause }: NodeJS.ErrnoException): boolean {
+function isMachineLimitation({ name, code, cause }: NodeJS.ErrnoException): boolean {
   if (name === "SqliteMissing" || name === "UnsupportedPlatform") return true;
   if (code === "ENOSPC" || code === "SQLITE_FULL") return true;
   return cause instanceof Error && cause.name === "NotEnoughSpace";

@@ -39,8 +39,8 @@ export function activityLines(activity: Activity, columns: number, colors: Color
     colors.bold(cut(heading, columns)),
     ...rest,
   ];
-  const table = (of: readonly Column[], cells: readonly (readonly string[])[]): string[] =>
-    tableLines(of, cells, columns).map((line) => cut(line, columns));
+  const table = (layout: readonly Column[], cells: readonly (readonly string[])[]): string[] =>
+    tableLines(layout, cells, columns).map((line) => cut(line, columns));
   const [headings = "", ...rows] = table(nodeColumns, nodes.map(nodeCells));
   return [
     ...summaryLines(activity).map((line) => cut(line, columns)),

@@ -98,11 +98,11 @@ function nodeActivity(
   committed: number,
   seconds: number,
 ): NodeActivity {
-  const rate = (of: (report: NodeReport) => number): number | null => {
+  const rate = (counter: (report: NodeReport) => number): number | null => {
     if (report === undefined) return null;
     // Counters reset when the node restarts.
-    const since = before !== undefined && before.uptimeMs <= report.uptimeMs ? of(before) : 0;
-    return perSecond(of(report) - since, seconds);
+    const since = before !== undefined && before.uptimeMs <= report.uptimeMs ? counter(before) : 0;
+    return perSecond(counter(report) - since, seconds);
   };
   const taken =
     report === undefined ? undefined : mergeHistograms(timed(report, before).map(([, counts]) => counts));

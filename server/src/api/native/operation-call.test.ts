@@ -115,7 +115,7 @@ describe("a user who has used half of a cluster-wide limit", () => {
 
   /** The responses to operations of users without the administrator's role. */
   function asked() {
-    const t = new TestMachine(ofAll, { inlineValueBytesMax: bounds.inlineValueBytesMax }).turnOn("root");
+    const t = new TestMachine(ofAll, { inlineValueBytesMax: bounds.inlineValueBytesMax }).enableAuth("root");
     t.by("root", put(authKey("role", "some"), authValue<"role">({ administrator: false, rules: [rule] })));
     for (const id of ["anna", "bert"]) {
       t.by("root", put(authKey("user", id), authValue<"user">({ id, roles: ["some"] })));

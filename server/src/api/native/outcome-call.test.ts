@@ -115,7 +115,7 @@ describe("the outcome of a mutation", () => {
   });
 
   it("another user's outcome query fails without reporting the session as ended", () => {
-    const machine = new TestMachine().turnOn("root");
+    const machine = new TestMachine().enableAuth("root");
     for (const id of ["anna", "bert"]) {
       machine.by("root", put(authKey("user", id), authValue<"user">({ id, roles: [] })));
     }

@@ -457,7 +457,7 @@ describe("a watch stream", () => {
     call.on("data", (reply: WatchReply) => replies.push(reply));
     call.write(creation(1n, "/d"));
     await eventually(() => replies.length === 1);
-    node.state.turnOn("root");
+    node.state.enableAuth("root");
     node.state.by("root", put("/d/a"));
     finish(node.watches.dispatch(node.state.applied.changes));
     expect((await ended).metadata.get("quorate-error")).toEqual(["UNAUTHENTICATED"]);
@@ -466,7 +466,7 @@ describe("a watch stream", () => {
 
   it("rechecks watch permissions only when the caller's permissions have changed", async () => {
     vi.spyOn(bounds, "authPollMs", "get").mockReturnValue(1);
-    node.state.turnOn("root");
+    node.state.enableAuth("root");
     const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
     const held = vi.spyOn(node.machine.auth, "checkScope").mockReturnValue(undefined);
     const call = openWatches();
@@ -491,7 +491,7 @@ describe("a watch stream", () => {
 
   it("rejects an unauthorized watch even without a quorum to confirm the permissions", async () => {
     vi.spyOn(bounds, "authPollMs", "get").mockReturnValue(1);
-    node.state.turnOn("root");
+    node.state.enableAuth("root");
     const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
     const replies: WatchReply[] = [];
     const call = openWatches();

@@ -271,7 +271,7 @@ export class LeaseTimers {
   }
 
   /** Whether the lease has a timer, and neither an expiry under way nor a checkpoint to clear. */
-  isPlainlyAlive(id: LeaseId): boolean {
+  hasTimerAndNothingPending(id: LeaseId): boolean {
     const timer = this.#timers.get(id);
     return timer?.expiry === "none" && !timer.checkpointed;
   }

@@ -267,7 +267,7 @@ test("a keepalive is answered early, and only once, if no unapplied entry up to 
 test("a leader deposed while applying an entry does not answer keepalives early", () => {
   const { t, other } = checkpointed();
   const raft = { leader: 1, term: 1, isCaughtUpLeader: true };
-  const { keeper } = leading(t, (_fresh, _ofLeases, confirmed) => confirmed?.(0), { raft });
+  const { keeper } = leading(t, (_fresh, _isKeepAlive, confirmed) => confirmed?.(0), { raft });
   const answers = renew(keeper, [other]);
   Object.assign(raft, { leader: 2, term: 2, isCaughtUpLeader: false });
   keeper.renewBeforeApply();

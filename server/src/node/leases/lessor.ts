@@ -172,7 +172,11 @@ export class Lessor implements Part {
       const { ids, term, index, respond } = renewal;
       if (index > scannedIndex) continue;
       this.#confirmed.delete(renewal);
-      if (term !== clock.term || ids.some((id) => revocations.has(id) || !clock.isPlainlyAlive(id))) continue;
+      if (
+        term !== clock.term ||
+        ids.some((id) => revocations.has(id) || !clock.hasTimerAndNothingPending(id))
+      )
+        continue;
       respond(clock.renew(ids, performance.now()) ?? expiryUndecided);
     }
     return this.#confirmed.size > 0;

@@ -113,12 +113,12 @@ export class Maintenance implements Part {
     if (this.#growthStopped) return;
     const { spaceBytes, historyBytes, limits } = machine;
     const { spaceBytesMax } = limits;
-    const isTight = spaceBytesMax > 0 && spaceBytes >= bounds.spaceTightRatio * spaceBytesMax;
+    const isSpaceTight = spaceBytesMax > 0 && spaceBytes >= bounds.spaceTightRatio * spaceBytesMax;
     // Also compact a small history if that frees enough space for a rejected put.
-    const isWorthIt =
+    const freesEnoughSpace =
       historyBytes >= (1 - bounds.spaceFullRatio) * spaceBytesMax ||
       machine.curableNoSpaceRevision > machine.compactedRevision;
-    if (isTight && isWorthIt && this.#parts.raft.isCaughtUpLeader) this.#compact(nowMs);
+    if (isSpaceTight && freesEnoughSpace && this.#parts.raft.isCaughtUpLeader) this.#compact(nowMs);
   }
 
   /** Called when the leader or term changes, which may lose pending proposals. */

@@ -149,8 +149,8 @@ export class Administration implements Part {
   #decideAsLeader(change: AdministeredChange): Decided | Missing | Failure {
     const { raft, self, memberList, schedule } = this.#parts;
     if (this.#parts.files.isLost && change.case !== "transfer") return changeRejected(filesLost.message);
-    const tooOld = raft.isLeader ? versionProblem(raft, memberList, change) : undefined;
-    if (tooOld !== undefined) return tooOld;
+    const versionFailure = raft.isLeader ? versionProblem(raft, memberList, change) : undefined;
+    if (versionFailure !== undefined) return versionFailure;
     const decision = decide(raft, self, change, (id) => memberList.priorityOf(id));
     schedule();
     return decision.kind === "decided" ? { ...decision, term: raft.term } : decision;

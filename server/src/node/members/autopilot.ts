@@ -77,7 +77,7 @@ export class Autopilot implements Part {
     const learner = this.#ready.find(bounds.steadyMs);
     const dead = removeDeadAfterMs > 0 ? this.#silent.find(removeDeadAfterMs) : undefined;
     if (learner !== undefined) this.#promote(learner, nowMs);
-    else if (dead !== undefined && this.#isSpare) this.#remove(dead, nowMs);
+    else if (dead !== undefined && this.#hasSpareVoter) this.#remove(dead, nowMs);
   }
 
   /**
@@ -97,7 +97,7 @@ export class Autopilot implements Part {
   }
 
   /** Whether removing one voter would leave the cluster's fault tolerance unchanged. */
-  get #isSpare(): boolean {
+  get #hasSpareVoter(): boolean {
     const voters = this.#parts.raft.configuration.members.filter(({ role }) => role === "voter");
     return voters.length % 2 === 0;
   }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { decodeBatch, encodeBatch } from "../../codec/command-codec.js";
-import { asUnderstood, formatOfCommand } from "../../codec/command-format.js";
+import { downgradeCommand, formatOfCommand } from "../../codec/command-format.js";
 import { type Command, type Grant, LEASE_ID_MAX, StateMachine } from "../../state-machine/index.js";
 import { MemoryState } from "../../storage/state/memory-state.js";
 import { withFirstLeaseId } from "./first-lease-id.js";
@@ -9,7 +9,7 @@ import { sessionless } from "./proposals.js";
 const grant: Grant = { kind: "grant", ttlMs: 10_000, lease: 0, session: false };
 
 function proposed(body: Grant, level: number): Command | undefined {
-  return asUnderstood(withFirstLeaseId(sessionless(body)), (format) => format <= level);
+  return downgradeCommand(withFirstLeaseId(sessionless(body)), (format) => format <= level);
 }
 
 /** Returns the ID of the first lease in a new cluster at the given feature level. */

@@ -55,8 +55,8 @@ export class ProposalRoute {
     if (this.#parts.files.isLost) {
       for (const { id } of batches) proposals.fail(id, filesLost);
     } else if (leader === this.#parts.self) {
-      for (const { id, bytes, ofLeases, traces } of batches) {
-        const proposal = raft.propose(bytes, ofLeases);
+      for (const { id, bytes, hasLeaseCommands, traces } of batches) {
+        const proposal = raft.propose(bytes, hasLeaseCommands);
         if (!proposal.accepted) proposals.fail(id, failureOf(proposal.reason));
         else if (traces !== undefined) {
           const commits = traces.map((trace) => trace.step("commit"));

@@ -34,7 +34,7 @@ describe("proposals", () => {
     proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome));
     proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome), true);
     expect(outcomes).toEqual([]);
-    expect(proposals.takeBatches(0).map(({ ofLeases }) => ofLeases)).toEqual([true, false]);
+    expect(proposals.takeBatches(0).map(({ hasLeaseCommands }) => hasLeaseCommands)).toEqual([true, false]);
     expect(proposals.hasCollected).toBe(false);
     proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome), true);
     proposals.stop();

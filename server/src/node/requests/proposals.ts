@@ -29,7 +29,7 @@ export interface Batch {
   readonly id: number;
   readonly bytes: Uint8Array;
   /** Whether the batch holds lease commands, which must be accepted regardless of load. */
-  readonly ofLeases: boolean;
+  readonly hasLeaseCommands: boolean;
   /** The traces of its traced commands; undefined for none. */
   readonly traces: readonly OperationTrace[] | undefined;
 }
@@ -77,7 +77,7 @@ export class Proposals implements Part {
    * The leader's lease commands from this event-loop iteration. They form a separate batch that is exempt
    * from load shedding.
    */
-  #ofLeases: Collected = { commands: [], callers: [] };
+  #leaseBatch: Collected = { commands: [], callers: [] };
   /** Batches under way, by id, with the callers of their commands in order. */
   readonly #waiting = new Map<number, WaitingBatch>();
   #nextBatchId: number;
@@ -93,7 +93,7 @@ export class Proposals implements Part {
   }
 
   get hasCollected(): boolean {
-    return this.#collected.length > 0 || this.#ready.length > 0 || this.#ofLeases.commands.length > 0;
+    return this.#collected.length > 0 || this.#ready.length > 0 || this.#leaseBatch.commands.length > 0;
   }
 
   get pending(): number {
@@ -101,14 +101,14 @@ export class Proposals implements Part {
   }
 
   /**
-   * Adds a command to the current batch. Lease commands (`ofLeases`) are never rejected for overload: they
-   * are few, and without them leases would expire despite keepalives.
+   * Adds a command to the current batch. Lease commands (`isLeaseCommand`) are never rejected for overload:
+   * they are few, and without them leases would expire despite keepalives.
    */
-  collect(command: WeighedCommand, done: Done, ofLeases = false, trace?: OperationTrace): void {
-    if (ofLeases) {
+  collect(command: WeighedCommand, done: Done, isLeaseCommand = false, trace?: OperationTrace): void {
+    if (isLeaseCommand) {
       this.#pendingCount++;
-      this.#ofLeases.commands.push(command);
-      this.#ofLeases.callers.push(done);
+      this.#leaseBatch.commands.push(command);
+      this.#leaseBatch.callers.push(done);
       return;
     }
     if (this.#pendingCount >= bounds.pendingCommandsMax) {
@@ -165,15 +165,15 @@ export class Proposals implements Part {
       const id = this.#nextBatchId++;
       this.#waiting.set(id, { callers, needsOutcome: commands.map(needsOutcome), sentAtMs: nowMs, traces });
       const bytes = this.#encode(id, commands);
-      if (bytes !== undefined) batches.push({ id, bytes, ofLeases: taken.includes(batch), traces });
+      if (bytes !== undefined) batches.push({ id, bytes, hasLeaseCommands: taken.includes(batch), traces });
     }
     return batches;
   }
 
   #takeOfLeases(): Collected[] {
-    const taken = this.#ofLeases;
+    const taken = this.#leaseBatch;
     if (taken.commands.length === 0) return [];
-    this.#ofLeases = { commands: [], callers: [] };
+    this.#leaseBatch = { commands: [], callers: [] };
     return [taken];
   }
 

@@ -1,6 +1,6 @@
-import { asUnderstood } from "../../codec/command-format.js";
+import { downgradeCommand } from "../../codec/command-format.js";
 import type { Checkpoint, Command, CommandBody, Expire, Fence } from "../../state-machine/index.js";
-import { stopping, tooNew } from "../failure.js";
+import { stopping, unsupportedByOldMember } from "../failure.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 import type { OperationTrace } from "../traces/operation-trace.js";
 import type { Turns } from "../turns.js";
@@ -40,20 +40,23 @@ export class Requests {
 
   /**
    * Submits a mutation to the cluster. `done` is called once, with the result when this node has applied it,
-   * or with a failure. The leader's own lease commands set `ofLeases`, which exempts them from load shedding.
+   * or with a failure. The leader's own lease commands set `isLeaseCommand`, which exempts them from load
+   * shedding.
    */
-  submit(command: Command, done: Done, ofLeases = false, trace?: OperationTrace): void {
+  submit(command: Command, done: Done, isLeaseCommand = false, trace?: OperationTrace): void {
     const { turns, memberList, proposals } = this.#parts;
     if (turns.isStopped) {
       done(stopping);
       return;
     }
-    const understood = asUnderstood(withFirstLeaseId(command), (format) => memberList.understands(format));
+    const understood = downgradeCommand(withFirstLeaseId(command), (format) =>
+      memberList.understands(format),
+    );
     if (understood === undefined) {
-      done(tooNew);
+      done(unsupportedByOldMember);
       return;
     }
-    proposals.collect(understood, done, ofLeases, trace);
+    proposals.collect(understood, done, isLeaseCommand, trace);
     turns.schedule();
   }
 

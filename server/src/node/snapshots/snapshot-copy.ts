@@ -25,7 +25,7 @@ export class SnapshotCopy {
   }
 
   /** Copies the state into `file`, in the background. A failure leaves no file behind. */
-  static async of(state: StateKeeper, file: string, pieceBytesMax: number): Promise<SnapshotCopy> {
+  static async create(state: StateKeeper, file: string, pieceBytesMax: number): Promise<SnapshotCopy> {
     try {
       const { appliedIndex, appliedTerm } = await state.copyTo(file);
       const hash = createHash("sha256");

@@ -61,7 +61,7 @@ interface Job {
 
 /**
  * Sends a copy of the state to followers that are too far behind, one at a time, in the order of the
- * requests; if a transfer fails, the next follower gets its turn. All are sent the same copy for as long as
+ * requests; if a transfer fails, the next follower is served. All are sent the same copy for as long as
  * the log reaches back to it. After a failed transfer the copy is kept for a while, so that the next attempt
  * can resume: every attempt begins by asking the follower how far it got.
  */
@@ -143,7 +143,7 @@ export class SnapshotSender {
     return this.#copy !== undefined && this.#copy.index < this.#logStart;
   }
 
-  /** Serves the waiting followers in turn. */
+  /** Serves the waiting followers one at a time. */
   async #run(): Promise<void> {
     for (let job = this.#jobs[0]; job !== undefined; job = this.#jobs[0]) {
       try {
@@ -196,7 +196,7 @@ export class SnapshotSender {
       this.#copyIndex = this.#parts.state.machine.appliedIndex;
       try {
         const { state, file } = this.#parts;
-        this.#copy = await SnapshotCopy.of(state, file, this.#limits.snapshotChunkBytesMax);
+        this.#copy = await SnapshotCopy.create(state, file, this.#limits.snapshotChunkBytesMax);
       } catch (error) {
         this.#copyIndex = Number.POSITIVE_INFINITY;
         throw error;

@@ -130,7 +130,7 @@ export class HistoryScan {
     let count = 0;
     let bytes = 0;
     const needsValue = (key: Key, revision: number): boolean => this.#watches.needsValue(key, revision);
-    const isEnough = (): boolean =>
+    const isSliceFull = (): boolean =>
       count >= bounds.watchCatchUpChangesMax || bytes >= bounds.watchCatchUpBytesMax;
     for (let limit = FIRST_FETCH_CHANGES; ; limit = Math.min(limit * 4, bounds.watchCatchUpFetchMax)) {
       const from = last?.revision ?? this.#next;
@@ -141,7 +141,11 @@ export class HistoryScan {
       }
       for (const change of changes) {
         // Changes collected in an earlier slice are delivered as soon as their revision is complete.
-        if (last !== undefined && change.revision > last.revision && (isEnough() || within !== undefined)) {
+        if (
+          last !== undefined &&
+          change.revision > last.revision &&
+          (isSliceFull() || within !== undefined)
+        ) {
           this.#moveTo(last.revision + 1);
           return;
         }
@@ -149,7 +153,7 @@ export class HistoryScan {
         bytes += change.key.length + (change.entry?.value.length ?? 0);
         last = change;
       }
-      if (last !== undefined && isEnough()) {
+      if (last !== undefined && isSliceFull()) {
         this.#next = last.revision;
         this.#within = last;
         return;

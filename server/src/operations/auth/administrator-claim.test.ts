@@ -10,7 +10,7 @@ const claim: Claim = { user: "anna", id: "t", hash: "ab".repeat(32), createdMs: 
 
 /** A node with a pending `quorate auth regain` request. Its cluster may have no leader. */
 class Claimed {
-  readonly state = new TestMachine().turnOn("root");
+  readonly state = new TestMachine().enableAuth("root");
   readonly records: AuditRecord[] = [];
   readonly done: string[] = [];
   failure: Failure | undefined;

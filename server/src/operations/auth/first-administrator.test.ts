@@ -170,7 +170,7 @@ describe("the file", () => {
     destroy();
     const { first, isOpen } = start();
     expect(await isOpen()).toBe(false);
-    state.turnOn("root");
+    state.enableAuth("root");
     await first.establish();
     expect(first.isPending).toBe(false);
   });

@@ -1,6 +1,6 @@
 import { levelOf } from "@quorate/common/feature-levels";
 import { describe, expect, it } from "vitest";
-import { asUnderstood } from "../../codec/command-format.js";
+import { downgradeCommand } from "../../codec/command-format.js";
 import { acknowledgement, type Command, SESSION_RESERVED_BYTES } from "../../state-machine/index.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { SessionWrites } from "../session-writes.js";
@@ -66,7 +66,7 @@ describe("an idle session", () => {
 it.each([LEVEL - 1, LEVEL])("at level %i, an acknowledgement leaves its sequence number unused", (level) => {
   const { t, sessionId } = retaining(level);
   const command = { sessionId, sequence: 3, lowestPending: 3, fence: undefined, body: acknowledgement };
-  const understood = asUnderstood(command, (format) => format <= level);
+  const understood = downgradeCommand(command, (format) => format <= level);
   expect(understood && t.command(understood)).toMatchObject({ code: "OVERLOADED" });
   expect(t.machine.roughResultBytes).toBe(0);
   expect(t.on(sessionId, 3, put("/next"))).toMatchObject({ kind: "put" });

@@ -123,7 +123,7 @@ export class Auth {
 
   /** Returns an error if `user` ("" for anonymous) may not execute the command or read. */
   check(user: string, body: CommandBody | Range, fence?: Fence): ErrorResult | undefined {
-    if (!this.isOn || (user === "" && isOfCluster(body))) return undefined;
+    if (!this.isOn || (user === "" && mayBeInternal(body))) return undefined;
     const person = this.person(user);
     if (person === undefined) return reject("PERMISSION_DENIED", unknown(user));
     if (person.isAdministrator) return undefined;
@@ -193,7 +193,7 @@ export class Auth {
    * command.
    */
   checkLeaseShare(user: string, { kind }: CommandBody): ErrorResult | undefined {
-    if (kind !== "grant" || !this.#hasHalf(user, "leases")) return undefined;
+    if (kind !== "grant" || !this.#hasUsedHalfOfLimit(user, "leases")) return undefined;
     return reject(
       "LEASES_EXCEEDED",
       `${user} has reached the per-user limit of leases and sessions, half of the cluster's: revoke unused ones, or wait until some expire`,
@@ -202,15 +202,17 @@ export class Auth {
 
   /** Like {@link checkLeaseShare}, for the results that the user's sessions retain. */
   checkResultShare(user: string): ErrorResult | undefined {
-    if (!this.#hasHalf(user, "results")) return undefined;
+    if (!this.#hasUsedHalfOfLimit(user, "results")) return undefined;
     return reject(
       "SESSION_FULL",
       `the sessions of ${user} have reached the per-user limit of retained results, half of the cluster's: try again, or close sessions that retain many`,
     );
   }
 
-  #hasHalf(user: string, limit: "leases" | "results"): boolean {
-    return this.isOn && this.#leases.hasHalf(user, limit) && this.person(user)?.isAdministrator !== true;
+  #hasUsedHalfOfLimit(user: string, limit: "leases" | "results"): boolean {
+    return (
+      this.isOn && this.#leases.hasUsedHalfOfLimit(user, limit) && this.person(user)?.isAdministrator !== true
+    );
   }
 
   /** Returns an error if the user lacks `right` on the scope. */
@@ -239,14 +241,14 @@ export class Auth {
 }
 
 /**
- * Whether a command without a user can be an internal command. The kinds in `ofClients` never are: such a
- * request may have arrived before authentication was enabled, and is rejected if it is applied afterwards.
+ * Whether a command without a user can be an internal command. The kinds in `clientOnlyKinds` never are: such
+ * a request may have arrived before authentication was enabled, and is rejected if it is applied afterwards.
  */
-function isOfCluster(body: CommandBody | Range): boolean {
-  return body.kind === "grant" ? body.restored === undefined : !ofClients.has(body.kind);
+function mayBeInternal(body: CommandBody | Range): boolean {
+  return body.kind === "grant" ? body.restored === undefined : !clientOnlyKinds.has(body.kind);
 }
 
-const ofClients: ReadonlySet<(CommandBody | Range)["kind"]> = new Set([
+const clientOnlyKinds: ReadonlySet<(CommandBody | Range)["kind"]> = new Set([
   ...(["put", "delete", "txn", "range", "quota", "alarm", "raise", "import"] as const),
 ]);
 

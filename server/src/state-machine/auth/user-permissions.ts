@@ -96,7 +96,7 @@ export class UserPermissions {
   }
 
   #rulesAbout(right: Right): Rule[] {
-    return this.#rules.filter((rule) => isAbout(rule, right));
+    return this.#rules.filter((rule) => coversRight(rule, right));
   }
 }
 
@@ -134,7 +134,7 @@ function overlap(some: readonly Interval[], others: readonly Interval[]): boolea
  * Allowing read also allows list. Denying list also denies read, and denying read also denies watch, since a
  * watch reveals current and earlier values.
  */
-function isAbout({ rights, deny }: Rule, right: Right): boolean {
+function coversRight({ rights, deny }: Rule, right: Right): boolean {
   if (rights.includes(right)) return true;
   if (!deny) return right === "list" && rights.includes("read");
   return (right === "read" || right === "watch") && (rights.includes("list") || rights.includes("read"));

@@ -4,7 +4,7 @@ import { del, put, TestMachine } from "../machine.test-support.js";
 import type { Change } from "./entry.js";
 
 function guarded(): TestMachine {
-  return new TestMachine().turnOn("anna", "bert", "carl");
+  return new TestMachine().enableAuth("anna", "bert", "carl");
 }
 
 /** Applies a command without attribution, as when a member does not support it. */
@@ -54,7 +54,7 @@ describe("a version of a key", () => {
     t.run(put("/a"));
     // Authentication is off, so no user is recorded.
     t.by("anna", put("/b"));
-    t.turnOn("anna");
+    t.enableAuth("anna");
     withoutName(t, put("/c"));
     const fields = ["key", "value", "createRevision", "modRevision", "version", "lease"];
     for (const key of ["/a", "/b", "/c"]) {

@@ -187,8 +187,8 @@ export class LeaseTable {
   }
 
   /** Whether this user has half of a cluster-wide limit or more. The other half is reserved for others. */
-  hasHalf(owner: string, limit: "leases" | "results"): boolean {
-    const { leases, resultBytes } = this.#shares.of(owner);
+  hasUsedHalfOfLimit(owner: string, limit: "leases" | "results"): boolean {
+    const { leases, resultBytes } = this.#shares.usageOf(owner);
     const { countMax, resultBytesMax } = this.#bounds;
     return limit === "leases" ? leases >= countMax / 2 : resultBytes >= resultBytesMax / 2;
   }

@@ -15,7 +15,7 @@ const none: Readonly<OwnerUsage> = { leases: 0, resultBytes: 0 };
 export class OwnerShares {
   readonly #shares = new Map<string, OwnerUsage>();
 
-  of(owner: string): Readonly<OwnerUsage> {
+  usageOf(owner: string): Readonly<OwnerUsage> {
     return this.#shares.get(owner) ?? none;
   }
 

@@ -19,7 +19,7 @@ export function checkTxn(
   txn: Txn,
   operationsMax: number = TXN_OPERATIONS_MAX_DEFAULT,
 ): TxnDefect | undefined {
-  if (tooDeep(txn, TXN_DEPTH_MAX)) return { kind: "tooDeep", depthMax: TXN_DEPTH_MAX };
+  if (isNestedTooDeeply(txn, TXN_DEPTH_MAX)) return { kind: "tooDeep", depthMax: TXN_DEPTH_MAX };
   if (spend(txn, operationsMax) < 0) return { kind: "tooManyOperations", operationsMax };
   const key = duplicateKey(txn);
   return key === undefined ? undefined : { kind: "duplicateKey", key };
@@ -33,9 +33,10 @@ export function duplicateKey(txn: Txn): Key | undefined {
   return writesOf(txn.otherwise).duplicate;
 }
 
-function tooDeep(txn: Txn, depthLeft: number): boolean {
+function isNestedTooDeeply(txn: Txn, depthLeft: number): boolean {
   if (depthLeft === 0) return true;
-  const nested = (operation: TxnOperation) => operation.kind === "txn" && tooDeep(operation, depthLeft - 1);
+  const nested = (operation: TxnOperation) =>
+    operation.kind === "txn" && isNestedTooDeeply(operation, depthLeft - 1);
   return txn.then.some(nested) || txn.otherwise.some(nested);
 }
 

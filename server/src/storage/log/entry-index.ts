@@ -145,6 +145,6 @@ export class EntryIndex {
 }
 
 /** Whether an entry that was read is the one that was asked for. */
-export function isAt(entry: LogEntry, index: number, term: number): boolean {
+export function hasPosition(entry: LogEntry, index: number, term: number): boolean {
   return entry.index === index && entry.term === term;
 }

@@ -7,7 +7,7 @@ import { syncDirectory } from "../durable-file.js";
 import { CorruptData } from "../errors.js";
 import { isMissingPath } from "../file-presence.js";
 import { type DiskWork, runBlocking, runInBackground } from "./disk-work.js";
-import { isAt } from "./entry-index.js";
+import { hasPosition } from "./entry-index.js";
 import type { LogImage } from "./log-image.js";
 import { readEntry } from "./log-record.js";
 import { applyMask } from "./mask.js";
@@ -146,7 +146,8 @@ export class LogStore implements LogStorage {
     } catch (cause) {
       throw new CorruptData(problem(cause instanceof Error ? cause.message : String(cause)), { cause });
     }
-    if (!isAt(entry, index, entries.term(index))) throw new CorruptData(problem("is a different entry"));
+    if (!hasPosition(entry, index, entries.term(index)))
+      throw new CorruptData(problem("is a different entry"));
     return entry;
   }
 

@@ -111,8 +111,9 @@ function changesOf(
     at += Math.max(0, valueBytes);
     // Key and value are adjacent here, in the order in which the checksum covers them.
     const numbers: ChangeNumbers = [seq, revision, put, createRevision, version, lease, keyBytes];
-    const ofUser = user === "" ? noBytes : Buffer.from(user);
-    if (checksumOf(numbers, bytes.subarray(keyAt, at), ofUser) !== checksum) throw damagedChange(seq, file);
+    const userBytes = user === "" ? noBytes : Buffer.from(user);
+    if (checksumOf(numbers, bytes.subarray(keyAt, at), userBytes) !== checksum)
+      throw damagedChange(seq, file);
     const key = bytes.toString("latin1", keyAt, valueAt);
     if (put === DELETE) {
       changes.push(deletion(seq, revision, key, user, names));

@@ -20,13 +20,13 @@ const ROWS_PER_LEASE = 4;
  */
 export function* encodeParts(delta: StateDelta): Generator<DeltaPart | undefined, void> {
   const hasUsers = yield* searchForUser(delta.changes);
-  const isOfLevel14 = delta.members?.some(({ clusterLevel }) => clusterLevel !== undefined) === true;
+  const needsLevel14 = delta.members?.some(({ clusterLevel }) => clusterLevel !== undefined) === true;
   yield {
     kind: "begin",
     hasUsers,
     hasSecrets: hasSecrets(delta),
-    isOfLevel13: isOfLevel13(delta),
-    isOfLevel14,
+    needsLevel13: needsLevel13(delta),
+    needsLevel14,
   };
   yield* encodeSlices(delta.changes, rowsOfChange, (changes) => ({
     kind: "changes",
@@ -103,7 +103,7 @@ function hasSecrets({ leases, members = [] }: StateDelta): boolean {
   );
 }
 
-function isOfLevel13({ leases, leasesRemoved }: StateDelta): boolean {
+function needsLevel13({ leases, leasesRemoved }: StateDelta): boolean {
   // Check removed leases too, because stored key versions may still refer to their IDs.
   const isLarge = (id: LeaseId): boolean => typeof id !== "number";
   return (

@@ -240,7 +240,7 @@ describe("state store", () => {
     t.run(put("/a", "1"));
     t.run(del("/a"));
     store.write(t.machine.takeDelta());
-    t.turnOn("anna", "bert");
+    t.enableAuth("anna", "bert");
     store.write(t.machine.takeDelta());
     expect(formatOfFile()).toBe(STATE_FORMAT);
     const first = t.machine.revision + 1;
@@ -317,7 +317,7 @@ describe("state store", () => {
     t.lease({ session: true, secretHash: "5e" });
     store.write(t.machine.takeDelta());
     expect(formatOfFile()).toBe(SECRETS_STATE_FORMAT);
-    t.turnOn("anna");
+    t.enableAuth("anna");
     t.by("anna", put("/a", "1"));
     store.write(t.machine.takeDelta());
     expect(formatOfFile()).toBe(SECRETS_STATE_FORMAT);
@@ -325,7 +325,7 @@ describe("state store", () => {
   });
 
   it("detects a corrupted user name in a stored change", () => {
-    const t = new TestMachine().turnOn("anna");
+    const t = new TestMachine().enableAuth("anna");
     t.by("anna", put("/a"));
     const { lastSeq } = t.machine;
     t.by("anna", put("/a"));

@@ -64,7 +64,7 @@ describe("the migration to format 9", () => {
     const lease = leaseIdOf(2n ** 60n + 1n);
     t.lease({ lease, allowsAnyId: true });
     t.run(put(authKey("role", "large"), "{}".padEnd(2_000)));
-    t.turnOn("anna").by("anna", put("/k/1", largeValue(0), { lease }));
+    t.enableAuth("anna").by("anna", put("/k/1", largeValue(0), { lease }));
     t.by("anna", put("/small", "v".repeat(bounds.inlineValueBytesMax)));
     save(t, file);
     open().upkeep.round(0);

@@ -27,8 +27,8 @@ interface Begin {
   readonly kind: "begin";
   readonly hasUsers: boolean;
   readonly hasSecrets: boolean;
-  readonly isOfLevel13: boolean;
-  readonly isOfLevel14: boolean;
+  readonly needsLevel13: boolean;
+  readonly needsLevel14: boolean;
 }
 
 /** Concatenated lease records. */
@@ -168,16 +168,16 @@ export class StateWriter {
     }
   }
 
-  #begin({ hasUsers, hasSecrets, isOfLevel13, isOfLevel14 }: Begin): void {
-    if (isOfLevel14) this.separateValues();
+  #begin({ hasUsers, hasSecrets, needsLevel13, needsLevel14 }: Begin): void {
+    if (needsLevel14) this.separateValues();
     if (hasUsers && !this.#changes.hasUsers) {
       addUsers(this.#db);
       this.#changes = new ChangeTable(this.#db, this.#file);
     }
     this.#db.exec("BEGIN IMMEDIATE");
     if (hasSecrets) addSecrets(this.#db);
-    if (isOfLevel13) raiseToLevel13(this.#db);
-    if (isOfLevel14) raiseToLevel14(this.#db);
+    if (needsLevel13) raiseToLevel13(this.#db);
+    if (needsLevel14) raiseToLevel14(this.#db);
   }
 
   #writeLeases({ ids, ends, keptFrom, buffer }: Leases): void {

@@ -36,7 +36,7 @@ const write = ({ machine }: TestMachine): Promise<void> => finish(store.writeInS
 it("the reader sees tables and columns that the writer thread has added", async () => {
   const t = withLargeValues(2);
   await store.separateValues();
-  t.turnOn("anna").by("anna", put("/a", largeValue(0)));
+  t.enableAuth("anna").by("anna", put("/a", largeValue(0)));
   await write(t);
   expect(store.changesFrom(1, 100)).toEqual(t.machine.changeLog.from(1, 100));
 });

@@ -113,10 +113,10 @@ export async function compareKubernetes(rounds: number): Promise<void> {
       console.log(`round ${round}, ${name}: ${each.join(", ")}`);
     }
   }
-  const of = (name: StoreName, figure: keyof Figures): number =>
+  const medianOf = (name: StoreName, figure: keyof Figures): number =>
     median(figures[name].map((each) => each[figure]));
   const rows = (Object.keys(figures.quorate[0] ?? {}) as (keyof Figures)[]).map((figure) => {
-    const [quorate, etcd] = [of("quorate", figure), of("etcd", figure)];
+    const [quorate, etcd] = [medianOf("quorate", figure), medianOf("etcd", figure)];
     return [figure, inDigits(quorate), inDigits(etcd), inDigits(quorate / etcd)];
   });
   console.log(table([["", "Quorate", "etcd", "ratio"], ...rows]));

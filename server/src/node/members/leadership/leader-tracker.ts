@@ -29,7 +29,7 @@ export interface LeaderChange {
 }
 
 /** Number of leader changes to remember, chosen to fit on a screen. */
-const LATEST_MAX = 8;
+const RECENT_CHANGES_MAX = 8;
 
 const DISK_STALLED =
   "a write to this node's disk has stalled: rejecting writes and linearizable reads. See `quorate runbook slow-disk`";
@@ -61,7 +61,7 @@ export class LeaderTracker implements Part {
   #seenEndpoint = "";
   #members: readonly string[] = [];
   #seenMembers = this.#members;
-  #latest: readonly LeaderChange[] = [];
+  #recentChanges: readonly LeaderChange[] = [];
   /** When this node last had a leader that received its messages, in monotonic milliseconds; 0 for never. */
   #ledAtMs = 0;
   /** When this node learned of its first leader, in monotonic milliseconds; 0 for never. */
@@ -147,13 +147,13 @@ export class LeaderTracker implements Part {
       cause: electionCause,
       reason,
     };
-    if (this.#latest[0]?.term === term && this.#latest[0]?.leader === entry.leader) return;
-    this.#latest = [entry, ...this.#latest].slice(0, LATEST_MAX);
+    if (this.#recentChanges[0]?.term === term && this.#recentChanges[0]?.leader === entry.leader) return;
+    this.#recentChanges = [entry, ...this.#recentChanges].slice(0, RECENT_CHANGES_MAX);
   }
 
   /** The latest changes, the newest first. */
   get recent(): readonly LeaderChange[] {
-    return this.#latest;
+    return this.#recentChanges;
   }
 
   /**

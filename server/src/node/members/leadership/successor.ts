@@ -10,11 +10,11 @@ export type PriorityOf = (id: number) => number;
 export function successorOf(
   raft: Pick<Raft, "followers">,
   priorityOf: PriorityOf,
-  isFit: (follower: FollowerStatus) => boolean = () => true,
+  isEligible: (follower: FollowerStatus) => boolean = () => true,
 ): number | undefined {
   const successors = raft
     .followers()
-    .filter((follower) => follower.standing === "voter" && follower.active && isFit(follower));
+    .filter((follower) => follower.standing === "voter" && follower.active && isEligible(follower));
   successors.sort(
     (a, b) =>
       Number(b.caughtUp) - Number(a.caughtUp) ||
