@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { assignPorts, listenFlags, PORTS_PER_NODE } from "@quorate/common/launcher/node-ports";
 import { type ConnectOptions, connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorate/sdk";
 import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { freePorts } from "./free-ports.js";
@@ -39,7 +40,6 @@ export interface LocalClusterOptions {
 
 /** Maximum attempts to start a cluster when another process takes a port that was free. */
 const STARTS_MAX = 3;
-const PORTS_PER_NODE = 4;
 /** The connect timeout in a test with default timeouts, in milliseconds. It allows for a node that starts. */
 const CONNECT_TIMEOUT_MS = 15_000;
 /** Milliseconds for which `tryStatus` waits, so that a frozen node does not hold up a poll of all nodes. */
@@ -60,9 +60,6 @@ export class LocalCluster implements AsyncDisposable {
   /** The proxy of each link, keyed by source and destination node. */
   readonly #proxies = new Map<string, PeerProxy>();
   readonly #statuses: Statuses;
-  readonly #killAtExit = (): void => {
-    for (const node of this.#nodes) node.signal("SIGKILL");
-  };
 
   private constructor(dir: string, nodes: LocalNode[], options: LocalClusterOptions) {
     this.dir = dir;
@@ -77,7 +74,6 @@ export class LocalCluster implements AsyncDisposable {
         token: this.statusToken,
       }),
     );
-    process.on("exit", this.#killAtExit);
   }
 
   /**
@@ -100,7 +96,7 @@ export class LocalCluster implements AsyncDisposable {
     const ports = await freePorts(count * PORTS_PER_NODE);
     const nodes = Array.from(
       { length: count },
-      (_, i) => new LocalNode(dir, `n${i + 1}`, ports.slice(i * PORTS_PER_NODE), false),
+      (_, i) => new LocalNode(dir, `n${i + 1}`, assignPorts(ports, i), false),
     );
     const cluster = new LocalCluster(dir, nodes, options);
     try {
@@ -149,7 +145,8 @@ export class LocalCluster implements AsyncDisposable {
    */
   async newNode(): Promise<number> {
     const name = `n${this.#nodes.length + 1}`;
-    return this.#nodes.push(new LocalNode(this.dir, name, await freePorts(PORTS_PER_NODE), true)) - 1;
+    const ports = assignPorts(await freePorts(PORTS_PER_NODE));
+    return this.#nodes.push(new LocalNode(this.dir, name, ports, true)) - 1;
   }
 
   /** Returns the address at which peers dial node `index`. */
@@ -202,10 +199,7 @@ export class LocalCluster implements AsyncDisposable {
               })
               .join(","),
           ]),
-      ...["--client-listen", `127.0.0.1:${node.clientPort}`],
-      ...["--peer-listen", `127.0.0.1:${node.peerPort}`],
-      ...["--http-listen", `127.0.0.1:${node.httpPort}`],
-      ...(this.#options.etcd === true ? ["--etcd-listen", this.etcdEndpoint(index)] : []),
+      ...listenFlags(node.ports, this.#options.etcd),
       ...(this.#options.defaultTimeouts === true ? [] : longNodeFlags),
       ...(typeof given === "function" ? given(node.name) : given),
     ];
@@ -388,7 +382,6 @@ export class LocalCluster implements AsyncDisposable {
     await Promise.all(this.#nodes.map((_, i) => this.kill(i)));
     for (const proxy of this.#proxies.values()) proxy[Symbol.dispose]();
     for (const endpoint of this.endpoints) longTimeoutEndpoints.delete(endpoint);
-    process.off("exit", this.#killAtExit);
     rmSync(this.dir, { recursive: true, force: true });
   }
 }

@@ -1,15 +1,12 @@
 import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { NodePorts } from "@quorate/common/launcher/node-ports";
 import { ServerRun } from "./server-run.js";
 
 /** One node of a local cluster: its addresses and files, and its current process. */
 export class LocalNode {
   readonly name: string;
-  readonly clientPort: number;
-  readonly peerPort: number;
-  readonly httpPort: number;
-  /** The port of etcd's API, if the cluster serves it. */
-  readonly etcdPort: number;
+  readonly ports: NodePorts;
   readonly dataDir: string;
   /** Whether it joins an existing cluster instead of being an initial member. */
   readonly joins: boolean;
@@ -20,17 +17,29 @@ export class LocalNode {
   /** Processes that the test stopped deliberately. Any other exit is a crash. */
   readonly #ended = new WeakSet<ServerRun>();
 
-  /** `ports` are the client, peer, HTTP and etcd ports. */
-  constructor(dir: string, name: string, ports: readonly number[], joins: boolean) {
-    const [clientPort = 0, peerPort = 0, httpPort = 0, etcdPort = 0] = ports;
+  constructor(dir: string, name: string, ports: NodePorts, joins: boolean) {
     this.name = name;
-    this.clientPort = clientPort;
-    this.peerPort = peerPort;
-    this.httpPort = httpPort;
-    this.etcdPort = etcdPort;
+    this.ports = ports;
     this.dataDir = join(dir, name);
     this.#logFile = join(dir, `${name}.log`);
     this.joins = joins;
+  }
+
+  get clientPort(): number {
+    return this.ports.client;
+  }
+
+  get peerPort(): number {
+    return this.ports.peer;
+  }
+
+  get httpPort(): number {
+    return this.ports.http;
+  }
+
+  /** The port of etcd's API, if the cluster serves it. */
+  get etcdPort(): number {
+    return this.ports.etcd;
   }
 
   get isRunning(): boolean {
@@ -60,9 +69,9 @@ export class LocalNode {
     onStderr("");
     const run = new ServerRun(flags, { program, env: { ...process.env, ...env }, detached, onStderr });
     this.#run = run;
-    void run.ended.then(({ code, signal }) => {
+    void run.ended.then(({ code, signal, error }) => {
       if (this.#ended.has(run)) return;
-      this.crash = `${this.name} ended by itself with ${code ?? signal}; the end of its log:\n${this.log.slice(-2_000)}`;
+      this.crash = `${this.name} ended by itself with ${error ?? code ?? signal}; the end of its log:\n${this.log.slice(-2_000)}`;
     });
   }
 

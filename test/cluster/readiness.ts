@@ -1,3 +1,4 @@
+import { probeReadiness } from "@quorate/common/launcher/readiness";
 import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
 import type { LocalCluster } from "./local-cluster.js";
 
@@ -13,13 +14,9 @@ export async function waitForReadiness(
   const signal = AbortSignal.timeout(timeoutMs);
   let report = "nothing";
   const isReady = async (): Promise<boolean> => {
-    try {
-      const response = await fetch(`http://127.0.0.1:${httpPort}/readyz`, { signal });
-      report = await response.text();
-      if (response.ok) return true;
-    } catch (error) {
-      if (!signal.aborted) report = String((error as Error).cause ?? error);
-    }
+    const readiness = await probeReadiness(httpPort, signal);
+    if (readiness.isReady) return true;
+    report = readiness.report ?? report;
     cluster.throwIfCrashed();
     return false;
   };

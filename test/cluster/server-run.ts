@@ -1,15 +1,12 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { nodeFlags } from "@quorate/common/node-flags";
+import { LaunchedProcess, type ProcessEnd } from "@quorate/common/launcher/launched-process";
+import { type Command, serverCommand } from "@quorate/common/launcher/server-command";
 import { eventually } from "../eventually.js";
 
 /** The server's executable, run as an operator would. */
 export const SERVER = fileURLToPath(import.meta.resolve("@quorate/server/main"));
-
-/** Preloaded into a server that must not outlive the process that started it. */
-const FOLLOW_PARENT = join(SERVER, "../../../cli/bundle/follow-parent.js");
 
 /** Options for starting a server. */
 export interface ServerRunOptions {
@@ -37,36 +34,28 @@ export interface ServerEnd {
 /** A server process that exits when the current process does. */
 export class ServerRun implements AsyncDisposable {
   /** Resolves when the process has ended, and all of its stderr was read. */
-  readonly ended: Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>;
-  readonly #child: ChildProcess;
-  #hasEnded = false;
+  readonly ended: Promise<ProcessEnd>;
+  readonly #process: LaunchedProcess;
   #stderr = "";
 
   constructor(flags: readonly string[], options: ServerRunOptions = {}) {
-    const { program = SERVER, env, limit, detached = false, onStderr } = options;
-    const node = [process.execPath, ...nodeFlags(env ?? process.env)];
-    const command = [...node, "--require", FOLLOW_PARENT, program, ...flags];
-    const [file = "", ...args] =
-      limit === undefined ? command : ["sh", "-c", `ulimit ${limit}; exec "$@"`, "sh", ...command];
-    // The server's stdin is a pipe that closes when this process exits for any reason.
-    this.#child = spawn(file, args, { stdio: ["pipe", "ignore", "pipe"], env, detached });
-    const logFile = logFileOf(flags, this.#child.pid);
-    this.#child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+    const { program = SERVER, env = process.env, limit, detached = false, onStderr } = options;
+    const server = serverCommand(program, flags, env);
+    const command: Command =
+      limit === undefined ? server : ["sh", "-c", `ulimit ${limit}; exec "$@"`, "sh", ...server];
+    const onText = (text: string): void => {
       if (logFile !== undefined) appendFileSync(logFile, text);
       if (onStderr === undefined) this.#stderr += text;
       else onStderr(text);
-    });
-    this.ended = new Promise((resolve) => {
-      this.#child.once("close", (code, signal) => {
-        this.#hasEnded = true;
-        resolve({ code, signal });
-      });
-    });
+    };
+    this.#process = new LaunchedProcess(command, { env, detached, output: { kind: "stderr", onText } });
+    const logFile = logFileOf(flags, this.#process.pid);
+    this.ended = this.#process.ended;
   }
 
   /** The PID, or undefined once the process has exited. */
   get pid(): number | undefined {
-    return this.#hasEnded ? undefined : this.#child.pid;
+    return this.#process.pid;
   }
 
   get stderr(): string {
@@ -75,7 +64,7 @@ export class ServerRun implements AsyncDisposable {
 
   /** Sends a signal to the process if it is still running. */
   signal(signal: NodeJS.Signals): void {
-    this.#child.kill(signal);
+    this.#process.signal(signal);
   }
 
   /** Waits until the server's log matches. */
@@ -86,7 +75,8 @@ export class ServerRun implements AsyncDisposable {
   /** Sends the signal, if any, and waits until the server exits. */
   async end(signal?: NodeJS.Signals): Promise<ServerEnd> {
     if (signal !== undefined) this.signal(signal);
-    const { code } = await this.ended;
+    const { code, error } = await this.ended;
+    if (error !== undefined) throw error;
     const [logged, said] = [true, false].map((isLog) =>
       this.#stderr.split(/(?<=\n)/).filter((line) => line.startsWith("{") === isLog),
     );

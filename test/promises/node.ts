@@ -1,5 +1,12 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import {
+  assignPorts,
+  listenFlags,
+  type NodePorts,
+  PORTS_PER_NODE,
+} from "@quorate/common/launcher/node-ports";
+import { probeReadiness } from "@quorate/common/launcher/readiness";
 import { CLI } from "../cli/cli-run.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { SERVER, ServerRun } from "../cluster/server-run.js";
@@ -20,22 +27,25 @@ export class SingleNode {
   readonly endpoint: string;
   readonly http: string;
   readonly #run: ServerRun;
+  readonly #httpPort: number;
 
-  private constructor(run: ServerRun, endpoint: string, http: string) {
+  private constructor(run: ServerRun, ports: NodePorts) {
     this.#run = run;
-    this.endpoint = endpoint;
-    this.http = http;
+    this.#httpPort = ports.http;
+    this.endpoint = `127.0.0.1:${ports.client}`;
+    this.http = `http://127.0.0.1:${ports.http}`;
   }
 
   /** Starts a node named `one`. Throws with the tail of its log if it fails to become ready. */
   static async start(dataDir: string, flags: readonly string[], program = SERVER): Promise<SingleNode> {
-    const [client, peer, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+    const ports = assignPorts(await freePorts(PORTS_PER_NODE));
     const args = [
-      ...["--name", "one", "--data-dir", dataDir, "--initial-cluster", `one=${peer}`],
-      ...["--client-listen", `${client}`, "--peer-listen", `${peer}`, "--http-listen", `${http}`, ...flags],
+      ...["--name", "one", "--data-dir", dataDir, "--initial-cluster", `one=127.0.0.1:${ports.peer}`],
+      ...listenFlags(ports),
+      ...flags,
     ];
     const run = new ServerRun(args, { program, env: { PATH: process.env.PATH } });
-    const node = new SingleNode(run, `${client}`, `http://${http}`);
+    const node = new SingleNode(run, ports);
     try {
       await eventually(() => node.#isReady(), "the server to be ready", START_MS);
     } catch (cause) {
@@ -52,7 +62,7 @@ export class SingleNode {
 
   async #isReady(): Promise<boolean> {
     if (this.#run.pid === undefined) throw new Error("it has ended");
-    return (await fetch(`${this.http}/readyz`).catch(() => undefined))?.ok === true;
+    return (await probeReadiness(this.#httpPort)).isReady;
   }
 
   async stop(signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { Unavailable } from "@quorate/sdk";
-import { killOnExit } from "../processes/children.js";
+import { killOnExit } from "#common/launcher/kill-on-exit";
 import type { Workload } from "../workloads/workload.js";
 import type { Client, ClientOptions } from "./client.js";
 import type { ChildRequest, ChildResponse } from "./messages.js";

@@ -1,10 +1,11 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@quorate/sdk";
+import { listenFlags, type NodePorts } from "#common/launcher/node-ports";
 import type { Api } from "../apis/api.js";
 import type { Random } from "../random/seeded-random.js";
 import { Network, zoneOf } from "./network.js";
-import { drawPorts, endpointAt, type Ports } from "./node-ports.js";
+import { drawPorts, endpointAt } from "./node-ports.js";
 import { Certificates, enableAuthentication } from "./security.js";
 import { ServerFactory } from "./server-factory.js";
 import type { ServerProcess } from "./server-process.js";
@@ -43,14 +44,6 @@ interface ClusterParts extends StartedParts {
   readonly clocks: WallClocks | undefined;
   readonly unsynced: UnsyncedWrites | undefined;
   readonly certificates: Certificates | undefined;
-}
-
-function listenFlags({ client, peer, http }: Ports): string[] {
-  return [
-    ...["--client-listen", `127.0.0.1:${client}`],
-    ...["--peer-listen", `127.0.0.1:${peer}`],
-    ...["--http-listen", `127.0.0.1:${http}`],
-  ];
 }
 
 /** A cluster of real server processes behind proxies. */
@@ -99,8 +92,7 @@ export class Cluster extends StartedCluster {
           const address = other === name ? `127.0.0.1:${own.peer}` : network.peerAddress(name, other);
           return `${other}=${address}`;
         });
-        const flags = ["--initial-cluster", members.join(","), ...listenFlags(own)];
-        if (servesEtcd) flags.push("--etcd-listen", `127.0.0.1:${own.etcd}`);
+        const flags = ["--initial-cluster", members.join(","), ...listenFlags(own, servesEtcd)];
         if (zoneRoundTripMs > 0) flags.push("--zone", zoneOf(name, names));
         servers.push(await factory.make(name, [...flags, "--client-advertise", network.clientAddress(name)]));
       }
@@ -134,7 +126,7 @@ export class Cluster extends StartedCluster {
     }
   }
 
-  protected async makeNewcomer(name: string, ports: Ports): Promise<Newcomer> {
+  protected async makeNewcomer(name: string, ports: NodePorts): Promise<Newcomer> {
     const members = this.names.map((member) => this.directEndpointOf(member));
     const flags = ["--join", members.join(","), ...listenFlags(ports)];
     const server = await this.#factory.make(name, flags);

@@ -1,9 +1,10 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@quorate/sdk";
+import type { NodePorts } from "#common/launcher/node-ports";
 import type { Random } from "../random/seeded-random.js";
 import { ContainerFactory, type ContainerOptions } from "./container-factory.js";
-import { drawPorts, endpointAt, type Ports } from "./node-ports.js";
+import { drawPorts, endpointAt } from "./node-ports.js";
 import type { ServerProcess } from "./server-process.js";
 import { type Newcomer, StartedCluster, type StartedParts } from "./started-cluster.js";
 
@@ -71,7 +72,7 @@ export class ContainerCluster extends StartedCluster {
     };
   }
 
-  protected async makeNewcomer(name: string, ports: Ports): Promise<Newcomer> {
+  protected async makeNewcomer(name: string, ports: NodePorts): Promise<Newcomer> {
     const endpoints = this.names.map((other) => `${this.#factory.addressOf(other)}:7400`).join(",");
     return {
       server: await this.#factory.make(name, ports, ["--join", endpoints]),

@@ -1,9 +1,9 @@
 import { randomBytes, randomInt } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import type { NodePorts } from "#common/launcher/node-ports";
 import { Container } from "./container.js";
 import type { ContainerEngine } from "./container-engine.js";
-import type { Ports } from "./node-ports.js";
 import { KEPT_FLAGS } from "./server-factory.js";
 import { ServerProcess } from "./server-process.js";
 
@@ -117,7 +117,7 @@ export class ContainerFactory {
    * Creates a server in its own container, reachable at these ports, with these flags in addition to the
    * common ones.
    */
-  async make(name: string, ports: Ports, flags: readonly string[]): Promise<ServerProcess> {
+  async make(name: string, ports: NodePorts, flags: readonly string[]): Promise<ServerProcess> {
     const { engine, image, createOptions, unsafeTest, directory } = this.#options;
     const containerName = this.#nameOf(name);
     await engine.run(

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { type ConnectOptions, connect } from "@quorate/sdk";
-import { inheritedEnvironment } from "../processes/children.js";
+import { inheritedEnvironment } from "../processes/inherited-environment.js";
 import { FORBIDDEN, OWN_PATH } from "../workloads/forbidden.js";
 
 /** How a client authenticates, and verifies the cluster. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { nodeFlags } from "#common/node-flags";
+import { serverCommand } from "#common/launcher/server-command";
 import type { Certificates } from "./security.js";
 import { ServerProcess } from "./server-process.js";
 import { UnsyncedWrites } from "./unsynced-writes.js";
@@ -42,19 +42,20 @@ export class ServerFactory {
   async make(name: string, flags: readonly string[]): Promise<ServerProcess> {
     const { directory, unsafeTest, program, clocks, unsynced, certificates } = this.#options;
     const defect = unsafeTest === undefined ? {} : { QUORATE_UNSAFE_TEST: unsafeTest };
+    const allFlags = [
+      ...["--name", name, "--data-dir", this.dataDirectoryOf(name)],
+      ...KEPT_FLAGS,
+      ...flags,
+      ...((await certificates?.issue(name)) ?? []),
+    ];
     return new ServerProcess({
       name,
-      command: [
-        process.execPath,
-        ...nodeFlags(process.env),
-        ...["--import", new URL("./follow-run.js", import.meta.url).href],
-        ...(unsynced === undefined ? [] : UnsyncedWrites.nodeOptions),
+      command: serverCommand(
         program ?? fileURLToPath(import.meta.resolve("@quorate/server/main")),
-        ...["--name", name, "--data-dir", this.dataDirectoryOf(name)],
-        ...KEPT_FLAGS,
-        ...flags,
-        ...((await certificates?.issue(name)) ?? []),
-      ],
+        allFlags,
+        process.env,
+        unsynced === undefined ? [] : UnsyncedWrites.nodeOptions,
+      ),
       env: { ...defect, ...clocks?.environmentOf(name), ...unsynced?.environmentOf(name) },
       logPath: join(directory, "logs", `${name}.log`),
       leftoversOf: clocks === undefined ? () => [] : WallClocks.leftoversOf,

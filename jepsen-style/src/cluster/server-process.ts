@@ -1,7 +1,8 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { closeSync, openSync, rmSync } from "node:fs";
-import { inheritedEnvironment, killOnExit } from "../processes/children.js";
+import type { ChildProcess } from "node:child_process";
+import { rmSync } from "node:fs";
+import { LaunchedProcess } from "#common/launcher/launched-process";
+import type { Command } from "#common/launcher/server-command";
+import { inheritedEnvironment } from "../processes/inherited-environment.js";
 
 /** How long a server may take to stop when asked, in milliseconds, before it is killed. */
 const STOP_TIMEOUT_MS = 5_000;
@@ -11,7 +12,7 @@ export interface ServerProcessOptions {
   /** The node's name. */
   readonly name: string;
   /** The program and its arguments. The process lasts as long as the server does. */
-  readonly command: readonly [program: string, ...args: string[]];
+  readonly command: Command;
   /** Variables added to the environment. */
   readonly env: Readonly<Record<string, string>>;
   /** File that collects the server's output, across restarts. */
@@ -27,7 +28,7 @@ export interface ServerProcessOptions {
 /** A real server process that can be killed, paused and started again. */
 export class ServerProcess {
   readonly #options: ServerProcessOptions;
-  #child: ChildProcess | undefined;
+  #process: LaunchedProcess | undefined;
   /** Resolves when the process that is being stopped has exited. */
   #ending: Promise<void> | undefined;
   /** Whether to start a new process once the old one has exited. */
@@ -48,12 +49,12 @@ export class ServerProcess {
 
   /** The process's id; undefined while there is none. */
   get pid(): number | undefined {
-    return this.#child?.pid;
+    return this.#process?.pid;
   }
 
   /** Whether a process exists, paused or not. */
   get alive(): boolean {
-    return this.#child !== undefined;
+    return this.#process !== undefined;
   }
 
   /** Whether the process exists and is not paused. */
@@ -71,31 +72,25 @@ export class ServerProcess {
    * directory and ports.
    */
   start(): void {
-    if (this.#child !== undefined) return;
+    if (this.#process !== undefined) return;
     if (this.#ending !== undefined) {
       this.#startsAgain = true;
       return;
     }
     const { name, command, env, logPath, leftoversOf } = this.#options;
-    const [program, ...args] = command;
-    const log = openSync(logPath, "a");
-    const child = spawn(program, args, {
-      // The stdin pipe closes when this process exits, and follow-run.ts then stops the server.
-      stdio: ["pipe", log, log],
+    const launched = new LaunchedProcess(command, {
       env: { ...inheritedEnvironment(), ...env },
+      output: { kind: "file", path: logPath },
     });
-    closeSync(log);
-    child.stdin?.on("error", () => undefined);
-    killOnExit(child);
-    this.#child = child;
+    this.#process = launched;
     this.#paused = false;
-    child.on("error", (error) => this.#crashes.push(`${name}: ${error.message}`));
-    child.on("exit", (code, signal) => {
-      for (const path of leftoversOf(child.pid ?? 0)) rmSync(path, { force: true });
-      if (this.#child !== child) return;
-      // The exit was not requested, since `kill` and `stop` clear `#child` first.
-      this.#child = undefined;
-      if (code !== null && this.#expectedExits.includes(code)) return;
+    void launched.ended.then(({ code, signal, error }) => {
+      for (const path of leftoversOf(launched.child.pid ?? 0)) rmSync(path, { force: true });
+      if (error !== undefined) this.#crashes.push(`${name}: ${error.message}`);
+      if (this.#process !== launched) return;
+      // The exit was not requested, since `kill` and `stop` clear `#process` first.
+      this.#process = undefined;
+      if (error !== undefined || (code !== null && this.#expectedExits.includes(code))) return;
       this.#crashes.push(`${name} exited unexpectedly with ${signal === null ? `code ${code}` : signal}`);
     });
   }
@@ -119,16 +114,16 @@ export class ServerProcess {
 
   /** Suspends the process without notifying it. */
   async pause(): Promise<void> {
-    if (this.#child === undefined) return;
+    if (this.#process === undefined) return;
     this.#paused = true;
-    await this.#signal("SIGSTOP", this.#child);
+    await this.#signal("SIGSTOP", this.#process);
   }
 
   /** Resumes a paused process. */
   async resume(): Promise<void> {
-    if (this.#child === undefined) return;
+    if (this.#process === undefined) return;
     this.#paused = false;
-    await this.#signal("SIGCONT", this.#child);
+    await this.#signal("SIGCONT", this.#process);
   }
 
   /**
@@ -146,22 +141,22 @@ export class ServerProcess {
 
   async #end(signal: NodeJS.Signals | undefined, timeoutMs: number): Promise<void> {
     this.#startsAgain = false;
-    const child = this.#child;
+    const launched = this.#process;
     // Another fault may already be stopping the process.
-    if (child === undefined) return this.#ending;
-    this.#child = undefined;
-    const killTimer = setTimeout(() => void this.#signal("SIGKILL", child), timeoutMs);
-    this.#ending = once(child, "exit").then(() => {
+    if (launched === undefined) return this.#ending;
+    this.#process = undefined;
+    const killTimer = setTimeout(() => void this.#signal("SIGKILL", launched), timeoutMs);
+    this.#ending = launched.ended.then(() => {
       clearTimeout(killTimer);
       this.#ending = undefined;
       if (this.#startsAgain) this.start();
     });
-    if (signal !== undefined) await this.#signal(signal, child);
+    if (signal !== undefined) await this.#signal(signal, launched);
     await this.#ending;
   }
 
-  async #signal(signal: NodeJS.Signals, child: ChildProcess): Promise<void> {
-    if (this.#options.signal === undefined) child.kill(signal);
-    else await this.#options.signal(signal, child);
+  async #signal(signal: NodeJS.Signals, launched: LaunchedProcess): Promise<void> {
+    if (this.#options.signal === undefined) launched.signal(signal);
+    else await this.#options.signal(signal, launched.child);
   }
 }

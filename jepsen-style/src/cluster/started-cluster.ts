@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type NodeStatus, type Quorate, QuorateError } from "@quorate/sdk";
+import type { NodePorts } from "#common/launcher/node-ports";
+import { probeReadiness } from "#common/launcher/readiness";
 import type { Api } from "../apis/api.js";
 import { ClientProcesses } from "../clients/client-processes.js";
 import type { Random } from "../random/seeded-random.js";
-import { drawPorts, endpointAt, type Ports } from "./node-ports.js";
+import { drawPorts, endpointAt } from "./node-ports.js";
 import type { Credentials } from "./security.js";
 import type { ServerProcess } from "./server-process.js";
 import type { Subject } from "./subject.js";
@@ -31,7 +33,7 @@ export interface StartedParts {
   /** The initial nodes, in name order. */
   readonly servers: readonly ServerProcess[];
   /** The nodes' local ports, by node name. */
-  readonly ports: ReadonlyMap<string, Ports>;
+  readonly ports: ReadonlyMap<string, NodePorts>;
   /** The source of randomness for further ports. */
   readonly random: Random;
   readonly observer: Quorate;
@@ -48,7 +50,7 @@ export abstract class StartedCluster implements Subject {
   readonly credentials: Credentials;
   readonly administrator: Credentials;
   readonly clientProcesses = new ClientProcesses();
-  readonly #ports: ReadonlyMap<string, Ports>;
+  readonly #ports: ReadonlyMap<string, NodePorts>;
   readonly #random: Random;
   readonly #newcomers: ServerProcess[] = [];
   readonly #violations: string[] = [];
@@ -73,7 +75,7 @@ export abstract class StartedCluster implements Subject {
   }
 
   /** Creates the server for a joining node, with these ports. */
-  protected abstract makeNewcomer(name: string, ports: Ports): Promise<Newcomer>;
+  protected abstract makeNewcomer(name: string, ports: NodePorts): Promise<Newcomer>;
 
   /** Creates an additional server with its own ports. */
   async newcomer(): Promise<Newcomer> {
@@ -121,8 +123,10 @@ export abstract class StartedCluster implements Subject {
   async waitUntilReady(timeoutMs: number, signal: AbortSignal): Promise<boolean> {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
-      const ready = await Promise.all([...this.#ports.values()].map(({ http }) => isReady(http)));
-      if (ready.every(Boolean)) return true;
+      const probes = [...this.#ports.values()].map(({ http }) =>
+        probeReadiness(http, AbortSignal.timeout(STATUS_TIMEOUT_MS)),
+      );
+      if ((await Promise.all(probes)).every(({ isReady }) => isReady)) return true;
       if (performance.now() > deadline || this.servers.some(({ alive }) => !alive)) return false;
       await sleep(READY_POLL_MS, undefined, { signal });
     }
@@ -162,18 +166,5 @@ export abstract class StartedCluster implements Subject {
   async close(): Promise<void> {
     await this.observer.close();
     await Promise.all(this.servers.map((server) => server.stop()));
-  }
-}
-
-async function isReady(httpPort: number): Promise<boolean> {
-  try {
-    const response = await fetch(`http://127.0.0.1:${httpPort}/readyz`, {
-      signal: AbortSignal.timeout(STATUS_TIMEOUT_MS),
-    });
-    await response.arrayBuffer();
-    return response.ok;
-  } catch {
-    // Not listening, or too slow: both mean not ready.
-    return false;
   }
 }

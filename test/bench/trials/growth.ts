@@ -1,3 +1,4 @@
+import { probeReadiness } from "@quorate/common/launcher/readiness";
 import type { LocalCluster } from "../../cluster/local-cluster.js";
 import { eventually, sleep } from "../../eventually.js";
 import { measure } from "../comparison/measure.js";
@@ -86,11 +87,8 @@ export async function launched(cluster: LocalCluster, index: number): Promise<nu
   await eventually(
     async () => {
       await sleep(10);
-      const ready = await fetch(`http://127.0.0.1:${httpPort}/readyz`).then(
-        ({ ok }) => ok,
-        () => false,
-      );
-      return ready && ((await cluster.tryStatus(index))?.revision ?? 0) >= revision;
+      const { isReady } = await probeReadiness(httpPort);
+      return isReady && ((await cluster.tryStatus(index))?.revision ?? 0) >= revision;
     },
     "the node to be ready",
     120_000,

@@ -1,0 +1,9 @@
+// Preloaded into a launched server. Its stdin is a pipe from the process that launched it: when that closes,
+// the parent has ended, for whatever reason, and the server must not outlive it.
+//
+// This is CommonJS because `--import` would make Node.js load the server through its slower ES module loader.
+process.stdin.on("error", () => {});
+process.stdin.on("close", () => process.kill(process.pid, "SIGKILL"));
+process.stdin.resume();
+// This pipe must not keep the process alive.
+if ("unref" in process.stdin && typeof process.stdin.unref === "function") process.stdin.unref();

@@ -1,0 +1,61 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { LaunchedProcess } from "@quorate/common/launcher/launched-process";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { eventually } from "../eventually.js";
+import { freePorts } from "./free-ports.js";
+import { accepts } from "./local-cluster.js";
+
+/** Stands in for a server. It ignores SIGTERM, and its port shows whether it is still there. */
+const SERVER = `
+  process.on("SIGTERM", () => {});
+  require("node:net").createServer().listen(Number(process.argv[2]), "127.0.0.1", () => console.error("up"));
+`;
+
+/** Launches the server and prints its PID. When its stdin ends, it pauses the server and exits. */
+const PARENT = `
+  import { LaunchedProcess } from "@quorate/common/launcher/launched-process";
+  import { serverCommand } from "@quorate/common/launcher/server-command";
+  const [program, port] = process.argv.slice(1);
+  const output = { kind: "stderr", onText: () => console.log(server.pid) };
+  const server = new LaunchedProcess(serverCommand(program, [port], {}), { env: {}, output });
+  process.stdin.resume().on("end", () => {
+    server.signal("SIGSTOP");
+    process.exit();
+  });
+`;
+
+let dir: string;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "quorate-launcher-"));
+  writeFileSync(join(dir, "server.cjs"), SERVER);
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+test.each([
+  ["a server ends when its parent is killed", (parent) => parent.kill("SIGKILL")],
+  ["a paused server ends when its parent exits", (parent) => parent.stdin.end()],
+])("%s", async (_, endParent) => {
+  const [port] = await freePorts(1);
+  const args = ["--input-type=module", "-e", PARENT, join(dir, "server.cjs"), String(port)];
+  const parent = spawn(process.execPath, args, { cwd: import.meta.dirname });
+  const [pid] = await once(parent.stdout, "data");
+  expect(await accepts(port)).toBe(true);
+  endParent(parent);
+  try {
+    await eventually(async () => !(await accepts(port)), "the server to end");
+  } catch (error) {
+    process.kill(Number(pid), "SIGKILL");
+    throw error;
+  }
+});
+
+test("a program that cannot be started ends with the reason", async () => {
+  const output = { kind: "file", path: join(dir, "log") } as const;
+  const launched = new LaunchedProcess([join(dir, "missing")], { env: {}, output });
+  expect(await launched.ended).toMatchObject({ error: { code: "ENOENT" } });
+  expect(launched.pid).toBeUndefined();
+});
