@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { scenario } from "../simulator/scripts/scenario.js";
+import { Footprint } from "../simulator/world/footprint.js";
 
 // A session's stream reports the members. A client without one lists them when a node has served it.
 
@@ -29,4 +30,16 @@ it("a client without a session discovers the other members through its watches, 
     const { revision } = await (await connect({ at: cluster.leader })).put("/a", "2");
     await until(() => watch.revision === revision);
     expect(watch.events).toMatchObject([{ kind: "put", path: "/a" }]);
+  }));
+
+it("a list of the members that times out leaves no ping that would keep the process alive", () =>
+  scenario(async ({ cluster, connect, advance }) => {
+    const client = await connect({ path: "balancer", session: false });
+    client.process.footprint = new Footprint();
+    await client.get("/a");
+    await advance(6_000);
+    await client.get("/a");
+    cluster.freeze(cluster.names);
+    await advance(1_250);
+    expect(client.process.footprint.describe(({ keepsAlive }) => keepsAlive)).toEqual([]);
   }));

@@ -30,7 +30,7 @@ function waiting(bytesBeforePing?: number, needsQuorum = true) {
   const beat = (nextMs: number, { noQuorum = false, isService = true } = {}): void =>
     health.heartbeat(create(StreamHeartbeatSchema, { nextMs, noQuorum }), isService);
   const failsAfter = (ms: number): boolean => vi.advanceTimersByTime(ms) && health.isFailing;
-  return { connection, health, sent, beat, failsAfter };
+  return { pool, connection, health, sent, beat, failsAfter };
 }
 
 it("reports a silent node after a second, and its recovery, without a ping", () => {
@@ -148,6 +148,15 @@ describe("without heartbeats", () => {
       true,
     );
     expect([sent.length, failsAfter(100)]).toEqual([4, true]);
+  });
+
+  it("does not ping an unused connection during a long wait, even once the client is no longer patient", () => {
+    const { pool, sent } = waiting(0);
+    const factor = vi.spyOn(pool.patience, "factor", "get").mockReturnValue(8);
+    vi.advanceTimersByTime(1_000);
+    factor.mockReturnValue(1);
+    vi.advanceTimersByTime(2_000);
+    expect(sent).toEqual([]);
   });
 
   it("waits for a ping that queues behind a large upload", () => {
