@@ -1,29 +1,26 @@
 import { bounds } from "../bounds.js";
 import type { Failure } from "../node/failure.js";
 import type { Node } from "../node/node.js";
-import { cost, type WeighedCommand, weight } from "../node/requests/command-weight.js";
+import { type WeighedCommand, weight } from "../node/requests/command-weight.js";
 import {
   acknowledgement,
-  checkLeaseSpace,
   type Fence,
   isReadOnly,
-  isWithdrawn,
   type Result,
   type Revoke,
   type Txn,
   withdrawal,
 } from "../state-machine/index.js";
+import { type Admission, type CheckedMutation, WriteAdmission } from "./admission.js";
 import { withoutHiddenRoots } from "./auth/hidden-roots.js";
-import { isProblem, RequestError } from "./errors.js";
 import type { InFlightOperation } from "./in-flight-operation.js";
 import { checkEnd } from "./leases/ownerless-leases.js";
 import { checked } from "./limits/mutation-bounds.js";
 import { requestLimitsOf } from "./limits/mutation-limits.js";
 import type { RequestScheduler } from "./limits/request-scheduler.js";
-import { checkRetainedBytes } from "./limits/retained-results.js";
-import { TxnScanBudget } from "./limits/txn-scan-budget.js";
-import type { Mutation, MutationResults } from "./operation-request.js";
-import { checkQueuesLocally } from "./queue-checks.js";
+import { mutationOutcome } from "./mutation-outcome.js";
+import type { Mutation } from "./operation-request.js";
+import type { Origin } from "./origin.js";
 import { readTxn } from "./reads/read-only-txns.js";
 import type { ReadPace } from "./reads/read-pace.js";
 import { checkSecret, checkSession } from "./session-secret.js";
@@ -33,40 +30,17 @@ import { acknowledgeResults, type ReceivedResults } from "./sessions/acknowledge
 /** The parts of a node that mutations need. */
 type ChangingNode = Pick<Node, "machine" | "submit" | "read" | "memory" | "memberList">;
 
-/** A valid mutation, with its fence and its approximate size in the log. */
-interface CheckedMutation {
-  readonly body: Mutation;
-  readonly fence: Fence | undefined;
-  readonly bytes: number;
-}
-
-/** The kind of result that each mutation has. */
-const resultKinds: { readonly [Kind in Mutation["kind"]]: MutationResults[Kind]["kind"] } = {
-  put: "put",
-  delete: "delete",
-  txn: "txn",
-  grant: "grant",
-  revoke: "done",
-};
-
-/** The mutation will never be applied under this sequence number. */
-const withdrawn = new RequestError(
-  "CANCELLED",
-  "the mutation was not applied, because its client had already queried the outcome, or a later write was applied first: send it again with a new sequence number",
-);
-
 /** Submits clients' mutations to the cluster, and serves read-only transactions itself. */
 export class Mutations {
   readonly #node: ChangingNode;
   readonly #pace: ReadPace;
-  readonly #scheduler: RequestScheduler;
-  readonly #txnScanBudget = new TxnScanBudget();
+  readonly #admission: WriteAdmission;
   readonly #sessionWrites = new SessionWrites();
 
   constructor(node: ChangingNode, pace: ReadPace, scheduler: RequestScheduler) {
-    this.#scheduler = scheduler;
     this.#node = node;
     this.#pace = pace;
+    this.#admission = new WriteAdmission(node, scheduler, this.#sessionWrites);
   }
 
   /** @throws RequestError for an invalid mutation. */
@@ -77,7 +51,8 @@ export class Mutations {
     return { body, fence, bytes: weight(body) };
   }
 
-  make(operation: InFlightOperation<Result>, mutation: CheckedMutation): void {
+  /** Executes a mutation that the scheduler has started, and ends its operation. */
+  execute(operation: InFlightOperation<Result>, mutation: CheckedMutation): void {
     const { sessionId = 0, secret } = operation.origin;
     if (sessionId === 0 || secret === undefined) {
       this.#begin(operation, mutation);
@@ -135,60 +110,41 @@ export class Mutations {
       );
       return;
     }
-    const rejection = this.#txnScanBudget.begin(keys);
-    if (rejection === undefined) this.#submit(operation, mutation, keys);
-    else operation.end(rejection);
+    this.#submit(operation, mutation, keys);
   }
 
-  /**
-   * Submits a mutation, given the number of keys that it scans. If a client uses one sequence number for two
-   * mutations, the second gets the result of the first. A result of the wrong kind then fails that call, not
-   * the node.
-   */
-  #submit(operation: InFlightOperation<Result>, mutation: CheckedMutation, keys: number): void {
-    const { body, fence } = mutation;
-    const { usedBytes, returnedBytes } = this.#node.machine.storedCostOf(body);
-    const bytes = mutation.bytes + usedBytes + returnedBytes;
-    const { client, sessionId = 0, sequence = 0, lowestPending: sent = 0, after } = operation.origin;
-    // The client may have acknowledged more results while this mutation was queued.
-    const lowestPending = Math.max(sent, Math.min(sequence, client.lowestPending ?? 0));
-    const { user } = client;
-    const isNumbered = sessionId !== 0;
-    const { auth, limits } = this.#node.machine;
-    const tooMuch =
-      auth.checkLeaseShare(user, body) ??
-      checkLeaseSpace(body, limits) ??
-      checkQueuesLocally(this.#node, body, fence) ??
-      (isNumbered ? checkRetainedBytes(this.#node, { user, sessionId, body, returnedBytes }) : undefined);
-    if (isNumbered) this.#sessionWrites.begin(sessionId);
-    // A rejected mutation reaches the log only as a no-op.
-    const work = tooMuch === undefined ? cost(body, bytes) : 1;
-    const isMostlyStored = tooMuch === undefined && bytes > 2 * (mutation.bytes + bounds.costUnitBytes);
-    this.#scheduler.proposed(work, isMostlyStored);
-    const isRetryable = tooMuch?.code === "SESSION_FULL";
-    const done = (outcome: Result | Failure): void => {
-      this.#scheduler.settled(work, isMostlyStored);
-      if (isNumbered) this.#sessionWrites.end(sessionId);
-      if (keys > 0) this.#txnScanBudget.end(keys);
-      const isItself = body.kind === "revoke" && body.lease === 0;
-      if (outcome.kind === "error" && isWithdrawn(outcome) && !isItself) operation.end(tooMuch ?? withdrawn);
-      else if (isRetryable && outcome.kind === "error" && outcome.code === "OVERLOADED")
-        operation.end(tooMuch);
-      else if (isProblem(outcome) || outcome.kind === resultKinds[body.kind]) operation.end(outcome);
-      else operation.end(new RequestError("INTERNAL", `a command returned ${outcome.kind}`));
-    };
-    if (tooMuch !== undefined && !isNumbered) {
-      done(tooMuch);
+  /** Carries out the verdict of admission, and responds once the write has been released. */
+  #submit(operation: InFlightOperation<Result>, mutation: CheckedMutation, scannedKeys: number): void {
+    const admission = this.#admission.admit(operation.origin, mutation, scannedKeys);
+    const { verdict } = admission;
+    if (verdict.kind === "reject") {
+      admission.release();
+      operation.end(verdict.problem);
       return;
     }
-    // A rejected mutation may be a retry of one that was already applied, so submit a no-op under its
-    // sequence number, which returns the earlier result. If there is none, a withdrawal cancels the mutation,
-    // and an acknowledgement leaves the number for the client's retry.
-    const noOp = isRetryable ? acknowledgement : withdrawal;
-    const command: WeighedCommand =
-      tooMuch === undefined
-        ? { user, sessionId, sequence, lowestPending, after, fence, body, bytes }
-        : { user, sessionId, sequence, lowestPending, fence: undefined, body: noOp };
+    const { body } = mutation;
+    const done = (result: Result | Failure): void => {
+      admission.release();
+      operation.end(mutationOutcome(body, verdict, result));
+    };
+    const command = commandFor(operation.origin, mutation, admission);
     this.#node.submit(command, done, operation.trace);
   }
+}
+
+/** Returns the command for the log: the mutation if it was accepted, and otherwise the verdict's no-op. */
+function commandFor(
+  origin: Origin,
+  { body, fence }: CheckedMutation,
+  { verdict, bytes }: Admission,
+): WeighedCommand {
+  const { client, sessionId = 0, sequence = 0, lowestPending: sent = 0, after } = origin;
+  const { user } = client;
+  // The client may have acknowledged more results while this mutation was queued.
+  const lowestPending = Math.max(sent, Math.min(sequence, client.lowestPending ?? 0));
+  if (verdict.kind === "accept") {
+    return { user, sessionId, sequence, lowestPending, after, fence, body, bytes };
+  }
+  const noOp = verdict.kind === "retryLater" ? acknowledgement : withdrawal;
+  return { user, sessionId, sequence, lowestPending, fence: undefined, body: noOp };
 }

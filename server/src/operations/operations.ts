@@ -133,7 +133,7 @@ export class Operations {
       // In a session, a read-only transaction must see the writes that are queued ahead of it.
       const isRead = !origin.sessionId && mutation.kind === "txn" && isReadOnly(mutation);
       const kind = isRead ? "read" : "write";
-      this.#schedule(kind, operation, () => this.#mutations.make(operation, checked), checked.bytes);
+      this.#schedule(kind, operation, () => this.#mutations.execute(operation, checked), checked.bytes);
     });
   }
 

@@ -31,7 +31,7 @@ export const accessMutations: readonly Mutation[] = [
       file: mutations,
       find: "    this.#node.submit(command, done, operation.trace);\n",
       replace:
-        "    const refused = this.#node.machine.auth.check(user, body, fence);\n    if (refused !== undefined) done(refused);\n    else this.#node.submit(command, done, operation.trace);\n",
+        "    const refused = this.#node.machine.auth.check(command.user, body, mutation.fence);\n    if (refused !== undefined) done(refused);\n    else this.#node.submit(command, done, operation.trace);\n",
     },
   ),
   shown("get-needs-no-right", "who is known may read any key", {

@@ -10,11 +10,8 @@ import { type Problem, RequestError } from "../errors.js";
 export class TxnScanBudget {
   #keys = 0;
 
-  /**
-   * Admits a transaction that scans `keys` keys, or returns the reason for rejecting it. `end` must be called
-   * for each admitted transaction.
-   */
-  begin(keys: number): Problem | undefined {
+  /** Returns the reason for rejecting a transaction that scans `keys` keys, if there is one. */
+  check(keys: number): Problem | undefined {
     if (keys > bounds.txnKeysMax) {
       return new RequestError(
         "TOO_LARGE",
@@ -24,8 +21,12 @@ export class TxnScanBudget {
     if (keys > bounds.txnKeysFree && this.#keys + keys > bounds.txnKeysMax) {
       return overloaded("keys scanned by this node's in-flight transactions", bounds.txnKeysMax);
     }
-    this.#keys += keys;
     return undefined;
+  }
+
+  /** Counts a transaction that has passed `check`, until `end` is called. */
+  begin(keys: number): void {
+    this.#keys += keys;
   }
 
   end(keys: number): void {
