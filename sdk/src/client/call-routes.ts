@@ -1,32 +1,27 @@
-import { bounds } from "../bounds.js";
 import type { OperationRunner } from "../calls/operation.js";
 import type { UnaryCalls, UnaryRunner } from "../calls/unary-runner.js";
 import type { ClusterClient } from "../cluster/cluster-client.js";
 import type { HistoryBinding } from "../endpoints/history-binding.js";
 import { callName } from "../errors/call-name.js";
-import { InvalidArgument, type QuorateError, SessionExpired } from "../errors/quorate-error.js";
+import { InvalidArgument, type QuorateError } from "../errors/quorate-error.js";
 import { KvClient } from "../kv/kv-client.js";
-import type { LeaseId } from "../kv/lease-id.js";
 import type { ListOptions, MutationOptions, ReadOptions } from "../kv/options.js";
 import type { GetOutcome, Listing, TxnOutcome } from "../kv/outcome.js";
 import type { TxnSpec } from "../kv/txn.js";
-import type { KeepAlives } from "../lease/keep-alives.js";
-import { keepLeaseAlive } from "../lease/lease-calls.js";
 import { allLeases, leaseStatus } from "../lease/lease-pages.js";
-import type { Renewer } from "../lease/renewer.js";
 import type { CallOptions } from "../process/call-options.js";
 import { Deadline } from "../process/deadline.js";
 import { Departures } from "../process/departures.js";
 import type { CallBoundary } from "../rebuilt-cluster/call-boundary.js";
 import type { ClientSessions } from "../rebuilt-cluster/registration-sessions.js";
-import type { ConditionClient } from "../recipes/barriers/until.js";
-import type { ContenderReader, QueueClient, SessionClient } from "../recipes/ownership/queue-client.js";
+import type { ContenderReader, SessionClient } from "../recipes/ownership/queue-client.js";
 import type { TransactionClient } from "../recipes/stm/transaction.js";
 import { Turns } from "../recipes/stm/turns.js";
 import type { Session } from "../session/session.js";
 import type { SessionSuccession } from "../session/session-succession.js";
 import { BoundClient } from "./bound-client.js";
 import type { ClientWatches } from "./client-watches.js";
+import { CrossSessionReads } from "./cross-session-reads.js";
 import { hedgedRead } from "./hedged-read.js";
 
 /** The dependencies of {@link CallRoutes}. */
@@ -39,8 +34,6 @@ interface RouteParts {
   /** Sends unary RPCs. Unlike `CallRoutes.unary`, it bypasses the boundary. */
   readonly unary: UnaryRunner;
   readonly cluster: ClusterClient;
-  /** Renews leases without a session. */
-  readonly keepAlives: KeepAlives;
   readonly watches: ClientWatches;
   readonly boundary: CallBoundary;
   /** Aborted once the client is closed. */
@@ -73,6 +66,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
    * Limits how long the release of a lock or a registration waits. It must know whether the session works.
    */
   readonly departures: Departures;
+  readonly acrossSessions: CrossSessionReads;
   readonly #parts: RouteParts;
   readonly #unaryKv: KvClient;
   /** The view of the session that was used last. All calls on one session share it. */
@@ -83,6 +77,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     this.#parts = parts;
     this.#unaryKv = new KvClient(parts.unary);
     this.departures = new Departures(this.requestTimeoutMs, () => this.lastError !== undefined);
+    this.acrossSessions = new CrossSessionReads(this, parts.sessions, parts.watches);
   }
 
   get requestTimeoutMs(): number {
@@ -153,13 +148,6 @@ export class CallRoutes implements ClientSessions, TransactionClient {
   txn(spec: TxnSpec, options: MutationOptions): Promise<TxnOutcome> {
     return this.routeWrite("transact", options, (kv, remaining) => kv.txn(spec, remaining));
   }
-
-  /** The reads and watches of recipes that own nothing, and so continue when a session expires. */
-  readonly acrossSessions: ConditionClient & Pick<QueueClient, "list"> = {
-    read: (path, options) => this.#retryAfterExpiry(() => this.read(path, options)),
-    list: (path, options = {}) => this.#retryAfterExpiry(() => this.list(path, options)),
-    watch: (path, options = {}) => this.#parts.watches.watch(path, options),
-  };
 
   // Locks, and whatever else a session owns
 
@@ -234,27 +222,6 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     },
   };
 
-  /**
-   * Renews the leases that the application has granted. They outlive a session, so their renewals cannot wait
-   * for the next one. These run in the background, and bypass the boundary.
-   */
-  readonly renewer: Renewer = {
-    renew: (leaseId, options) => {
-      const { sessions, keepAlives } = this.#parts;
-      if (sessions === undefined || sessions.isReopening) return keepAlives.renew(leaseId, options);
-      return sessions.current.renew(leaseId, options);
-    },
-  };
-
-  /** Renews a lease once, at the application's request. */
-  keepLeaseAlive(
-    leaseId: LeaseId,
-    { timeoutMs = this.requestTimeoutMs, signal }: CallOptions,
-  ): Promise<number> {
-    const options = { timeoutMs, signal, hedgeDelayMs: bounds.silenceTimeoutMs };
-    return this.#parts.boundary.pass(keepLeaseAlive(this.renewer, leaseId, options));
-  }
-
   /** Routes the calls that exist only as unary RPCs, such as `stat`. */
   readonly unary: UnaryCalls = {
     call: (call, options) => this.#parts.boundary.pass(this.#parts.unary.call(call, options)),
@@ -285,19 +252,6 @@ export class CallRoutes implements ClientSessions, TransactionClient {
       );
     } finally {
       deadline.cancel();
-    }
-  }
-
-  /** Repeats a read whose session has expired, provided that another session replaces it. */
-  async #retryAfterExpiry<Result>(read: () => Promise<Result>): Promise<Result> {
-    for (;;) {
-      const { session } = this;
-      try {
-        return await read();
-      } catch (error) {
-        const isReplaced = this.#parts.sessions?.isReopening === true || this.session !== session;
-        if (!(error instanceof SessionExpired && isReplaced)) throw error;
-      }
     }
   }
 

@@ -242,7 +242,7 @@ export class QuorateClient extends Handle implements Quorate {
   }
 
   keepLeaseAlive(...args: Parameters<Quorate["keepLeaseAlive"]>): Promise<number> {
-    return attempt(() => this.#routes.keepLeaseAlive(...clientCalls.keepLeaseAlive(...args)));
+    return attempt(() => this.#parts.renewals.keepLeaseAlive(...clientCalls.keepLeaseAlive(...args)));
   }
 
   revokeLease(...args: Parameters<Quorate["revokeLease"]>): Promise<void> {
