@@ -5,8 +5,8 @@ import { asUnderstood } from "../codec/command-format.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { finish, omitsValues, type Relation, type Result, type Txn } from "../state-machine/index.js";
 import { compareValue, del, put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
-import { readingTxn } from "./reads/txn-read.js";
-import { readingUnpaged } from "./reads/unpaged-read.js";
+import { evaluateTxn } from "./reads/txn-read.js";
+import { readUnpagedInSteps } from "./reads/unpaged-read.js";
 
 const MIB = 2 ** 20;
 const LEVEL = levelOf("valueReadLimits");
@@ -36,7 +36,7 @@ function replicated(body: Txn, level = LEVEL): Result | undefined {
 
 const ways = [
   ["in the log", (body: Txn) => replicated(body)],
-  ["as a read", (body: Txn) => finish(readingTxn(() => t.machine, body, true))],
+  ["as a read", (body: Txn) => finish(evaluateTxn(() => t.machine, body, true))],
 ] as const;
 
 it.each(ways)("a compare %s decides equality by length, without loading a value", (_, run) => {
@@ -88,7 +88,7 @@ it.each([
 
 it("a range that is too large is rejected after loading only its first values", () => {
   const read = (limit: number) =>
-    finish(readingUnpaged(() => t.machine, range("/k/", { end: "/k0", limit }), 64 * MIB));
+    finish(readUnpagedInSteps(() => t.machine, range("/k/", { end: "/k0", limit }), 64 * MIB));
   const load = vi.spyOn(t.disk, "change");
   expect(read(0)).toMatchObject({ code: "TOO_LARGE" });
   expect(load.mock.calls.length).toBeLessThan(8);

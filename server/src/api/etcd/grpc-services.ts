@@ -23,7 +23,7 @@ import { statusDetails } from "../grpc/status-details.js";
 import { asStreamError, type EtcdError, etcdErrorOf } from "./errors.js";
 import type { StreamMethod, UnaryMethod } from "./method.js";
 import { LongResponse, StreamedResponse } from "./responses/long-response.js";
-import { inProtobuf } from "./responses/long-writing.js";
+import { emitProtobuf } from "./responses/long-writing.js";
 import { checkMessageLength } from "./responses/message-length.js";
 import { type ResponseBatch, ResponseBatches } from "./responses/response-batches.js";
 import { type Serving, toEtcdError } from "./serving.js";
@@ -81,7 +81,7 @@ function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Me
           await sendStreamed(call, reply, serving, client);
           return undefined;
         }
-        return reply instanceof LongResponse ? await serving.encode(reply, inProtobuf, client) : reply;
+        return reply instanceof LongResponse ? await serving.encode(reply, emitProtobuf, client) : reply;
       })
       .then(
         (reply) =>
@@ -97,9 +97,9 @@ async function sendStreamed(
   serving: Serving,
   client: Client,
 ): Promise<void> {
-  const length = await serving.measure(reply, inProtobuf, client);
+  const length = await serving.measure(reply, emitProtobuf, client);
   checkMessageLength(length);
-  await serving.send(reply, inProtobuf, client, beginMessage(call, length));
+  await serving.send(reply, emitProtobuf, client, beginMessage(call, length));
 }
 
 function streamingCall(

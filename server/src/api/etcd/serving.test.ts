@@ -11,7 +11,7 @@ import { Serving } from "./serving.js";
 
 const SLICES = 5;
 
-const slices: Form = function* (_, emit) {
+const emitSlices: Form = function* (_, emit) {
   for (let slice = 0; slice < SLICES; slice++) {
     emit(Buffer.alloc(100_000));
     yield;
@@ -24,7 +24,7 @@ function sending() {
   destroyWhenStalled(output);
   const serving = new Serving({ leader: 1 }, {} as never, { runLater: (step) => step() });
   const response = new LongResponse(WatchResponseSchema, {} as never, "events", []);
-  const outcome = serving.send(response, slices, new RequestClient("", "", unlimited), output).then(
+  const outcome = serving.send(response, emitSlices, new RequestClient("", "", unlimited), output).then(
     () => "sent",
     () => "cancelled",
   );

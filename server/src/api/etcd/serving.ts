@@ -7,7 +7,7 @@ import type { ReadPace } from "../../operations/reads/read-pace.js";
 import { EtcdError, etcdError, etcdErrorOf } from "./errors.js";
 import type { FirstRevision } from "./first-revision.js";
 import type { LongResponse } from "./responses/long-response.js";
-import { type Form, measuring, writing } from "./responses/long-writing.js";
+import { type Form, measureResponse, encodeResponse } from "./responses/long-writing.js";
 
 /** Checks the preconditions of a call, for both gRPC and the gateway. */
 export class Serving {
@@ -41,12 +41,12 @@ export class Serving {
 
   /** Encodes a long response, yielding to the event loop between slices. */
   async encode(response: LongResponse, form: Form, client: Client): Promise<Buffer> {
-    return await inTurns(writing(response, form), this.#pace, client);
+    return await inTurns(encodeResponse(response, form), this.#pace, client);
   }
 
   /** The length of a long response in bytes. */
   async measure(response: LongResponse, form: Form, client: Client): Promise<number> {
-    return await inTurns(measuring(response, form), this.#pace, client);
+    return await inTurns(measureResponse(response, form), this.#pace, client);
   }
 
   /**

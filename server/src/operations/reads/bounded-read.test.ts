@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { del, put, range, TestMachine } from "../../state-machine/machine.test-support.js";
-import { bytesOf, readBounded, readingBounded } from "./bounded-read.js";
+import { bytesOf, readBounded, readBoundedInSteps } from "./bounded-read.js";
 
 function machineOf(count: number, valueBytes: number): TestMachine {
   const test = new TestMachine();
@@ -87,7 +87,7 @@ describe("a read in steps", () => {
    */
   function read(test: TestMachine, between: () => void, revision = 0) {
     const wanted = { ...children, revision };
-    const steps = readingBounded(() => test.machine, wanted, 10_000_000);
+    const steps = readBoundedInSteps(() => test.machine, wanted, 10_000_000);
     for (let count = 1; ; count += 1) {
       const step = steps.next();
       if (step.done) return { result: step.value, count };
@@ -131,7 +131,7 @@ describe("a read in steps", () => {
     const test = machineOf(6_000, 1);
     for (const key of ["/d/00001/x", "/d/00001/x/y", "/e/a/1", "/e/a/2", "/e/b"]) test.run(put(key));
     const wanted = { ...range("/", { end: "0", limit: 10 }), childrenOf: "/" };
-    const steps = readingBounded(() => test.machine, wanted, 10_000);
+    const steps = readBoundedInSteps(() => test.machine, wanted, 10_000);
     expect(steps.next().done).toBe(false);
     const step = steps.next();
     const counts = {

@@ -30,7 +30,7 @@ type Read = Pick<StateMachine, "read" | "countChildren">;
  * from disk. `range.limit` must not be 0.
  */
 export function readBounded(machine: Read, range: Range, bytesMax: number): RangeResult | ErrorResult {
-  return finish(readingBounded(() => machine, range, bytesMax));
+  return finish(readBoundedInSteps(() => machine, range, bytesMax));
 }
 
 /**
@@ -40,13 +40,13 @@ export function readBounded(machine: Read, range: Range, bytesMax: number): Rang
  * Invariant: all entries are read at one revision. For a read of the current state, that revision is no older
  * than the call. If it is compacted midway, the read restarts.
  */
-export function* readingBounded(machine: () => Read, range: Range, bytesMax: number): Reading<RangeResult> {
+export function* readBoundedInSteps(machine: () => Read, range: Range, bytesMax: number): Reading<RangeResult> {
   const step = new ReadStep();
-  return yield* readingWithRestart(range, () => readingAt(machine, range, bytesMax, step));
+  return yield* readWithRestart(range, () => readAtRevision(machine, range, bytesMax, step));
 }
 
 /** Reads a range. A read of the current state restarts if its revision is compacted meanwhile. */
-export function* readingWithRestart<Result extends RangeResult | Problem>(
+export function* readWithRestart<Result extends RangeResult | Problem>(
   range: Range,
   reading: () => Steps<Result>,
 ): Steps<Result> {
@@ -59,7 +59,7 @@ export function* readingWithRestart<Result extends RangeResult | Problem>(
 
 type Reading<Result> = Steps<Result | ErrorResult>;
 
-function* readingAt(
+function* readAtRevision(
   machine: () => Read,
   range: Range,
   bytesMax: number,
@@ -88,25 +88,25 @@ function* readingAt(
       const isCounted = range.uncounted === true || entry.childCount !== undefined;
       const childCount = isCounted
         ? entry.childCount
-        : yield* countingChildren(machine, entry.key, revision, step);
+        : yield* countChildren(machine, entry.key, revision, step);
       if (typeof childCount === "object") return childCount;
       entries.push(childCount === entry.childCount ? entry : { ...entry, childCount });
     }
     // Yield after the last page too: building a response from this many entries needs its own iteration.
-    yield* step.spending(page.entries.length);
+    yield* step.charge(page.entries.length);
     const last = entries[entries.length - 1];
     if (!page.more || last === undefined || entries.length >= range.limit) return result;
     key = `${last.key}\0`;
   }
 }
 
-function* countingChildren(machine: () => Read, key: Key, revision: number, step: ReadStep): Reading<number> {
+function* countChildren(machine: () => Read, key: Key, revision: number, step: ReadStep): Reading<number> {
   let children = 0;
   for (let from: Key | undefined; ; ) {
     const part = machine().countChildren(key, revision, from, Math.ceil(step.left * VISITS_PER_ENTRY));
     if ("kind" in part) return part;
     children += part.children;
-    yield* step.spending(part.visits / VISITS_PER_ENTRY);
+    yield* step.charge(part.visits / VISITS_PER_ENTRY);
     if (part.next === undefined) return children;
     from = part.next;
   }

@@ -5,12 +5,12 @@ import { type Range, type RangeResult, resultBytes, type Steps } from "../../sta
 import type { Problem } from "../errors.js";
 import type { InFlightOperation } from "../in-flight-operation.js";
 import type { RequestLog } from "../observers/request-log.js";
-import { readingBounded } from "./bounded-read.js";
+import { readBoundedInSteps } from "./bounded-read.js";
 import { deferringValues } from "./deferred-values.js";
 import { ListCache } from "./list-cache.js";
 import type { ReadPace } from "./read-pace.js";
 import { pagedBytes, readInSteps } from "./reserved-steps.js";
-import { readingUnpaged, type Selection } from "./unpaged-read.js";
+import { readUnpagedInSteps, type Selection } from "./unpaged-read.js";
 import { endWithinMemory } from "./within-memory.js";
 
 /**
@@ -105,8 +105,8 @@ export class KeyReads {
       };
       const begin = (bytes: number): Steps<RangeResult | Problem> =>
         unpaged === undefined
-          ? readingBounded(() => node.machine, range, bytes)
-          : readingUnpaged(() => node.machine, range, bytes, { selection: unpaged.selection, defer });
+          ? readBoundedInSteps(() => node.machine, range, bytes)
+          : readUnpagedInSteps(() => node.machine, range, bytes, { selection: unpaged.selection, defer });
       readInSteps<RangeResult>(pace, { client, bytesMax, canGrow: true, begin, done });
     };
     this.#whenReadable(operation, freshness, () => pace.run(read, end, client));

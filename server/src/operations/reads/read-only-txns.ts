@@ -6,7 +6,7 @@ import type { Origin } from "../origin.js";
 import { expired } from "../session-secret.js";
 import type { ReadPace } from "./read-pace.js";
 import { pagedBytes, readInSteps } from "./reserved-steps.js";
-import { readingTxn, txnBytesMax } from "./txn-read.js";
+import { evaluateTxn, txnBytesMax } from "./txn-read.js";
 import { endWithinMemory } from "./within-memory.js";
 
 type ReadingNode = Pick<Node, "machine" | "read">;
@@ -37,7 +37,7 @@ export function readTxn(
         checkSessionAccess(node, client.user, sessionId) ??
         node.machine.auth.check(client.user, txn, fence) ??
         (fence && node.machine.checkFence(fence)) ??
-        (yield* readingTxn(() => node.machine, txn, isUnpaged, bytesMax));
+        (yield* evaluateTxn(() => node.machine, txn, isUnpaged, bytesMax));
       if (outcome !== undefined) return outcome;
     }
     return overtaken;

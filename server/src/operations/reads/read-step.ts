@@ -17,7 +17,7 @@ export class ReadStep {
    * Charges a read to the step's budget, and yields if the budget is used up. After the last read only the
    * size counts, so that a pause of the process does not make a small result wait like a large one.
    */
-  *spending(entries: number, bytes = 0, isLast = false): Steps<void> {
+  *charge(entries: number, bytes = 0, isLast = false): Steps<void> {
     this.left -= Math.max(entries, bytes / ENTRY_BYTES);
     if (this.left > 0 && (isLast || performance.now() - this.#beganMs < bounds.readsTurnMs)) return;
     yield;

@@ -9,7 +9,7 @@ import { RequestClient } from "../origin.js";
 import { keyRange } from "../ranges.js";
 import { ReadPace } from "./read-pace.js";
 import { readInSteps } from "./reserved-steps.js";
-import { readingUnpaged } from "./unpaged-read.js";
+import { readUnpagedInSteps } from "./unpaged-read.js";
 
 const KEYS = 2_100;
 
@@ -32,7 +32,7 @@ it("only large ranges wait while unread responses take all the response memory",
     readInSteps<RangeResult>(pace, {
       client: new RequestClient("", "", limiter, undefined, () => undefined),
       bytesMax: bounds.unpagedResponseBytesMax,
-      begin: (bytesMax) => readingUnpaged(() => t.machine, range, bytesMax),
+      begin: (bytesMax) => readUnpagedInSteps(() => t.machine, range, bytesMax),
       done: (result) =>
         served.push(result.kind === "range" && result.entries.length === KEYS ? path : "error"),
     });

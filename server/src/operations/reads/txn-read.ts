@@ -19,9 +19,9 @@ import {
   type TxnResult,
 } from "../../state-machine/index.js";
 import { isProblem, type Problem, RequestError } from "../errors.js";
-import { readingBounded } from "./bounded-read.js";
+import { readBoundedInSteps } from "./bounded-read.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
-import { ResponseTooLarge, readingUnpaged } from "./unpaged-read.js";
+import { ResponseTooLarge, readUnpagedInSteps } from "./unpaged-read.js";
 
 type Read = Pick<StateMachine, "read" | "revision" | "countChildren">;
 
@@ -40,14 +40,14 @@ export function txnBytesMax(isUnpaged: boolean): number {
  * Invariant: the result equals that of applying the transaction at the revision of the first step. Returns
  * undefined if that revision is compacted midway.
  */
-export function* readingTxn(
+export function* evaluateTxn(
   machine: () => Read,
   txn: Txn,
   isUnpaged: boolean,
   bytesMax = txnBytesMax(isUnpaged),
 ): Steps<TxnResult | Problem | undefined> {
   const read = new TxnRead(machine, isUnpaged, bytesMax);
-  const outcome = yield* read.evaluating(txn);
+  const outcome = yield* read.evaluate(txn);
   const isOvertaken =
     outcome.kind === "error" && outcome.code === "COMPACTED" && outcome.revision > read.revision;
   return isOvertaken ? undefined : outcome;
@@ -68,10 +68,10 @@ class TxnRead {
     this.#byteBudget = { leftBytes: bytesMax };
   }
 
-  *evaluating(txn: Txn): Steps<TxnResult | Problem> {
+  *evaluate(txn: Txn): Steps<TxnResult | Problem> {
     let succeeded = true;
     for (const compare of txn.compares) {
-      const held = yield* this.#comparing(compare);
+      const held = yield* this.#compare(compare);
       if (typeof held !== "boolean") return held;
       succeeded = held;
       if (!held) break;
@@ -81,14 +81,14 @@ class TxnRead {
       if (operation.kind === "put" || operation.kind === "delete") {
         return new RequestError("INTERNAL", "a write transaction was evaluated as a read");
       }
-      const outcome = yield* operation.kind === "txn" ? this.evaluating(operation) : this.#reading(operation);
+      const outcome = yield* operation.kind === "txn" ? this.evaluate(operation) : this.#read(operation);
       if (isProblem(outcome)) return outcome;
       results.push(outcome);
     }
     return { kind: "txn", succeeded, revision: this.revision, results };
   }
 
-  *#comparing(compare: Compare): Steps<boolean | ErrorResult> {
+  *#compare(compare: Compare): Steps<boolean | ErrorResult> {
     let isFound = false;
     const comparer = this.#comparer;
     const ofValues = compare.target.kind === "value";
@@ -113,33 +113,33 @@ class TxnRead {
         const last = page.entries.at(-1);
         isFound ||= last !== undefined;
         key = page.more && last !== undefined ? `${last.key}\0` : undefined;
-        yield* this.#counting(page, comparer.readBytes - readBytes);
+        yield* this.#charge(page, comparer.readBytes - readBytes);
         if (!holds) return comparer.rejection ?? false;
       }
     }
     return isFound || comparer.holdsFor(undefined, compare);
   }
 
-  *#reading(range: Range): Steps<Result | Problem> {
+  *#read(range: Range): Steps<Result | Problem> {
     const { revision } = this;
     if (range.revision > revision) {
       const message = `revision ${range.revision} has not happened yet`;
       return { kind: "error", code: "FUTURE_REVISION", message, revision };
     }
-    const outcome = yield* this.#fetching(range.revision === 0 ? { ...range, revision } : range);
+    const outcome = yield* this.#fetch(range.revision === 0 ? { ...range, revision } : range);
     if (isProblem(outcome)) return outcome;
     const found = { ...outcome, revision };
-    yield* this.#counting(found);
+    yield* this.#charge(found);
     if (!this.#isUnpaged) return cut(found, this.#byteBudget);
     this.#byteBudget.leftBytes -= resultBytes(found);
     return this.#byteBudget.leftBytes < 0 ? new ResponseTooLarge(txnBytesMax(true)) : found;
   }
 
-  *#fetching(range: Range): Steps<RangeResult | Problem> {
+  *#fetch(range: Range): Steps<RangeResult | Problem> {
     if (range.end === undefined) return this.#machine().read(range);
     const { leftBytes } = this.#byteBudget;
-    if (this.#isUnpaged) return yield* readingUnpaged(this.#machine, range, leftBytes);
-    return yield* readingBounded(
+    if (this.#isUnpaged) return yield* readUnpagedInSteps(this.#machine, range, leftBytes);
+    return yield* readBoundedInSteps(
       this.#machine,
       { ...range, limit: range.limit || bounds.responseItemsMax },
       leftBytes,
@@ -147,9 +147,9 @@ class TxnRead {
   }
 
   /** Charges a read's result against the current step's budget. */
-  *#counting(read: RangeResult, bytes = resultBytes(read)): Steps<void> {
+  *#charge(read: RangeResult, bytes = resultBytes(read)): Steps<void> {
     // Revision 0 stands for the current one in a read, so an empty store is read in a single step.
-    if (this.revision > 0) yield* this.#step.spending(Math.max(1, read.entries.length), bytes);
+    if (this.revision > 0) yield* this.#step.charge(Math.max(1, read.entries.length), bytes);
   }
 }
 

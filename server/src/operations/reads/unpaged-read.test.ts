@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { del, put, range, TestMachine } from "../../state-machine/machine.test-support.js";
-import { readingUnpaged } from "./unpaged-read.js";
+import { readUnpagedInSteps } from "./unpaged-read.js";
 
 const keysOf = (count: number): string[] =>
   Array.from({ length: count }, (_, at) => `/d/${String(at).padStart(5, "0")}`);
@@ -14,11 +14,11 @@ function machineOf(count: number): TestMachine {
 /** Runs an incremental read, calling `between` after each step. */
 function read(
   test: TestMachine,
-  wanted: Parameters<typeof readingUnpaged>[1],
+  wanted: Parameters<typeof readUnpagedInSteps>[1],
   between: () => void,
   bytesMax = 1e9,
 ) {
-  const steps = readingUnpaged(() => test.machine, wanted, bytesMax);
+  const steps = readUnpagedInSteps(() => test.machine, wanted, bytesMax);
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done) return step.value;
     between();

@@ -12,7 +12,7 @@ import {
 } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import { keyRange } from "../ranges.js";
-import { bytesOf, readingWithRestart } from "./bounded-read.js";
+import { bytesOf, readWithRestart } from "./bounded-read.js";
 import type { DeferValue } from "./deferred-values.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
 
@@ -30,10 +30,10 @@ const SHORT_VALUE_BYTES = 64;
 /** Reduces a range while it is read, so that the entries which the response omits take no memory. */
 export interface Selection {
   readonly matches: (entry: Entry) => boolean;
-  /** How many entries `best` keeps; 0 for all. */
+  /** How many entries `keepBest` keeps; 0 for all. */
   readonly limit: number;
   /** Returns the best `limit` entries so far. Entries that compare equal keep their order. */
-  readonly best: (entries: RangeEntry[]) => Steps<RangeEntry[]>;
+  readonly keepBest: (entries: RangeEntry[]) => Steps<RangeEntry[]>;
 }
 
 /** The options of a list that is read completely, whatever its size. */
@@ -57,16 +57,16 @@ type Reading<Result> = Steps<Result | Problem>;
  * nothing could catch it in a later event-loop iteration. Small current values do not count, since the result
  * shares them with the state.
  */
-export function* readingUnpaged(
+export function* readUnpagedInSteps(
   machine: () => Read,
   range: Range,
   bytesMax: number,
   options: UnpagedRead = {},
 ): Reading<RangeResult> {
-  return yield* readingWithRestart(range, () => readingAt(machine, range, bytesMax, options));
+  return yield* readWithRestart(range, () => readAtRevision(machine, range, bytesMax, options));
 }
 
-function* readingAt(
+function* readAtRevision(
   machine: () => Read,
   range: Range,
   bytesMax: number,
@@ -123,7 +123,7 @@ function* readingAt(
       entries.push(found);
     }
     if (selection !== undefined && selection.limit > 0 && entries.length >= 2 * selection.limit) {
-      entries = yield* selection.best(entries);
+      entries = yield* selection.keepBest(entries);
       bytes = entries.reduce((sum, found) => sum + memoryOf(found), 0);
     }
     if (bytes > bytesMax) return new ResponseTooLarge(bytesMax);
@@ -133,16 +133,16 @@ function* readingAt(
     if (mustMeasure && more && bytes - entries.length * ENTRY_BYTES > bounds.responseBytesMax) {
       mustMeasure = false;
       const rest = { ...range, key, revision, limit: limit - readCount };
-      if (yield* exceeding(machine, rest, bytesMax - bytes, selection)) {
+      if (yield* checkSize(machine, rest, bytesMax - bytes, selection)) {
         if (defer === undefined) return new ResponseTooLarge(bytesMax);
         deferRest = defer;
       }
     }
     // Only a small result is complete after the first step.
-    yield* step.spending(page.entries.length, readBytes, !more || readCount >= limit);
+    yield* step.charge(page.entries.length, readBytes, !more || readCount >= limit);
   }
   if (count === undefined) {
-    const rest = more ? yield* counting(machine, { ...range, key, revision }) : 0;
+    const rest = more ? yield* countKeys(machine, { ...range, key, revision }) : 0;
     if (typeof rest !== "number") return rest;
     count = readCount + rest;
   }
@@ -156,7 +156,7 @@ function* readingAt(
 }
 
 /** Whether the large values of a range exceed `bytesMax`. It loads none, so a rejection takes no memory. */
-function* exceeding(
+function* checkSize(
   machine: () => Read,
   range: Range,
   bytesMax: number,
@@ -175,7 +175,7 @@ function* exceeding(
     }
     limit = page.more ? limit - page.entries.length : 0;
     key = `${page.entries.at(-1)?.key}\0`;
-    yield* step.spending(page.entries.length);
+    yield* step.charge(page.entries.length);
   }
   return bytes > bytesMax;
 }
@@ -194,7 +194,7 @@ function isCopy(machine: Read, { key, entry }: RangeEntry, isPast: boolean): boo
 }
 
 /** Counts the keys in a range at the range's revision. */
-function* counting(machine: () => Read, range: Range): Reading<number> {
+function* countKeys(machine: () => Read, range: Range): Reading<number> {
   const keys = { ...range, limit: STEP_KEYS, keysOnly: true, countOnly: false, uncounted: true } as const;
   let count = 0;
   for (let key = range.key; ; ) {

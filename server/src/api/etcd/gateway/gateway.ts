@@ -13,7 +13,7 @@ import { EncodedMessage } from "../../grpc/encoded-message.js";
 import { EtcdError, etcdError, unimplemented } from "../errors.js";
 import type { StreamMethod, UnaryMethod } from "../method.js";
 import { LongResponse, StreamedResponse } from "../responses/long-response.js";
-import { inJson } from "../responses/long-writing.js";
+import { emitJson } from "../responses/long-writing.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
 import { Documents, requestOf, responseJson } from "./json.js";
@@ -90,11 +90,11 @@ function serveOne(
             const result = await (place ? serveQueued(request.socket, place, message, serve) : serve());
             if (result instanceof StreamedResponse) {
               response.writeHead(200, { "content-type": "application/json" });
-              await authorizer.serving.send(result, inJson, client, outputOf(response));
+              await authorizer.serving.send(result, emitJson, client, outputOf(response));
               return undefined;
             }
             return result instanceof LongResponse
-              ? await authorizer.serving.encode(result, inJson, client)
+              ? await authorizer.serving.encode(result, emitJson, client)
               : responseJson(method.desc.output, result);
           },
           outcomeOfError,

@@ -27,8 +27,8 @@ import { numberOf } from "../numbers.js";
 import { streamedIfLarge } from "../responses/long-response.js";
 import { checkMessageLength } from "../responses/message-length.js";
 import { translated } from "../translated.js";
-import { buildingRangeResponse, readOptionsOf, toRange } from "./ranges.js";
-import { buildingTxnResponse, toTxn } from "./transactions.js";
+import { buildRangeResponse, readOptionsOf, toRange } from "./ranges.js";
+import { buildTxnResponse, toTxn } from "./transactions.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
 /** Implements etcd's KV service. */
@@ -47,7 +47,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       if (bytes > bounds.unreservedBytesMax && client.memory?.isReserved === false)
         await reserved(client, bytes);
       const response = await inTurns(
-        buildingRangeResponse(request, result, headers.at(result.revision)),
+        buildRangeResponse(request, result, headers.at(result.revision)),
         operations.pace,
         client,
       );
@@ -84,7 +84,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       ).catch(explained);
       await reservedFor(client, result);
       const response = await inTurns(
-        buildingTxnResponse(request, result, headers.at(result.revision)),
+        buildTxnResponse(request, result, headers.at(result.revision)),
         operations.pace,
         client,
       );

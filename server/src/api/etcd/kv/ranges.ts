@@ -21,7 +21,7 @@ import { etcdError } from "../errors.js";
 import { endFromEtcd, keyFromEtcd } from "../keys.js";
 import { numberOf } from "../numbers.js";
 import { type LongResponse, responseWith } from "../responses/long-response.js";
-import { sorting } from "../responses/sorting.js";
+import { sortInSteps } from "../responses/sorting.js";
 import { listOf } from "./key-value.js";
 
 /** Maximum number of entries processed per step, which takes less than a millisecond. */
@@ -52,7 +52,7 @@ function limitOf(request: RangeRequest): number {
 }
 
 /**
- * The range to read for a request. {@link buildingRangeResponse} builds the response from its result, because
+ * The range to read for a request. {@link buildRangeResponse} builds the response from its result, because
  * the state machine does not sort or filter.
  * @throws EtcdError for a request that etcd rejects.
  */
@@ -89,19 +89,19 @@ function selectionOf(request: RangeRequest): Selection | undefined {
   const limit = limitOf(request) && limitOf(request) + 1;
   const { sortTarget, sortOrder } = request;
   const sign = sortOrder === Order.DESCEND ? -1 : 1;
-  function* best(entries: RangeEntry[]): Steps<RangeEntry[]> {
+  function* keepBest(entries: RangeEntry[]): Steps<RangeEntry[]> {
     if (sortTarget === Target.KEY) return sign < 0 ? entries.slice(-limit) : entries.slice(0, limit);
     const difference = differences[sortTarget];
-    const sorted = yield* sorting(entries, ({ entry: left }, { entry: right }) =>
+    const sorted = yield* sortInSteps(entries, ({ entry: left }, { entry: right }) =>
       left === undefined || right === undefined ? 0 : sign * difference(left, right),
     );
     return sorted.slice(0, limit);
   }
-  return { matches: (entry) => passes(request, entry), limit, best };
+  return { matches: (entry) => passes(request, entry), limit, keepBest };
 }
 
 /** Builds the response from the result of {@link toRange}, in steps if it is large. */
-export function* buildingRangeResponse(
+export function* buildRangeResponse(
   request: RangeRequest,
   { entries, count }: Pick<RangeResult, "entries" | "count">,
   header: Written<ResponseHeader>,
@@ -112,7 +112,7 @@ export function* buildingRangeResponse(
     if (entry !== undefined && (!isFiltered || passes(request, entry))) passed.push(entry);
     if ((at + 1) % STEP_ENTRIES === 0) yield;
   }
-  const wanted = yield* inOrder(passed, request);
+  const wanted = yield* sortEntries(passed, request);
   const limit = limitOf(request);
   const isCut = limit > 0 && (isFiltered ? wanted.length : request.countOnly ? 0 : count) > limit;
   if (limit > 0 && wanted.length > limit) wanted.length = limit;
@@ -136,10 +136,10 @@ function isWithin(revision: number, min: bigint, max: bigint): boolean {
 }
 
 /** Sorts entries as the request specifies. The input must be in key order. */
-function* inOrder(entries: Entry[], { sortOrder, sortTarget }: RangeRequest): Steps<Entry[]> {
+function* sortEntries(entries: Entry[], { sortOrder, sortTarget }: RangeRequest): Steps<Entry[]> {
   if (sortTarget === Target.KEY) return sortOrder === Order.DESCEND ? entries.reverse() : entries;
   const sign = sortOrder === Order.DESCEND ? -1 : 1;
-  return yield* sorting(entries, (left, right) => sign * differences[sortTarget](left, right));
+  return yield* sortInSteps(entries, (left, right) => sign * differences[sortTarget](left, right));
 }
 
 const differences: Readonly<Record<Exclude<Target, Target.KEY>, (left: Entry, right: Entry) => number>> = {

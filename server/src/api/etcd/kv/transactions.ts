@@ -22,7 +22,7 @@ import { etcdError } from "../errors.js";
 import { LongResponse, type NestedResponse, responseWith } from "../responses/long-response.js";
 import { toCompare } from "./compares.js";
 import { bytesOfEntry } from "./key-value.js";
-import { buildingRangeResponse, toRange } from "./ranges.js";
+import { buildRangeResponse, toRange } from "./ranges.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
 /**
@@ -67,7 +67,7 @@ function toOperation({ request }: RequestOp, operationsMax: number): TxnOperatio
  * Builds a transaction's response, in steps if it is large. The headers of nested responses contain only the
  * revision.
  */
-export function* buildingTxnResponse(
+export function* buildTxnResponse(
   request: TxnRequest,
   { succeeded, results }: TxnResult,
   header: Written<ResponseHeader>,
@@ -75,7 +75,7 @@ export function* buildingTxnResponse(
   const operations = succeeded ? request.success : request.failure;
   const responses: (Written<ResponseOp> | NestedResponse)[] = [];
   for (const [at, operation] of operations.entries()) {
-    responses.push(within(yield* buildingReply(operation, results[at])));
+    responses.push(within(yield* buildReply(operation, results[at])));
   }
   const head = { $typeName: "etcdserverpb.TxnResponse", header, succeeded, responses: [] } as const;
   if (responses.some((response) => "nested" in response)) {
@@ -95,9 +95,9 @@ interface OpReply {
   readonly reply: Written<Message> | LongResponse;
 }
 
-function* buildingReply({ request }: RequestOp, result: Result | undefined): Steps<OpReply> {
+function* buildReply({ request }: RequestOp, result: Result | undefined): Steps<OpReply> {
   if (request.case === "requestRange" && result?.kind === "range") {
-    const reply = yield* buildingRangeResponse(request.value, result, headerAt(result.revision));
+    const reply = yield* buildRangeResponse(request.value, result, headerAt(result.revision));
     return { field: "responseRange", reply };
   }
   if (request.case === "requestPut" && result?.kind === "put") {
@@ -107,7 +107,7 @@ function* buildingReply({ request }: RequestOp, result: Result | undefined): Ste
     return { field: "responseDeleteRange", reply: toDeleteResponse(result, headerAt(result.revision)) };
   }
   if (request.case === "requestTxn" && result?.kind === "txn") {
-    return { field: "responseTxn", reply: yield* buildingTxnResponse(request.value, result, headerAt(0)) };
+    return { field: "responseTxn", reply: yield* buildTxnResponse(request.value, result, headerAt(0)) };
   }
   throw new Error(`${request.case} had the result ${result?.kind}`);
 }

@@ -3,10 +3,10 @@ import type { Written } from "@quorate/proto";
 import { RequestOpSchema, TxnRequestSchema, TxnResponseSchema } from "@quorate/proto/etcd";
 import { expect, it } from "vitest";
 import type { Entry, Steps, TxnResult } from "../../../state-machine/index.js";
-import { buildingTxnResponse } from "../kv/transactions.js";
+import { buildTxnResponse } from "../kv/transactions.js";
 import { LongResponse } from "./long-response.js";
-import { inJson, inProtobuf, writing } from "./long-writing.js";
-import { sorting } from "./sorting.js";
+import { emitJson, emitProtobuf, encodeResponse } from "./long-writing.js";
+import { sortInSteps } from "./sorting.js";
 
 const header = {
   $typeName: "etcdserverpb.ResponseHeader",
@@ -50,14 +50,14 @@ function answerTo(first: TxnResult["results"][number], second = range(2)): Writt
   const outer = create(TxnRequestSchema, { success: [asked, asked, inner] });
   const nested = { kind: "txn", succeeded: true, revision: 3, results: [first] } as const;
   const result = { kind: "txn", succeeded: true, revision: 3, results: [first, second, nested] } as const;
-  return counted(buildingTxnResponse(outer, result, header))[0];
+  return counted(buildTxnResponse(outer, result, header))[0];
 }
 
 it("a response encoded in slices equals one encoded at once, in protobuf and JSON", () => {
   const short = answerTo(range(900));
   const long = answerTo(range(2_500));
   expect([short instanceof LongResponse, long instanceof LongResponse]).toEqual([false, true]);
-  const [bytes, steps] = counted(writing(long as LongResponse, inProtobuf));
+  const [bytes, steps] = counted(encodeResponse(long as LongResponse, emitProtobuf));
   expect(steps).toBeGreaterThan(6);
   const message = fromBinary(TxnResponseSchema, bytes);
   const counts = message.responses.map(({ response }) =>
@@ -65,7 +65,7 @@ it("a response encoded in slices equals one encoded at once, in protobuf and JSO
   );
   expect(counts).toEqual([2_500, 2, "responseTxn"]);
   const json = JSON.parse(
-    counted(writing(answerTo(range(2_500)) as LongResponse, inJson))[0].toString(),
+    counted(encodeResponse(answerTo(range(2_500)) as LongResponse, emitJson))[0].toString(),
   ) as JsonValue;
   expect(equals(TxnResponseSchema, fromJson(TxnResponseSchema, json), message)).toBe(true);
 });
@@ -79,7 +79,7 @@ it("a transaction with many small results is encoded in slices", () => {
 it("sorting a long list in steps gives the same order as a plain sort", () => {
   const items = Array.from({ length: 20_000 }, (_, at) => ({ at, by: (at * 7_919) % 1_000 }));
   const compare = (left: { by: number }, right: { by: number }): number => left.by - right.by;
-  const [sorted, steps] = counted(sorting([...items], compare));
+  const [sorted, steps] = counted(sortInSteps([...items], compare));
   expect(sorted).toEqual([...items].sort(compare));
   expect(steps).toBeGreaterThan(10);
 });

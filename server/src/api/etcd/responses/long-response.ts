@@ -71,10 +71,10 @@ export function responseWith<Output extends Message, Item>(
   const { items, make } = source;
   return sliceEnd(source, 0) === items.length
     ? { ...head, [list]: items.map((item) => make(item)) }
-    : new LongResponse(desc, head, list, { [Symbol.iterator]: () => slicesOf(source) });
+    : new LongResponse(desc, head, list, { [Symbol.iterator]: () => splitIntoSlices(source) });
 }
 
-function* slicesOf<Item>(source: ListOf<Item>): Generator<readonly unknown[]> {
+function* splitIntoSlices<Item>(source: ListOf<Item>): Generator<readonly unknown[]> {
   for (let at = 0; at < source.items.length; ) {
     const end = sliceEnd(source, at);
     yield source.items.slice(at, end).map((item) => source.make(item));

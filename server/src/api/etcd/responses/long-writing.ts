@@ -10,8 +10,8 @@ import type { LongResponse, Slice } from "./long-response.js";
 const COPIED_BYTES = 4_194_304;
 
 /** Encodes a long response in steps, in the encoding `form`. */
-export function* writing(response: LongResponse, form: Form): Steps<Buffer> {
-  const pieces = yield* collecting(response, form);
+export function* encodeResponse(response: LongResponse, form: Form): Steps<Buffer> {
+  const pieces = yield* collectPieces(response, form);
   const joined = Buffer.allocUnsafeSlow(lengthOf(pieces));
   let at = 0;
   let copied = 0;
@@ -28,14 +28,14 @@ export function* writing(response: LongResponse, form: Form): Steps<Buffer> {
 /** An encoding of long responses. Each step passes about one slice to `emit`, in pieces. */
 export type Form = (response: LongResponse, emit: (piece: Buffer) => void) => Steps<void>;
 
-function* collecting(response: LongResponse, form: Form): Steps<Buffer[]> {
+function* collectPieces(response: LongResponse, form: Form): Steps<Buffer[]> {
   const pieces: Buffer[] = [];
   yield* form(response, (piece) => pieces.push(piece));
   return pieces;
 }
 
 /** Computes a response's encoded length in bytes, discarding the encoded data. */
-export function* measuring(response: LongResponse, form: Form): Steps<number> {
+export function* measureResponse(response: LongResponse, form: Form): Steps<number> {
   let length = 0;
   // Encoding may load values, which only a scheduled step is allowed to do.
   yield;
@@ -52,24 +52,24 @@ export function* measuring(response: LongResponse, form: Form): Steps<number> {
 const innerLengths = new WeakMap<LongResponse, number>();
 
 /** The protobuf encoding. It relies on concatenated messages merging their repeated fields. */
-export const inProtobuf: Form = function* ({ desc, head, list, slices }, emit) {
+export const emitProtobuf: Form = function* ({ desc, head, list, slices }, emit) {
   const codec = etcdCodecOf(desc);
   emit(codec.encode(head));
   for (const slice of slices) {
     if ("nested" in slice) {
-      const length = innerLengths.get(slice.nested) ?? (yield* measuring(slice.nested, inProtobuf));
+      const length = innerLengths.get(slice.nested) ?? (yield* measureResponse(slice.nested, emitProtobuf));
       innerLengths.set(slice.nested, length);
       const opening = fieldPrefix(slice.desc, slice.field, length);
       emit(fieldPrefix(desc, list, opening.length + length));
       emit(opening);
-      yield* inProtobuf(slice.nested, emit);
+      yield* emitProtobuf(slice.nested, emit);
     } else emit(codec.encode(onlyList(desc, list, slice)));
     yield;
   }
 };
 
 /** The JSON encoding of the gateway. */
-export const inJson: Form = function* ({ desc, head, list, slices }, emit) {
+export const emitJson: Form = function* ({ desc, head, list, slices }, emit) {
   const name = nameOf(desc, list);
   const begun = JSON.stringify(responseJson(desc, head)).slice(0, -1);
   emit(Buffer.from(`${begun}${begun === "{" ? "" : ","}"${name}":[`));
@@ -77,7 +77,7 @@ export const inJson: Form = function* ({ desc, head, list, slices }, emit) {
   for (const slice of slices) {
     if ("nested" in slice) {
       emit(Buffer.from(`${comma}{"${nameOf(slice.desc, slice.field)}":`));
-      yield* inJson(slice.nested, emit);
+      yield* emitJson(slice.nested, emit);
       emit(Buffer.from("}"));
     } else {
       const items = Reflect.get(Object(responseJson(desc, onlyList(desc, list, slice))), name);

@@ -7,7 +7,7 @@ const STEP_ITEMS = 4_096;
  * Sorts a list in steps. Items that compare as equal keep their order. Returns the list itself if it is
  * short.
  */
-export function* sorting<Item>(items: Item[], compare: (left: Item, right: Item) => number): Steps<Item[]> {
+export function* sortInSteps<Item>(items: Item[], compare: (left: Item, right: Item) => number): Steps<Item[]> {
   if (items.length <= STEP_ITEMS) return items.sort(compare);
   let runs: Item[][] = [];
   for (let at = 0; at < items.length; at += STEP_ITEMS) {
@@ -17,14 +17,14 @@ export function* sorting<Item>(items: Item[], compare: (left: Item, right: Item)
   while (runs.length > 1) {
     const merged: Item[][] = [];
     for (let at = 0; at < runs.length; at += 2) {
-      merged.push(yield* merging(runs[at] ?? [], runs[at + 1] ?? [], compare));
+      merged.push(yield* merge(runs[at] ?? [], runs[at + 1] ?? [], compare));
     }
     runs = merged;
   }
   return runs[0] ?? [];
 }
 
-function* merging<Item>(
+function* merge<Item>(
   left: readonly Item[],
   right: readonly Item[],
   compare: (left: Item, right: Item) => number,
