@@ -52,7 +52,7 @@ import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
 import { SessionOpening, type SessionOpeningParts } from "./sessions/session-opening.js";
 import { StateReader } from "./state-reader.js";
 import { ClientWatches, type WatchNode, type WatchStream } from "./watches/client-watches.js";
-import { LockTurns } from "./watches/lock-turns.js";
+import { LockWaiters } from "./watches/lock-waiters.js";
 import { nextChange } from "./watches/next-change.js";
 import { replay } from "./watches/replay.js";
 import type { WatchAccess } from "./watches/watch-access.js";
@@ -95,7 +95,7 @@ export class Operations {
   readonly quorum: QuorumCheck;
   readonly scheduler = new RequestScheduler();
   readonly #node: OperatedNode;
-  readonly #turns: LockTurns;
+  readonly #lockWaiters: LockWaiters;
   readonly #mutations: Mutations;
   readonly #reads: KeyReads;
 
@@ -111,7 +111,7 @@ export class Operations {
     this.#node = node;
     this.quorum = new QuorumCheck(node);
     this.#mutations = new Mutations(node, this.pace, this.scheduler);
-    this.#turns = new LockTurns(node);
+    this.#lockWaiters = new LockWaiters(node);
     this.#reads = new KeyReads({ node, pace: this.pace, requestLog, minRevisionWaitMs });
     node.onStop(() => {
       this.scheduler.stop();
@@ -303,7 +303,7 @@ export class Operations {
 
   /** Opens the watches of a stream. */
   watches(access: WatchAccess, stream: WatchStream): ClientWatches {
-    return new ClientWatches({ node: this.#node, access, pace: this.pace, turns: this.#turns, stream });
+    return new ClientWatches({ node: this.#node, access, pace: this.pace, lockWaiters: this.#lockWaiters, stream });
   }
 
   /** See {@link nextChange}. */

@@ -11,7 +11,7 @@ export const loadMutations: readonly Mutation[] = [
     theme: "queues",
     edits: [
       {
-        file: "server/src/operations/watches/lock-turns.ts",
+        file: "server/src/operations/watches/lock-waiters.ts",
         find: "    this.#check(lock);\n    return",
         replace: "    listener(this.#node.machine.revision);\n    return",
       },

@@ -2,7 +2,7 @@ import type { Writable } from "node:stream";
 import { cancelled, errorOf, problemOf } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import type { Client } from "../../operations/origin.js";
-import { inTurns } from "../../operations/reads/paced-steps.js";
+import { runPaced } from "../../operations/reads/paced-steps.js";
 import type { ReadPace } from "../../operations/reads/read-pace.js";
 import { EtcdError, etcdError, etcdErrorOf } from "./errors.js";
 import type { FirstRevision } from "./first-revision.js";
@@ -41,12 +41,12 @@ export class Serving {
 
   /** Encodes a long response, yielding to the event loop between slices. */
   async encode(response: LongResponse, form: Form, client: Client): Promise<Buffer> {
-    return await inTurns(encodeResponse(response, form), this.#pace, client);
+    return await runPaced(encodeResponse(response, form), this.#pace, client);
   }
 
   /** The length of a long response in bytes. */
   async measure(response: LongResponse, form: Form, client: Client): Promise<number> {
-    return await inTurns(measureResponse(response, form), this.#pace, client);
+    return await runPaced(measureResponse(response, form), this.#pace, client);
   }
 
   /**

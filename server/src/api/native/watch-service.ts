@@ -171,9 +171,9 @@ class WatchConnection implements WatchStream, WaitingStream {
       this.#byId.delete(watchId);
       this.#awaited.delete(watchId);
     });
-    const onTurn = (at: number): void => {
+    const onAcquired = (at: number): void => {
       this.#awaited.delete(watchId);
-      replies.turn(at);
+      replies.acquired(at);
     };
     if (request.heartbeats) {
       this.#awaited.add(watchId);
@@ -193,7 +193,7 @@ class WatchConnection implements WatchStream, WaitingStream {
         startRevision: revision(request.startRevision),
         initial,
         problem,
-        onTurn: request.notifyTurn ? onTurn : undefined,
+        onAcquired: request.notifyTurn ? onAcquired : undefined,
       };
       this.#byId.set(watchId, replies);
       replies.watch = this.#watches.add(wanted, replies);
@@ -220,7 +220,7 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
   readonly #previous: boolean;
   /** Whether the client accepts replies that are for several watches. */
   readonly #takesShared: boolean;
-  readonly #notifiesTurn: boolean;
+  readonly #notifiesAcquired: boolean;
   readonly #hasHeartbeats: boolean;
   readonly #forget: () => void;
   readonly #holders: HolderProgress;
@@ -234,7 +234,7 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
     this.#watchId = request.watchId;
     this.#previous = request.previous;
     this.#takesShared = request.sharedReplies;
-    this.#notifiesTurn = request.notifyTurn === true;
+    this.#notifiesAcquired = request.notifyTurn === true;
     this.#hasHeartbeats = request.heartbeats === true;
     this.#forget = forget;
   }
@@ -245,13 +245,13 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
       value: {
         $typeName: "quorate.v1.WatchCreated",
         revision: BigInt(at),
-        ...(this.#notifiesTurn && { notifiesTurn: true }),
+        ...(this.#notifiesAcquired && { notifiesTurn: true }),
         ...(this.#hasHeartbeats && { heartbeats: true }),
       },
     });
   }
 
-  turn(at: number): void {
+  acquired(at: number): void {
     this.#isOfHolder ||= this.#hasHeartbeats;
     this.#outflow.write(this.#watchId, {
       case: "turn",

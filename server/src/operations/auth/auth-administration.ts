@@ -76,7 +76,7 @@ export class AuthAdministration {
         throw alreadyOn;
       }
       const isMissing = rootToken !== undefined && this.#store.find("token", rootToken) === undefined;
-      return this.#store.turnOn(name, [...new Set(isMissing ? [...hashes, rootToken] : hashes)], role);
+      return this.#store.enableAuth(name, [...new Set(isMissing ? [...hashes, rootToken] : hashes)], role);
     });
     return { user: name, token: generated?.secret ?? "" };
   }

@@ -147,7 +147,7 @@ export class AuthStore {
    * Turns authentication on, and makes a user an administrator with the tokens that have these hashes.
    * Resolves to false if it is on, or if that user or role has changed since this call read them.
    */
-  async turnOn(name: string, tokenHashes: readonly string[], role?: string): Promise<boolean> {
+  async enableAuth(name: string, tokenHashes: readonly string[], role?: string): Promise<boolean> {
     const isNew = this.find("user", name) === undefined;
     const { id, compares, writes } = this.administratorNamed(name, role);
     const tokens = tokenHashes.map((hash) => {
@@ -155,8 +155,8 @@ export class AuthStore {
       return putOf(authKey("token", hash), authValue<"token">(record));
     });
     if (isNew) await this.endLeasesOfDeleted(name, nobody);
-    const all = [turnedOn.put, deleteOf(inheritedUsersKey), ...writes, ...tokens];
-    return await this.write(nobody, [turnedOn.compare, ...compares], all);
+    const all = [authSwitch.put, deleteOf(inheritedUsersKey), ...writes, ...tokens];
+    return await this.write(nobody, [authSwitch.compare, ...compares], all);
   }
 
   /**
@@ -347,4 +347,4 @@ export function deleteOf(key: Key): DeleteRange {
 }
 
 /** Turns authentication on, if it is off. */
-export const turnedOn = { compare: isOfRevision(authOnKey, 0), put: putOf(authOnKey, "1") };
+export const authSwitch = { compare: isOfRevision(authOnKey, 0), put: putOf(authOnKey, "1") };

@@ -16,7 +16,7 @@ import {
   savedLine,
 } from "../../state-machine/index.js";
 import { RequestError } from "../errors.js";
-import { type AuthNode, type AuthStore, deleteOf, putOf, turnedOn } from "./auth-store.js";
+import { type AuthNode, type AuthStore, deleteOf, putOf, authSwitch } from "./auth-store.js";
 import type { Caller } from "./callers.js";
 
 // Compilation fails unless the validation of a backup knows exactly the fields of the state's records.
@@ -118,7 +118,7 @@ export class AuthTransfer {
       return {};
     }
     if (!enabled) {
-      if (await this.#store.write(caller, [turnedOn.compare], replacing(puts))) return {};
+      if (await this.#store.write(caller, [authSwitch.compare], replacing(puts))) return {};
       throw new RequestError(
         "INVALID_ARGUMENT",
         "authentication is enabled here, but was disabled in the cluster that was backed up: restore without users (--without-users)",
@@ -132,7 +132,7 @@ export class AuthTransfer {
       bounds.restoringTokenTtlMs,
     );
     const token = putOf(authKey("token", hash), authValue<"token">(record));
-    await this.#store.write(caller, [], replacing([...puts, token, turnedOn.put]));
+    await this.#store.write(caller, [], replacing([...puts, token, authSwitch.put]));
     return { token: secret, tokenId: record.id };
   }
 }

@@ -48,7 +48,7 @@ beforeEach(() => {
   setToken();
 });
 
-const turnOn = (): void => change(put(authOnKey, "1"));
+const enableAuth = (): void => change(put(authOnKey, "1"));
 
 /** Builds call credentials with an optional token. */
 const showing = (
@@ -99,7 +99,7 @@ describe("a call", () => {
   });
 
   it("identifies a caller by token, and otherwise by certificate", () => {
-    turnOn();
+    enableAuth();
     expect(identified(`Bearer ${secret}`)).toBe("anna");
     expect(identified(undefined, "bert")).toBe("bert");
     // A certificate shared by many application servers does not identify the user.
@@ -110,7 +110,7 @@ describe("a call", () => {
   });
 
   it("rejects a call without credentials, or with a malformed or no longer valid token", () => {
-    turnOn();
+    enableAuth();
     expect(identified()).toMatch(/^UNAUTHENTICATED: .*requires authentication/);
     expect(identified(undefined, "shop")).toMatch(/^UNAUTHENTICATED/);
     for (const wrong of ["", "Bearer", `Basic ${secret}`, `Bearer ${secret}0`, `Bearer ${hashOf(secret)}`]) {
@@ -125,7 +125,7 @@ describe("a call", () => {
   });
 
   it("a login token is valid only as long as its password", () => {
-    turnOn();
+    enableAuth();
     const password = {
       userId: "1",
       salt: "",
@@ -162,7 +162,7 @@ describe("a call", () => {
   });
 
   it("accepts a token that the node learns of only by catching up", () => {
-    turnOn();
+    enableAuth();
     const found: unknown[] = [];
     callers.identify(showing("quorate_2"), (caller) => found.push(caller));
     expect(found).toEqual([]);
@@ -188,7 +188,7 @@ describe("credentials that a lagging node does not know yet", () => {
     const found = lasting(credentials);
     expect(found).toEqual([]);
     hear();
-    turnOn();
+    enableAuth();
     reads[0]?.();
     expect(found).toMatchObject([{ user: "bert" }]);
   });
@@ -203,13 +203,13 @@ describe("credentials that a lagging node does not know yet", () => {
     change(put(authKey("user", "carl"), authValue<"user">({ id: "3", roles: [] })));
     expect(callers.problemOf(caller)).toMatchObject({ code: "UNAVAILABLE" });
     change(del(authKey("user", "carl")));
-    turnOn();
+    enableAuth();
     expect(callers.problemOf(caller)).toMatchObject({ code: "UNAUTHENTICATED" });
   });
 
   it("a call rejected as anonymous gets a retryable error once its user is known", () => {
     expect(callers.problemOfAnonymous(credentials)).toBeUndefined();
-    turnOn();
+    enableAuth();
     hear();
     expect(callers.problemOfAnonymous(credentials)).toMatchObject({ code: "UNAVAILABLE" });
     expect(callers.problemOfAnonymous(showing())).toBeUndefined();
@@ -233,7 +233,7 @@ describe("a client that disconnects during authentication", () => {
   }
 
   it("a disconnect during authentication causes no exception", async () => {
-    turnOn();
+    enableAuth();
     const issuer = { known: () => undefined, check: async () => undefined, following: () => () => true };
     const node = { machine: state.machine, read: (fresh: ReadCallback) => void reads.push(fresh) };
     for (const [asked, token] of [
@@ -253,7 +253,7 @@ describe("a client that disconnects during authentication", () => {
   });
 
   it("disconnecting during authentication does not bypass the certificate check", () => {
-    turnOn();
+    enableAuth();
     const { connection, leave } = leaving("bert", () => undefined);
     const found: unknown[] = [];
     callers.identify(showing("quorate_2", connection), (caller) => found.push(caller));
@@ -299,7 +299,7 @@ it("an open stream is rechecked periodically, and becomes invalid when its token
     vi.advanceTimersByTime(1_000);
     const before = looks;
     setToken(Date.now() + 5_000);
-    turnOn();
+    enableAuth();
     vi.advanceTimersByTime(1_000);
     expect(looks).toBeGreaterThan(before);
     expect(callers.problemOf(caller)).toBeUndefined();

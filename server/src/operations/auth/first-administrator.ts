@@ -91,7 +91,7 @@ export class FirstAdministrator implements RootToken {
   async #attempt(): Promise<boolean> {
     try {
       await this.#store.catchUp();
-      if (this.#isNeeded && !(await this.#turnOn())) return false;
+      if (this.#isNeeded && !(await this.#enableAuth())) return false;
       // From now on, only an administrator can turn authentication off.
       this.#isSettled = true;
       return true;
@@ -102,9 +102,9 @@ export class FirstAdministrator implements RootToken {
   }
 
   /** Resolves to false if the records have changed meanwhile, as when another node was faster. */
-  async #turnOn(): Promise<boolean> {
+  async #enableAuth(): Promise<boolean> {
     this.#hash ??= readRootToken(this.#parts.file);
-    if (!(await this.#store.turnOn(ROOT, [this.#hash]))) return false;
+    if (!(await this.#store.enableAuth(ROOT, [this.#hash]))) return false;
     this.#parts.logger.info("authentication is on, with the token of --root-token-file for root");
     return true;
   }

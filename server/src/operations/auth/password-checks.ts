@@ -45,7 +45,7 @@ export class PasswordChecks {
   /** Hashes a password and returns the record to store. May reject with OVERLOADED. */
   async recordOf(userId: string, password: string): Promise<PasswordRecord> {
     const salt = randomBytes(SALT_BYTES).toString("hex");
-    const hash = await this.#inTurn(() => hashOf(password, { ...parameters, salt }));
+    const hash = await this.#runInSlot(() => hashOf(password, { ...parameters, salt }));
     const tokenKey = randomBytes(HASH_BYTES).toString("hex");
     return { userId, salt, hash: hash.toString("hex"), ...parameters, tokenKey };
   }
@@ -55,7 +55,7 @@ export class PasswordChecks {
    * check leaves the queue. May reject with OVERLOADED or with an error thrown by `begin`.
    */
   isRight(password: string, kept: PasswordRecord | undefined, begin: () => void): Promise<boolean> {
-    return this.#inTurn(async () => {
+    return this.#runInSlot(async () => {
       begin();
       const { hash, ...salted } = kept ?? dummyRecord;
       const digest = createHmac("sha256", this.#key).update(`${hash} ${password}`).digest("base64");
@@ -69,8 +69,8 @@ export class PasswordChecks {
     });
   }
 
-  async #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    await this.#turn();
+  async #runInSlot<Result>(work: () => Promise<Result>): Promise<Result> {
+    await this.#acquireSlot();
     try {
       return await work();
     } finally {
@@ -82,7 +82,7 @@ export class PasswordChecks {
   }
 
   /** Waits for a free slot. A finished check passes its slot to the next waiter. */
-  async #turn(): Promise<void> {
+  async #acquireSlot(): Promise<void> {
     if (this.#running < bounds.passwordChecksMax) {
       this.#running += 1;
       return;

@@ -8,7 +8,7 @@ import type { ReadPace } from "./read-pace.js";
  * other reads.
  * @throws RequestError if the node stops or the client cancels first.
  */
-export async function inTurns<Result>(
+export async function runPaced<Result>(
   steps: Steps<Result>,
   pace: Pick<ReadPace, "runLater">,
   client?: Client,

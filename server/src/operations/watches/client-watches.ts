@@ -6,7 +6,7 @@ import type { Change, Entry, Key } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import type { ReadPace } from "../reads/read-pace.js";
 import { initialPage } from "./initial-page.js";
-import { type LockTurns, queueSpec, type TurnListener } from "./lock-turns.js";
+import { type LockWaiters, queueSpec, type AcquiredListener } from "./lock-waiters.js";
 import type { WatchAccess } from "./watch-access.js";
 import { problemOfStart } from "./watch-start.js";
 
@@ -23,7 +23,7 @@ export interface WatchRequest {
   /** Whether a future start revision is accepted and waited for, instead of being rejected. */
   readonly takesFuture?: true;
   /** If the watched key is a lock queue entry, the listener to notify when that entry acquires the lock. */
-  readonly onTurn?: TurnListener | undefined;
+  readonly onAcquired?: AcquiredListener | undefined;
   /**
    * Called once this node's state is confirmed to be current. Returns an error if the node cannot serve the
    * watch.
@@ -66,7 +66,7 @@ export interface ClientWatchesParts {
   readonly node: WatchNode;
   readonly access: WatchAccess;
   readonly pace: ReadPace;
-  readonly turns: LockTurns;
+  readonly lockWaiters: LockWaiters;
   readonly stream: WatchStream;
 }
 
@@ -197,7 +197,7 @@ export class ClientWatches {
     );
   }
 
-  #begin(watch: ClientWatch, { startRevision, initial, takesFuture, onTurn }: WatchRequest): void {
+  #begin(watch: ClientWatch, { startRevision, initial, takesFuture, onAcquired }: WatchRequest): void {
     const { node, access } = this.#parts;
     const spec = access.narrowed(watch.spec);
     watch.spec = spec;
@@ -213,22 +213,22 @@ export class ClientWatches {
     watch.sink.created(revision);
     if (initial) this.#pageDue(() => this.#sendInitial(watch, revision, spec.key));
     else this.#attach(watch, startRevision === 0 ? revision + 1 : startRevision);
-    if (onTurn !== undefined) this.#awaitTurn(watch, onTurn);
+    if (onAcquired !== undefined) this.#notifyWhenAcquired(watch, onAcquired);
   }
 
   /**
    * Notifying the next lock holder reveals changes to other entries, so it requires permission to watch the
    * whole queue.
    */
-  #awaitTurn(watch: ClientWatch, onTurn: TurnListener): void {
-    const { turns, access } = this.#parts;
+  #notifyWhenAcquired(watch: ClientWatch, onAcquired: AcquiredListener): void {
+    const { lockWaiters, access } = this.#parts;
     const { key } = watch.spec;
     const lock = key.slice(0, Math.max(0, key.lastIndexOf("/")));
     const isPermitted = (): boolean => access.check(access.narrowed(queueSpec(lock))) === undefined;
-    if (!isPermitted()) onTurn(0);
+    if (!isPermitted()) onAcquired(0);
     else {
-      watch.forgetTurn = turns.add(lock, key, (revision) => {
-        if (this.isAllowed(watch)) onTurn(isPermitted() ? revision : 0);
+      watch.stopWaiting = lockWaiters.add(lock, key, (revision) => {
+        if (this.isAllowed(watch)) onAcquired(isPermitted() ? revision : 0);
       });
     }
   }
@@ -336,9 +336,9 @@ export class ClientWatches {
     watch.sink.ended(problem);
   }
 
-  #detach({ attached, forgetTurn }: ClientWatch): void {
+  #detach({ attached, stopWaiting }: ClientWatch): void {
     if (attached !== undefined) this.#parts.node.watches.remove(attached);
-    forgetTurn?.();
+    stopWaiting?.();
   }
 
   /** Stops all deliveries. Called when the stream has ended. */
@@ -363,7 +363,7 @@ export class ClientWatch implements WatchSink {
   /** The watch in the hub. Undefined until it starts receiving changes. */
   attached: Watch | undefined;
   /** Cancels the notification that the watched queue entry has acquired its lock. */
-  forgetTurn: (() => void) | undefined;
+  stopWaiting: (() => void) | undefined;
   readonly #watches: ClientWatches;
 
   constructor(watches: ClientWatches, spec: WatchSpec, sink: ClientWatchSink) {

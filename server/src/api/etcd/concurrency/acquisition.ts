@@ -118,7 +118,7 @@ class Acquisition {
     const { client } = this.#request;
     await this.#enter();
     try {
-      const acquired = await this.#turn();
+      const acquired = await this.#waitUntilFirst();
       if (client.isGone) throw cancelled();
       return acquired;
     } catch (thrown) {
@@ -139,7 +139,7 @@ class Acquisition {
     this.#wasWaiting = succeeded;
   }
 
-  async #turn(): Promise<Acquired> {
+  async #waitUntilFirst(): Promise<Acquired> {
     const { lease, client } = this.#request;
     for (;;) {
       const { own, predecessor, revision } = await despiteOverload(client, () => this.#position(client));

@@ -5,7 +5,7 @@ import { changes, operationCalls } from "../../../operations/calls.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { Client } from "../../../operations/origin.js";
-import { inTurns } from "../../../operations/reads/paced-steps.js";
+import { runPaced } from "../../../operations/reads/paced-steps.js";
 import { ResponseTooLarge } from "../../../operations/reads/unpaged-read.js";
 import {
   type DeleteResult,
@@ -46,7 +46,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       // No memory has been reserved yet for a result that came from the list cache.
       if (bytes > bounds.unreservedBytesMax && client.memory?.isReserved === false)
         await reserved(client, bytes);
-      const response = await inTurns(
+      const response = await runPaced(
         buildRangeResponse(request, result, headers.at(result.revision)),
         operations.pace,
         client,
@@ -83,7 +83,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
         operations.change(originOf(client), txn, done),
       ).catch(explained);
       await reservedFor(client, result);
-      const response = await inTurns(
+      const response = await runPaced(
         buildTxnResponse(request, result, headers.at(result.revision)),
         operations.pace,
         client,

@@ -3,11 +3,11 @@ import { WatchHub } from "../../node/watches/watch-hub.js";
 import type { CommandBody } from "../../state-machine/index.js";
 import { sequentialKey } from "../../state-machine/keys/key.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { LockTurns } from "./lock-turns.js";
+import { LockWaiters } from "./lock-waiters.js";
 
 let state: TestMachine;
 let watches: WatchHub;
-let turns: LockTurns;
+let lockWaiters: LockWaiters;
 
 beforeEach(() => {
   state = new TestMachine();
@@ -20,7 +20,7 @@ beforeEach(() => {
     changesFrom: () => [],
     previousOf: () => undefined,
   });
-  turns = new LockTurns({ machine: state.machine, watches });
+  lockWaiters = new LockWaiters({ machine: state.machine, watches });
 });
 
 function apply(body: CommandBody): number {
@@ -33,7 +33,7 @@ function contend() {
   const lease = state.session();
   const token = apply(put("/l", "", { sequential: true, lease }));
   const notified = vi.fn();
-  const forget = turns.add("/l", sequentialKey("/l", token), notified);
+  const forget = lockWaiters.add("/l", sequentialKey("/l", token), notified);
   return {
     token,
     forget,

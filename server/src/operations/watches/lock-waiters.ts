@@ -7,11 +7,11 @@ import type { Key } from "../../state-machine/index.js";
  * Called at most once: with a revision at which the entry held its lock, or with 0 if this node cannot
  * decide that, so that the contender must read the queue itself.
  */
-export type TurnListener = (revision: number) => void;
+export type AcquiredListener = (revision: number) => void;
 
 /** The contenders that wait at this node for one lock, by the keys of their entries. */
 interface Waiting {
-  readonly listeners: Map<Key, Set<TurnListener>>;
+  readonly listeners: Map<Key, Set<AcquiredListener>>;
   readonly watch: Watch;
 }
 
@@ -28,7 +28,7 @@ export function queueSpec(lock: Key): WatchSpec {
  * Invariant: a contender is notified only of a revision at which a fence accepts its token. No entry can get
  * ahead of an older one, so the notification is valid even if this node lags behind the leader.
  */
-export class LockTurns {
+export class LockWaiters {
   readonly #node: Pick<Node, "machine" | "watches">;
   readonly #locks = new Map<Key, Waiting>();
 
@@ -40,7 +40,7 @@ export class LockTurns {
    * Calls `listener` when `entry` acquires the lock. Returns a function that unsubscribes. Must not be called
    * while a log entry is partly applied.
    */
-  add(lock: Key, entry: Key, listener: TurnListener): () => void {
+  add(lock: Key, entry: Key, listener: AcquiredListener): () => void {
     const waiting = this.#locks.get(lock) ?? this.#open(lock);
     if (waiting === undefined) {
       listener(0);
@@ -85,7 +85,7 @@ export class LockTurns {
       for (const listener of this.#remove(lock, entry)) listener(0);
   }
 
-  #remove(lock: Key, entry: Key): TurnListener[] {
+  #remove(lock: Key, entry: Key): AcquiredListener[] {
     const waiting = this.#locks.get(lock);
     const own = waiting?.listeners.get(entry);
     if (waiting === undefined || own === undefined) return [];
