@@ -27,7 +27,7 @@ export interface Call {
    * Anonymous callers can make this call successfully, so its audit records are rate-limited like anonymous
    * failures.
    */
-  readonly isRationed?: true;
+  readonly limitsAnonymousAudit?: true;
 }
 
 /**

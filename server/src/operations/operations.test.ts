@@ -134,8 +134,8 @@ it("revoking or listing an ownerless lease requires permission to delete or see 
   const setRole = (...keys: string[]): void => {
     const rules = keys.map((key) => ({ ...rule, key }));
     const body = put(authKey("role", "some"), authValue<"role">({ administrator: false, rules }));
-    const ofRoot = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, user: "root" };
-    expect(state.command({ ...ofRoot, body }).kind).toBe("put");
+    const rootCommand = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, user: "root" };
+    expect(state.command({ ...rootCommand, body }).kind).toBe("put");
   };
   state.run(put(authKey("role", "all"), authValue<"role">({ administrator: true, rules: [] })));
   state.run(put(authKey("user", "root"), authValue<"user">({ id: "0", roles: ["all"] })));

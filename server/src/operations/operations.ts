@@ -303,7 +303,13 @@ export class Operations {
 
   /** Opens the watches of a stream. */
   watches(access: WatchAccess, stream: WatchStream): ClientWatches {
-    return new ClientWatches({ node: this.#node, access, pace: this.pace, lockWaiters: this.#lockWaiters, stream });
+    return new ClientWatches({
+      node: this.#node,
+      access,
+      pace: this.pace,
+      lockWaiters: this.#lockWaiters,
+      stream,
+    });
   }
 
   /** See {@link nextChange}. */

@@ -18,7 +18,7 @@ type CheckedNode = Pick<Node, "read" | "onLeadershipChange"> & { readonly status
  */
 export class QuorumCheck {
   readonly #node: CheckedNode;
-  #latest: { readonly untilMs: number; readonly result: Promise<void> } | undefined;
+  #sharedCheck: { readonly untilMs: number; readonly result: Promise<void> } | undefined;
   readonly #pending = new Set<() => void>();
   #isListening = false;
 
@@ -30,7 +30,7 @@ export class QuorumCheck {
   confirm(): Promise<void> {
     if (!this.#isListening) this.#listen();
     const nowMs = performance.now();
-    if (this.#latest === undefined || nowMs >= this.#latest.untilMs) {
+    if (this.#sharedCheck === undefined || nowMs >= this.#sharedCheck.untilMs) {
       const result = new Promise<void>((resolve, reject) => {
         this.#pending.add(resolve);
         this.#node.read((failure) => {
@@ -39,9 +39,9 @@ export class QuorumCheck {
           else reject(errorOf(failure));
         }, true);
       });
-      this.#latest = { untilMs: nowMs + SHARED_MS, result };
+      this.#sharedCheck = { untilMs: nowMs + SHARED_MS, result };
     }
-    return this.#latest.result;
+    return this.#sharedCheck.result;
   }
 
   /**
@@ -68,7 +68,7 @@ export class QuorumCheck {
     this.#node.onLeadershipChange(() => {
       if (this.#node.status.term === term) return;
       term = this.#node.status.term;
-      this.#latest = { untilMs: performance.now() + NEW_TERM_MS, result: Promise.resolve() };
+      this.#sharedCheck = { untilMs: performance.now() + NEW_TERM_MS, result: Promise.resolve() };
       for (const resolve of this.#pending) resolve();
     });
   }

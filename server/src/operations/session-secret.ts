@@ -44,17 +44,17 @@ export function presentedSecret(value: string): PresentedSecret {
 
 /** Returns an error if the presented secret does not permit using the lease or session. */
 export function checkSecret(lease: KeylessLease, { hash }: PresentedSecret): Problem | undefined {
-  return lease.secretHash === "" || lease.secretHash === hash ? undefined : kept(lease);
+  return lease.secretHash === "" || lease.secretHash === hash ? undefined : secretRequired(lease);
 }
 
 /**
  * Returns an error if the presented secret does not permit querying the outcomes of the session's mutations.
  */
-export function checkQuerySecret(lease: KeylessLease, shown: PresentedSecret): Problem | undefined {
-  return lease.secretHash === shown.queryHash ? undefined : checkSecret(lease, shown);
+export function checkQuerySecret(lease: KeylessLease, presented: PresentedSecret): Problem | undefined {
+  return lease.secretHash === presented.queryHash ? undefined : checkSecret(lease, presented);
 }
 
-function kept({ id }: KeylessLease): RequestError {
+function secretRequired({ id }: KeylessLease): RequestError {
   return new RequestError(
     "PERMISSION_DENIED",
     `session ${id} requires its secret, which this call did not present: only the session's own client can use it`,
@@ -68,16 +68,16 @@ export interface LeaseKnowingNode extends Pick<Node, "read"> {
 
 /**
  * Calls `done` once all of these leases that exist are in this node's state. A lagging node could not
- * otherwise check their owners and secrets. Keepalives set `ofLeases`, which exempts them from load shedding.
+ * otherwise check their owners and secrets. Keepalives set `isKeepAlive`, which exempts them from load shedding.
  */
 export function whenKnown(
   node: LeaseKnowingNode,
   ids: readonly LeaseId[],
   done: (failure?: Problem) => void,
-  ofLeases = false,
+  isKeepAlive = false,
 ): void {
   if (ids.every((id) => node.machine.leaseWithoutKeys(id) !== undefined)) done();
-  else node.read(done, ofLeases);
+  else node.read(done, isKeepAlive);
 }
 
 /**
@@ -88,15 +88,15 @@ export function whenKnown(
 export function checkSession(
   node: LeaseKnowingNode,
   id: number,
-  shown: PresentedSecret,
-  check: (session: KeylessLease, shown: PresentedSecret) => Problem | undefined,
+  presented: PresentedSecret,
+  check: (session: KeylessLease, presented: PresentedSecret) => Problem | undefined,
   done: (problem?: Problem) => void,
 ): void {
   whenKnown(node, [id], (failure) => {
     const session = node.machine.leaseWithoutKeys(id);
     // Ids are never reused: a session that is still unknown here has ended, or its id was never given to a
     // client.
-    done(failure ?? (session === undefined ? expired(id) : check(session, shown)));
+    done(failure ?? (session === undefined ? expired(id) : check(session, presented)));
   });
 }
 

@@ -38,8 +38,8 @@ export async function findDirectories(
     const directory = waiting.shift() ?? "/";
     const { children, more } = await childrenOf(directory, reader);
     isAll &&= !more;
-    const something = children.length === 0 ? undefined : await recognize(directory, children);
-    if (something !== undefined) found.push(something);
+    const recognized = children.length === 0 ? undefined : await recognize(directory, children);
+    if (recognized !== undefined) found.push(recognized);
     else waiting.push(...children.filter((child) => child.isDirectory).map((child) => child.path));
   }
   return { found, isAll };

@@ -50,7 +50,7 @@ export function admit({ headers, socket }: IncomingMessage, settings: GuardSetti
   }
   const host = hostOf(headers.host ?? "");
   // Over TLS, the browser has already verified the host name against the certificate.
-  if ("encrypted" in socket || isOfThisNetwork(host) || settings.hosts.has(host)) return;
+  if ("encrypted" in socket || isSafeFromRebinding(host) || settings.hosts.has(host)) return;
   throw new RequestError(
     "PERMISSION_DENIED",
     `while authentication is off, the console accepts only known host names: start the node with --console-hosts ${host}, or run \`quorate auth enable\``,
@@ -69,6 +69,6 @@ export function isLoopback(host: string): boolean {
 }
 
 /** Whether the host is safe from DNS rebinding: an IP address, or a name without a domain. */
-function isOfThisNetwork(host: string): boolean {
+function isSafeFromRebinding(host: string): boolean {
   return isIP(host) !== 0 || /^(?:[\w-]+|.+\.localhost)$/.test(host);
 }

@@ -24,7 +24,7 @@ const DIRECTORY_KEYS_MAX = 1_000;
  * For each kind of lock entry, the subdirectories that can contain competing entries; "" is the lock's own
  * directory.
  */
-const beside: Readonly<Record<string, readonly string[]>> = {
+const competingDirectories: Readonly<Record<string, readonly string[]>> = {
   etcd: ["", ...innerQueues],
   read: ["", "read", "write"],
   write: ["", "read", "write"],
@@ -52,7 +52,7 @@ async function inQueues(paths: readonly string[], reader: Reader): Promise<Entry
   const groups = new Set(paths.flatMap((path) => groupOfWorker(path) ?? []));
   const queues = new Set<string>();
   const add = (lock: string, kind: string): void => {
-    for (const name of beside[kind] ?? [""]) queues.add(name === "" ? lock : `${lock}/${name}`);
+    for (const name of competingDirectories[kind] ?? [""]) queues.add(name === "" ? lock : `${lock}/${name}`);
   };
   for (const path of paths) {
     const directory = parseSequentialPath(path)?.directory;
@@ -63,13 +63,13 @@ async function inQueues(paths: readonly string[], reader: Reader): Promise<Entry
     if (partition !== undefined && groups.has(partition.group)) continue;
     add(lock, kind);
   }
-  const candidates = await together(paths.filter(mayBeEtcdContender), reader);
+  const candidates = await readByDirectory(paths.filter(mayBeEtcdContender), reader);
   for (const entry of candidates) {
     const position = queuePositionOf(queuedEntry(entry));
     if (position?.kind === "etcd") add(position.key, position.kind);
   }
   const found = await eachLimited([...queues], (path) => contenders(path, reader));
-  const requests = await together(
+  const requests = await readByDirectory(
     paths.filter((path) => releaseRequestTarget(path) !== undefined),
     reader,
   );
@@ -91,7 +91,7 @@ export function queuedEntry(entry: Entry): QueuedEntry {
 }
 
 /** Reads the entries at these paths, batching the reads by directory. */
-async function together(paths: readonly string[], reader: Reader): Promise<Entry[]> {
+async function readByDirectory(paths: readonly string[], reader: Reader): Promise<Entry[]> {
   const wanted = new Set(paths);
   const directories = new Map<string, number>();
   for (const path of wanted)

@@ -22,7 +22,7 @@ export async function search(request: JsonObject, reader: Reader): Promise<JsonO
   if (text === "" || text.length > TEXT_CHARACTERS_MAX) {
     throw new RequestError("INVALID_ARGUMENT", `a search must have 1 to ${TEXT_CHARACTERS_MAX} characters`);
   }
-  if (text.startsWith("/")) return beginning(path === BYTE_KEYS ? "/" : path, text, request, reader);
+  if (text.startsWith("/")) return findByPrefix(path === BYTE_KEYS ? "/" : path, text, request, reader);
   const wanted = text.toLowerCase();
   const from = path === BYTE_KEYS ? 0 : path.length;
   const revision = numberIn(request.revision, "revision");
@@ -49,7 +49,7 @@ export async function search(request: JsonObject, reader: Reader): Promise<JsonO
 }
 
 /** Finds the keys with a prefix. They are contiguous, so no other keys are read. */
-async function beginning(
+async function findByPrefix(
   path: string,
   text: string,
   request: JsonObject,

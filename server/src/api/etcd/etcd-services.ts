@@ -35,7 +35,7 @@ import { rangeStreamMethod } from "./kv/range-stream.js";
 import { LeaderLoss } from "./leader-loss.js";
 import { keepAliveMethod, leaseMethods } from "./lease/lease-methods.js";
 import { callFor, type StreamMethod, streaming, type UnaryMethod } from "./method.js";
-import { sendingBatches } from "./responses/response-batches.js";
+import { batchInterceptor } from "./responses/response-batches.js";
 import { Serving } from "./serving.js";
 import { EtcdWatchStream } from "./watch/watch-stream.js";
 
@@ -105,7 +105,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
   const grpc = new Server({
     ...settings,
     "grpc.max_send_message_length": -1,
-    interceptors: [sendingBatches],
+    interceptors: [batchInterceptor],
   });
   addEtcdServices(grpc, methods, serving, guard);
   // As in etcd, a node without a leader is SERVING: liveness probes use this service.

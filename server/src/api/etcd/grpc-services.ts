@@ -47,7 +47,7 @@ export function addEtcdServices(
       Object.fromEntries(
         Object.entries<GrpcMethod>(etcdServiceDefinition(service)).map(([name, method]) => [
           name,
-          takingReady(method),
+          withEncodedResponses(method),
         ]),
       ),
       Object.fromEntries(
@@ -61,7 +61,7 @@ export function addEtcdServices(
 }
 
 /** Wraps a method so that it also accepts responses that are already encoded. */
-function takingReady(method: GrpcMethod): MethodDefinition<Message, Ready> {
+function withEncodedResponses(method: GrpcMethod): MethodDefinition<Message, Ready> {
   const responseSerialize = (reply: Ready): Buffer =>
     Buffer.isBuffer(reply) ? reply : method.responseSerialize(reply);
   return { ...method, responseSerialize };
@@ -136,7 +136,7 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, guard: Guard): 
     tolerateStall: (holdsLittle) => tolerateSlowReader(call, holdsLittle),
     end: (error) => void (error === undefined ? call.end() : call.emit("error", streamStatus(error, call))),
   });
-  for (const over of ["close", "cancelled", "error"]) call.on(over, () => handler.closed());
+  for (const event of ["close", "cancelled", "error"]) call.on(event, () => handler.closed());
   if (isTwoWay) {
     call.on("data", (request: Message) => handler.request(request));
     call.on("end", () => handler.finished());

@@ -10,7 +10,7 @@ export class Headers {
   readonly #clusterId: number;
   readonly #memberId: number;
   /** The newest revision in any response so far. */
-  #latest = 0;
+  #newestRevision = 0;
 
   constructor(node: Pick<NodeInfo, "status">, state: Pick<StateReader, "revision">, clusterId: number) {
     this.#node = node;
@@ -21,7 +21,7 @@ export class Headers {
 
   /** The header of a response at `revision`. */
   at(revision: number): Written<ResponseHeader> {
-    if (revision > this.#latest) this.#latest = revision;
+    if (revision > this.#newestRevision) this.#newestRevision = revision;
     return {
       $typeName: "etcdserverpb.ResponseHeader",
       clusterId: this.#clusterId,
@@ -36,6 +36,6 @@ export class Headers {
    * newest revision reported so far instead of waiting.
    */
   now(): Written<ResponseHeader> {
-    return this.at(this.#state.revision ?? this.#latest);
+    return this.at(this.#state.revision ?? this.#newestRevision);
   }
 }

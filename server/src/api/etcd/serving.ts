@@ -7,7 +7,7 @@ import type { ReadPace } from "../../operations/reads/read-pace.js";
 import { EtcdError, etcdError, etcdErrorOf } from "./errors.js";
 import type { FirstRevision } from "./first-revision.js";
 import type { LongResponse } from "./responses/long-response.js";
-import { type Form, measureResponse, encodeResponse } from "./responses/long-writing.js";
+import { encodeResponse, type Form, measureResponse } from "./responses/long-writing.js";
 
 /** Checks the preconditions of a call, for both gRPC and the gateway. */
 export class Serving {

@@ -56,7 +56,7 @@ export function clientOf(call: { readonly metadata: Admitted; readonly cancelled
   return call.metadata[CLIENT] ?? new RequestClient(callerOf(call).user, "", unlimited, () => call.cancelled);
 }
 
-function admitted(metadata: Admitted, caller: Caller, client?: Client): void {
+function attachCaller(metadata: Admitted, caller: Caller, client?: Client): void {
   metadata[CALLER] = caller;
   if (client !== undefined) metadata[CLIENT] = client;
 }
@@ -78,7 +78,7 @@ export interface GuardedProtocol {
  * @throws Error if a service has a method that is missing from the protocol's call table.
  */
 export function guardedServer(server: ServiceServer, guard: Guard, protocol: GuardedProtocol): ServiceServer {
-  const guarding = new GuardedCalls(guard, protocol);
+  const guardedCalls = new GuardedCalls(guard, protocol);
   const { calls } = protocol;
   return {
     addService: (service, implementation) => {
@@ -89,9 +89,9 @@ export function guardedServer(server: ServiceServer, guard: Guard, protocol: Gua
         if (method === undefined || call === undefined) throw new Error(`the call ${name} has no definition`);
         const limited = withFieldLimit(method);
         methods[name] = limited;
-        if (method.responseStream) return [name, guarding.stream(handler, call)];
+        if (method.responseStream) return [name, guardedCalls.stream(handler, call)];
         if (call.isLimited) methods[name] = { ...limited, responseSerialize: handOver };
-        return [name, guarding.unary(handler, method, call)];
+        return [name, guardedCalls.unary(handler, method, call)];
       });
       server.addService(methods, Object.fromEntries(guarded));
     },
@@ -148,7 +148,7 @@ class GuardedCalls {
     };
     if (row.policy === "open") {
       return (call, callback) => {
-        admitted(
+        attachCaller(
           call.metadata,
           nobody,
           new RequestClient("", call.getPeer(), unlimited, () => call.cancelled),
@@ -167,13 +167,13 @@ class GuardedCalls {
         const { user } = caller;
         const limiter = row.isLimited ? this.#guard.callers.limiters.of(user, address) : unlimited;
         const onEnd = (ended: () => void): void => void call.once("cancelled", ended);
-        admitted(
+        attachCaller(
           call.metadata,
           caller,
           new RequestClient(user, address, limiter, () => call.cancelled, onEnd),
         );
         const reply: typeof callback = (error, ...rest) => callback(this.#errorFor(call, error), ...rest);
-        if (row.isLimited) this.#inShare(call, row, method, limiter, reply, serve);
+        if (row.isLimited) this.#serveWithinMemory(call, row, method, limiter, reply, serve);
         else serve(call, reply);
       });
     };
@@ -219,7 +219,7 @@ class GuardedCalls {
    * Serves a call, and sends the response only if it fits within the user's memory limit for unread
    * responses.
    */
-  #inShare(
+  #serveWithinMemory(
     call: UnaryCall,
     row: Call,
     method: Method,
@@ -302,7 +302,7 @@ class GuardedCalls {
           call.emit("error", this.#toStreamError(caller, call));
           return;
         }
-        admitted(call.metadata, caller);
+        attachCaller(call.metadata, caller);
         // Skip a call that is already cancelled, because its handler would never see the cancellation.
         if (!call.cancelled) serve(call);
       };

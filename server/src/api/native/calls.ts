@@ -75,7 +75,7 @@ const cluster: Calls<typeof ClusterService> = {
   logLevel: changes("administrator"),
   timeline: reads("user"),
   // Called without a token, by a node that an administrator has added.
-  join: { ...changes("open"), isRationed: true },
+  join: { ...changes("open"), limitsAnonymousAudit: true },
 };
 
 const auth: Calls<typeof AuthService> = {
@@ -119,7 +119,7 @@ export const services = rows.map(([service]) => service);
 
 /** All client RPCs, by gRPC path. Adding an RPC without listing it here is a compile error. */
 export const calls: ReadonlyMap<string, Call> = new Map(
-  rows.flatMap(([service, ofService]) => byPath(service, ofService)),
+  rows.flatMap(([service, serviceRows]) => byPath(service, serviceRows)),
 );
 
 function byPath(

@@ -30,8 +30,8 @@ import type { OpResponse } from "./responses/responses.js";
 
 const WAIT_MS = 700;
 
-const of = (user: string): Origin => ({ client: new RequestClient(user, "", unlimited) });
-const unnumbered = of("");
+const originFor = (user: string): Origin => ({ client: new RequestClient(user, "", unlimited) });
+const unnumbered = originFor("");
 
 function send(
   operations: Operations,
@@ -45,7 +45,7 @@ function send(
 }
 
 /** Operations on a state that only the test advances, with a clock frozen at 0. */
-function standing(t = new TestMachine()) {
+function frozenOperations(t = new TestMachine()) {
   const waits = new RevisionWaits({ state: t.machine });
   let stop = (): void => undefined;
   const operations = new Operations(
@@ -83,7 +83,7 @@ function standing(t = new TestMachine()) {
 }
 
 it("with space exhausted, new lease grants are rejected, but retried grants and revocations succeed", () => {
-  const { t, operations } = standing();
+  const { t, operations } = frozenOperations();
   const ask = (operation: Operation["operation"], sessionId = 0, sequence = 0): string => {
     const answers: OpResponse[] = [];
     send(operations, operation, { ...unnumbered, sessionId, sequence }, (answer) => answers.push(answer));
@@ -110,20 +110,22 @@ it("with space exhausted, new lease grants are rejected, but retried grants and 
 });
 
 describe("a user who has used half of a cluster-wide limit", () => {
-  const ofAll = { countMax: 6, resultBytesMax: 140_000 };
+  const clusterLimits = { countMax: 6, resultBytesMax: 140_000 };
   const rule = { deny: false, rights: ["read", "write"], key: "", recursive: true } as const;
 
   /** The responses to operations of users without the administrator's role. */
   function asked() {
-    const t = new TestMachine(ofAll, { inlineValueBytesMax: bounds.inlineValueBytesMax }).turnOn("root");
+    const t = new TestMachine(clusterLimits, { inlineValueBytesMax: bounds.inlineValueBytesMax }).turnOn(
+      "root",
+    );
     t.by("root", put(authKey("role", "some"), authValue<"role">({ administrator: false, rules: [rule] })));
     for (const id of ["anna", "bert"]) {
       t.by("root", put(authKey("user", id), authValue<"user">({ id, roles: ["some"] })));
     }
-    const { operations } = standing(t);
+    const { operations } = frozenOperations(t);
     const ask = (user: string, numbers: Partial<Origin>, operation: Operation["operation"]): string => {
       const answers: OpResponse[] = [];
-      send(operations, operation, { ...of(user), ...numbers }, (answer) => answers.push(answer));
+      send(operations, operation, { ...originFor(user), ...numbers }, (answer) => answers.push(answer));
       const [answer] = answers;
       return answer?.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer?.case ?? "");
     };
@@ -197,7 +199,7 @@ describe("a user who has used half of a cluster-wide limit", () => {
 
 it("limits concurrent transactions that scan many keys, without blocking other transactions", () => {
   vi.spyOn(bounds, "txnKeysMax", "get").mockReturnValue(250);
-  const { t, operations } = standing();
+  const { t, operations } = frozenOperations();
   t.run(
     txn(
       [],
@@ -244,7 +246,7 @@ it("limits concurrent transactions that scan many keys, without blocking other t
 
 describe("a serializable read with a minimal revision", () => {
   it("a read with a minimum revision completes as soon as the node reaches it, and not before", () => {
-    const { t, waits, answers, get } = standing();
+    const { t, waits, answers, get } = frozenOperations();
     t.run(put("/a", "1"));
     get(1n);
     expect(answers).toMatchObject([{ case: "get", value: { entry: { modRevision: 1 } } }]);
@@ -258,7 +260,7 @@ describe("a serializable read with a minimal revision", () => {
   });
 
   it("a read with a minimum revision times out with the node's current revision", () => {
-    const { t, waits, answers, get } = standing();
+    const { t, waits, answers, get } = frozenOperations();
     t.run(put("/a", "1"));
     get(2n);
     waits.tick(WAIT_MS - 1);
@@ -274,7 +276,7 @@ describe("a serializable read with a minimal revision", () => {
 
   it("a read with a minimum revision is rejected when too many are waiting", () => {
     vi.spyOn(bounds, "pendingReadsMax", "get").mockReturnValue(1);
-    const { answers, get } = standing();
+    const { answers, get } = frozenOperations();
     get(1n);
     get(1n);
     expect(answers).toMatchObject([{ case: "error", value: { code: ErrorCode.OVERLOADED } }]);
@@ -283,7 +285,7 @@ describe("a serializable read with a minimal revision", () => {
 
 it("a list returns a bounded page, and reports that more nodes exist", async () => {
   vi.spyOn(bounds, "listNodesMax", "get").mockReturnValue(3);
-  const { t, operations, answers } = standing();
+  const { t, operations, answers } = frozenOperations();
   for (const name of ["a", "b", "c", "d"]) t.run(put(`/d/${name}`));
   const list = (after: string, limit = 0n): void =>
     send(
@@ -317,7 +319,7 @@ it("a list returns a bounded page, and reports that more nodes exist", async () 
 });
 
 it("a stopping node fails queued reads without executing them", () => {
-  const { t, operations, answers, stop } = standing();
+  const { t, operations, answers, stop } = frozenOperations();
   const read = vi.spyOn(t.machine, "read");
   // Each list uses the whole read budget of one iteration.
   vi.spyOn(performance, "now").mockImplementation(() => answers.length * bounds.readsTurnMs);
@@ -339,14 +341,14 @@ it("a stopping node fails queued reads without executing them", () => {
 
 it("limits the number of leases in one keepalive", () => {
   vi.spyOn(bounds, "keepAliveLeasesMax", "get").mockReturnValue(2);
-  const { operations, answers } = standing();
+  const { operations, answers } = frozenOperations();
   const value = create(KeepAliveRequestSchema, { leaseIds: [1n, 2n, 3n] });
   send(operations, { case: "keepAlive", value }, unnumbered, (answer) => answers.push(answer));
   expect(answers).toMatchObject([{ case: "error", value: { code: ErrorCode.TOO_LARGE } }]);
 });
 
 it("a transaction that reuses another's sequence number fails without affecting later operations", () => {
-  const { t, operations, answers } = standing();
+  const { t, operations, answers } = frozenOperations();
   const kept = { kind: "txn", compares: [], then: [], otherwise: [] } as const;
   const session = t.run({ kind: "grant", ttlMs: 10_000, lease: 0, session: true });
   if (session.kind !== "grant") throw new Error("no session");

@@ -123,9 +123,9 @@ it("audits a call's source address even if the client has disconnected", () => {
 it("passes the client address to login, which counts failed attempts by address", () => {
   const { login } = grpcServiceDefinition(AuthService);
   const addresses: string[] = [];
-  const noting: Handler = (call) =>
+  const recordAddress: Handler = (call) =>
     void addresses.push(clientOf(call as Parameters<typeof clientOf>[0]).address);
-  const handlers = guarded({} as Callers, { login }, { login: noting });
+  const handlers = guarded({} as Callers, { login }, { login: recordAddress });
   const call = { metadata: new Metadata(), request: { user: "anna" }, getPeer: () => "10.0.0.1:5000" };
   (handlers.login as Handler)(call, () => undefined);
   expect(addresses).toEqual(["10.0.0.1:5000"]);

@@ -196,12 +196,12 @@ class SessionCall implements Client, WaitingStream {
   #receive(request: SessionRequest): void {
     if (this.#state === "closed" || this.#state === "draining") return;
     if (request.hello !== undefined) {
-      if (request.operations.length > 0 || request.close) this.#fail(tooEarly);
+      if (request.operations.length > 0 || request.close) this.#fail(helloRequired);
       else this.#greet(request.hello);
       return;
     }
     if (this.#state !== "open") {
-      this.#fail(tooEarly);
+      this.#fail(helloRequired);
       return;
     }
     if (request.operations.length > bounds.sessionBatchOperationsMax) {
@@ -429,7 +429,7 @@ const badSequence = new RequestError(
   "a sequence number must be at least 1 and below 2^53",
 );
 
-const tooEarly = new RequestError(
+const helloRequired = new RequestError(
   "INVALID_ARGUMENT",
   "operations arrived before the session was established: send hello and wait for the welcome",
 );

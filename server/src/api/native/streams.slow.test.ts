@@ -394,8 +394,8 @@ describe("a watch stream", () => {
     finish(node.watches.dispatch(node.state.applied.changes));
     call.write(request({ case: "cancel", value: { watchId: 4n } }));
     await eventually(() => replies.length === watches.length + 7);
-    const ofOne = replies.filter(({ watchId, alsoFor }) => watchId === 4n || alsoFor.includes(4n));
-    expect(ofOne.map(({ reply }) => reply.case)).toEqual(["created", "events", "events", "ended"]);
+    const repliesToWatch = replies.filter(({ watchId, alsoFor }) => watchId === 4n || alsoFor.includes(4n));
+    expect(repliesToWatch.map(({ reply }) => reply.case)).toEqual(["created", "events", "events", "ended"]);
     call.cancel();
   });
 

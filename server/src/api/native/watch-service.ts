@@ -186,8 +186,8 @@ class WatchConnection implements WatchStream, WaitingStream {
       }
       const problem = (): Problem | undefined => problemOfHistory(this.#state, historyId);
       // This check needs no quorum: if the node's history ID differs, no watch can resume on it.
-      const strange = problem();
-      if (strange?.code === "HISTORY_CHANGED") throw strange;
+      const historyProblem = problem();
+      if (historyProblem?.code === "HISTORY_CHANGED") throw historyProblem;
       const wanted = {
         spec: toSpec(request),
         startRevision: revision(request.startRevision),
@@ -219,21 +219,21 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
   readonly #watchId: bigint;
   readonly #previous: boolean;
   /** Whether the client accepts replies that are for several watches. */
-  readonly #takesShared: boolean;
+  readonly #acceptsSharedReplies: boolean;
   readonly #notifiesAcquired: boolean;
   readonly #hasHeartbeats: boolean;
   readonly #forget: () => void;
   readonly #holders: HolderProgress;
   /** Whether the client takes progress notifications in place of heartbeats. */
-  #isOfHolder: boolean;
+  #acceptsProgress: boolean;
 
   constructor(outflow: WatchOutflow, holders: HolderProgress, request: WatchCreate, forget: () => void) {
     this.#holders = holders;
-    this.#isOfHolder = request.heartbeats === false;
+    this.#acceptsProgress = request.heartbeats === false;
     this.#outflow = outflow;
     this.#watchId = request.watchId;
     this.#previous = request.previous;
-    this.#takesShared = request.sharedReplies;
+    this.#acceptsSharedReplies = request.sharedReplies;
     this.#notifiesAcquired = request.notifyTurn === true;
     this.#hasHeartbeats = request.heartbeats === true;
     this.#forget = forget;
@@ -252,7 +252,7 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
   }
 
   acquired(at: number): void {
-    this.#isOfHolder ||= this.#hasHeartbeats;
+    this.#acceptsProgress ||= this.#hasHeartbeats;
     this.#outflow.write(this.#watchId, {
       case: "turn",
       value: { $typeName: "quorate.v1.WatchTurn", revision: BigInt(at) },
@@ -264,14 +264,14 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
   }
 
   events(changes: readonly Change[], at: number, more: boolean): void {
-    if (this.#isOfHolder) this.#holders.forget(this);
+    if (this.#acceptsProgress) this.#holders.forget(this);
     const seen = { changes, revision: at, previous: this.#previous };
-    if (this.#takesShared && !more) this.#outflow.share(this.#watchId, seen);
+    if (this.#acceptsSharedReplies && !more) this.#outflow.share(this.#watchId, seen);
     else this.#outflow.writeEvents([this.#watchId], seen, more);
   }
 
   progress(at: number): void {
-    if (this.#isOfHolder) this.#holders.send(this, at);
+    if (this.#acceptsProgress) this.#holders.send(this, at);
     else this.sendProgress(at);
   }
 

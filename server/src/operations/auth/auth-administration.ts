@@ -13,7 +13,7 @@ import {
   type AuthStore,
   deleteOf,
   exists,
-  isOfRevision,
+  hasModRevision,
   type Named,
   putOf,
   randomName,
@@ -69,7 +69,7 @@ export class AuthAdministration {
     }
     const generated = tokenHash === "" ? newToken(name, "", "", 0) : undefined;
     const hashes = tokenHash === undefined ? [] : [generated?.hash ?? tokenHash];
-    await this.#changing(async () => {
+    await this.#retryOnConflict(async () => {
       if (this.#store.isOn) {
         // The same call may come again when its first response was lost.
         if (tokenHash && this.#store.find("token", tokenHash)?.record.user === name) return true;
@@ -99,7 +99,7 @@ export class AuthAdministration {
     const name = checkedName(user, "a user");
     const wanted = [...new Set(roles.map((role) => checkedName(role, "a role")))];
     const limits = rate === 0 ? {} : { requestsPerSecondMax: rate };
-    return await this.#replacing("user", name, ifModRevision, async (before) => {
+    return await this.#replaceRecord("user", name, ifModRevision, async (before) => {
       checkFreeSpace(
         this.#store.count("user") + (before === undefined ? 1 : 0),
         bounds.authNamesMax,
@@ -113,7 +113,10 @@ export class AuthAdministration {
       await checkAdministratorIsLeft(this.#store, caller, { user: name, roles: wanted });
       return this.#store.write(
         caller,
-        [isOfRevision(key, before?.modRevision ?? 0), ...wanted.map((role) => exists(authKey("role", role)))],
+        [
+          hasModRevision(key, before?.modRevision ?? 0),
+          ...wanted.map((role) => exists(authKey("role", role))),
+        ],
         [putOf(key, authValue<"user">({ id, roles: wanted, ...limits }))],
       );
     });
@@ -121,7 +124,7 @@ export class AuthAdministration {
 
   async deleteUser(caller: Caller, user: string): Promise<void> {
     const name = checkedName(user, "a user");
-    await this.#changing(async () => {
+    await this.#retryOnConflict(async () => {
       await checkAdministratorIsLeft(this.#store, caller, { user: name, roles: [] });
       const tokens = (await this.#store.all("token")).filter(({ record }) => record.user === name);
       return this.#store.write(
@@ -143,7 +146,7 @@ export class AuthAdministration {
   async setRole(caller: Caller, role: string, record: RoleRecord, ifModRevision?: number): Promise<boolean> {
     const name = checkedName(role, "a role");
     checkFreeSpace(record.rules.length, bounds.authRulesMax, "rules in a role");
-    return await this.#replacing("role", name, ifModRevision, async (before) => {
+    return await this.#replaceRecord("role", name, ifModRevision, async (before) => {
       checkFreeSpace(
         this.#store.count("role") + (before === undefined ? 1 : 0),
         bounds.authNamesMax,
@@ -153,7 +156,7 @@ export class AuthAdministration {
       const key = authKey("role", name);
       return this.#store.write(
         caller,
-        [isOfRevision(key, before?.modRevision ?? 0)],
+        [hasModRevision(key, before?.modRevision ?? 0)],
         [putOf(key, authValue<"role">(record))],
       );
     });
@@ -162,16 +165,16 @@ export class AuthAdministration {
   /** Also removes the role from its users, who would otherwise inherit a later role with the same name. */
   async deleteRole(caller: Caller, role: string): Promise<void> {
     const name = checkedName(role, "a role");
-    await this.#changing(async () => {
+    await this.#retryOnConflict(async () => {
       await checkAdministratorIsLeft(this.#store, caller, { role: name });
       // Update the caller last, because this role may be what makes them an administrator.
       const holders = (await this.#store.all("user"))
         .filter(({ record }) => record.roles.includes(name))
         .sort((a, b) => Number(a.name === caller.user) - Number(b.name === caller.user));
       do {
-        const some = holders.splice(0, USERS_AT_A_TIME);
-        const compares = some.map((user) => isOfRevision(authKey("user", user.name), user.modRevision));
-        const puts = some.map(({ name: user, record }) => {
+        const batch = holders.splice(0, USERS_AT_A_TIME);
+        const compares = batch.map((user) => hasModRevision(authKey("user", user.name), user.modRevision));
+        const puts = batch.map(({ name: user, record }) => {
           const roles = record.roles.filter((each) => each !== name);
           return putOf(authKey("user", user), authValue<"user">({ ...record, roles }));
         });
@@ -219,14 +222,14 @@ export class AuthAdministration {
    * Replaces a record unless its revision differs from `ifModRevision`, and resolves to whether it did.
    * `replace` must make its write conditional on the record still being `before`.
    */
-  async #replacing<Kind extends "user" | "role">(
+  async #replaceRecord<Kind extends "user" | "role">(
     kind: Kind,
     name: string,
     ifModRevision: number | undefined,
     replace: (before: Named<Kind> | undefined) => Promise<boolean>,
   ): Promise<boolean> {
     let isExpected = true;
-    await this.#changing(async () => {
+    await this.#retryOnConflict(async () => {
       const before = this.#store.find(kind, name);
       isExpected = ifModRevision === undefined || ifModRevision === (before?.modRevision ?? 0);
       return !isExpected || (await replace(before));
@@ -235,7 +238,7 @@ export class AuthAdministration {
   }
 
   /** Runs a read-modify-write operation, retrying after a concurrent modification. */
-  async #changing(change: () => Promise<boolean>): Promise<void> {
+  async #retryOnConflict(change: () => Promise<boolean>): Promise<void> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       await this.#store.catchUp();
       if (await change()) return;

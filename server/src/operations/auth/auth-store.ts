@@ -178,8 +178,8 @@ export class AuthStore {
     return {
       id,
       compares: [
-        isOfRevision(key, before?.modRevision ?? 0),
-        isOfRevision(roleKey, roleBefore?.modRevision ?? 0),
+        hasModRevision(key, before?.modRevision ?? 0),
+        hasModRevision(roleKey, roleBefore?.modRevision ?? 0),
       ],
       writes: [
         putOf(roleKey, authValue<"role">({ rules: [], ...roleBefore?.record, administrator: true })),
@@ -206,8 +206,8 @@ export class AuthStore {
   async endLeasesOfDeleted(name: string, { user }: Caller): Promise<void> {
     const left = await this.#leasesOf(name);
     for (let from = 0; from < left.length; from += LEASES_AT_A_TIME) {
-      const some = left.slice(from, from + LEASES_AT_A_TIME);
-      const ends = some.map(async (id) => {
+      const batch = left.slice(from, from + LEASES_AT_A_TIME);
+      const ends = batch.map(async (id) => {
         const outcome = await this.#outcomeOf(sessionless({ kind: "revoke", lease: id }, undefined, user));
         // A lease may have ended meanwhile, usually by expiring.
         const isGone = outcome.kind === "error" && outcome.code === "LEASE_NOT_FOUND";
@@ -309,7 +309,7 @@ function errorIn(outcome: Result | Failure): RequestError {
 }
 
 /** A compare that succeeds if the record has this mod revision or, for 0, does not exist. */
-export function isOfRevision(key: Key, modRevision: number): Compare {
+export function hasModRevision(key: Key, modRevision: number): Compare {
   return {
     key,
     end: undefined,
@@ -347,4 +347,4 @@ export function deleteOf(key: Key): DeleteRange {
 }
 
 /** Turns authentication on, if it is off. */
-export const authSwitch = { compare: isOfRevision(authOnKey, 0), put: putOf(authOnKey, "1") };
+export const authSwitch = { compare: hasModRevision(authOnKey, 0), put: putOf(authOnKey, "1") };

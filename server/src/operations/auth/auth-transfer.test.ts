@@ -62,26 +62,26 @@ describe("restoring users", () => {
   it("a restore neither disables authentication nor leaves the cluster without an administrator", async () => {
     await restored({});
     expect([state.machine.auth.isOn, known()]).toEqual([false, ["anna", "root", "bert"]]);
-    const helpless = { records: records.slice(3), enabled: true };
-    await expect(restored(helpless)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    const withoutAdministrator = { records: records.slice(3), enabled: true };
+    await expect(restored(withoutAdministrator)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
     await restored({ enabled: true });
     await expect(restored({}, root)).rejects.toThrow("authentication is enabled here");
     expect(state.text(authOnKey)).toBe("1");
   });
 
   it("a restore continues as the caller if the backup has that user as an administrator", async () => {
-    const asWhom = async (caller: Caller, certified?: string): Promise<string | undefined> => {
+    const restoringUser = async (caller: Caller, certified?: string): Promise<string | undefined> => {
       state.by("root", del(authOnKey));
       await restored({ enabled: true }, caller, certified);
       const tokens = state.range(authKey("token", ""), { end: authKey("token", "z") }).entries;
       return /"user":"(\w+)"/.exec(state.text(tokens[0]?.key ?? "") ?? "")?.[1];
     };
-    expect(await asWhom(nobody)).toBe("anna");
-    expect(await asWhom(root)).toBe("root");
-    expect(await asWhom(nobody, "root")).toBe("root");
+    expect(await restoringUser(nobody)).toBe("anna");
+    expect(await restoringUser(root)).toBe("root");
+    expect(await restoringUser(nobody, "root")).toBe("root");
     // Another user's token would be rejected together with this certificate.
     await expect(restored({ enabled: true }, root, "bert")).rejects.toThrow("use another certificate");
-    expect(await asWhom(nobody, "somebody-else")).toBe("anna");
+    expect(await restoringUser(nobody, "somebody-else")).toBe("anna");
   });
 });
 

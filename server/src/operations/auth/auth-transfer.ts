@@ -16,7 +16,7 @@ import {
   savedLine,
 } from "../../state-machine/index.js";
 import { RequestError } from "../errors.js";
-import { type AuthNode, type AuthStore, deleteOf, putOf, authSwitch } from "./auth-store.js";
+import { type AuthNode, type AuthStore, authSwitch, deleteOf, putOf } from "./auth-store.js";
 import type { Caller } from "./callers.js";
 
 // Compilation fails unless the validation of a backup knows exactly the fields of the state's records.
@@ -118,7 +118,7 @@ export class AuthTransfer {
       return {};
     }
     if (!enabled) {
-      if (await this.#store.write(caller, [authSwitch.compare], replacing(puts))) return {};
+      if (await this.#store.write(caller, [authSwitch.compare], replacementWrites(puts))) return {};
       throw new RequestError(
         "INVALID_ARGUMENT",
         "authentication is enabled here, but was disabled in the cluster that was backed up: restore without users (--without-users)",
@@ -132,7 +132,7 @@ export class AuthTransfer {
       bounds.restoringTokenTtlMs,
     );
     const token = putOf(authKey("token", hash), authValue<"token">(record));
-    await this.#store.write(caller, [], replacing([...puts, token, authSwitch.put]));
+    await this.#store.write(caller, [], replacementWrites([...puts, token, authSwitch.put]));
     return { token: secret, tokenId: record.id };
   }
 }
@@ -159,9 +159,11 @@ function administratorFor(
       `your certificate identifies ${certified}, who is not an administrator in the backup: use another certificate`,
     );
   }
-  const able = users.filter(({ name }) => administrators.has(name));
+  const administratorUsers = users.filter(({ name }) => administrators.has(name));
   const found =
-    able.find(({ name }) => name === certified) ?? able.find(({ name }) => name === caller) ?? able[0];
+    administratorUsers.find(({ name }) => name === certified) ??
+    administratorUsers.find(({ name }) => name === caller) ??
+    administratorUsers[0];
   if (found !== undefined) return { user: found.name, id: found.record.id };
   throw new RequestError(
     "INVALID_ARGUMENT",
@@ -178,9 +180,9 @@ function restored(saved: SavedRecord): Put {
 }
 
 /** Returns writes that store these records and delete all others. */
-function replacing(puts: readonly Put[]): (Put | DeleteRange)[] {
+function replacementWrites(puts: readonly Put[]): (Put | DeleteRange)[] {
   const keys = puts.map(({ key }) => key).sort();
-  const firsts = [authRange.key, ...keys.map((key) => `${key}\0`)];
-  const gaps = firsts.map((key, at) => ({ ...deleteOf(key), end: keys[at] ?? authRange.end }));
+  const gapStarts = [authRange.key, ...keys.map((key) => `${key}\0`)];
+  const gaps = gapStarts.map((key, at) => ({ ...deleteOf(key), end: keys[at] ?? authRange.end }));
   return [...gaps, ...puts];
 }

@@ -234,7 +234,7 @@ describe("a client that disconnects during authentication", () => {
 
   it("a disconnect during authentication causes no exception", async () => {
     enableAuth();
-    const issuer = { known: () => undefined, check: async () => undefined, following: () => () => true };
+    const issuer = { known: () => undefined, check: async () => undefined, trackValidity: () => () => true };
     const node = { machine: state.machine, read: (fresh: ReadCallback) => void reads.push(fresh) };
     for (const [asked, token] of [
       [callers, "quorate_2"],

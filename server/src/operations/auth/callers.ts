@@ -19,12 +19,12 @@ export interface Caller {
    * Whether a stream that was opened with this caller's login token or JWT may stay open. Absent for other
    * credentials.
    */
-  readonly isGood?: () => boolean;
+  readonly isStillValid?: () => boolean;
   /**
    * Identifies the caller again from the current state. Set for a stream that presented credentials but is
    * treated as anonymous.
    */
-  readonly byNow?: () => Caller | RequestError;
+  readonly identifyAgain?: () => Caller | RequestError;
 }
 
 /** A caller without credentials, or one that needs none. */
@@ -35,7 +35,7 @@ export function isCaller(found: Caller | Problem): found is Caller {
 }
 
 /** The error for a caller that was treated as anonymous because this node did not know the user yet. */
-const knownByNow = new RequestError(
+const identifiedTooLate = new RequestError(
   "UNAVAILABLE",
   "this node could not identify the caller when the call arrived: retry it",
 );
@@ -60,10 +60,10 @@ export const enabledMeanwhile = new RequestError(
 
 /** The token and the certificate belong to different users. A new token does not help. */
 export class DifferentUsers extends RequestError {
-  constructor(ofToken: string, ofCertificate: string) {
+  constructor(tokenUser: string, certificateUser: string) {
     super(
       "UNAUTHENTICATED",
-      `the token and the certificate identify different users: the token belongs to ${ofToken}, and the certificate to ${ofCertificate}. Connect with a certificate for ${ofToken} (\`quorate cert client ${ofToken}\`), with one that names no user, or without the token`,
+      `the token and the certificate identify different users: the token belongs to ${tokenUser}, and the certificate to ${certificateUser}. Connect with a certificate for ${tokenUser} (\`quorate cert client ${tokenUser}\`), with one that names no user, or without the token`,
     );
   }
 }
@@ -88,7 +88,7 @@ export interface Issuer {
    * Returns a function that reports whether the token used to open a stream was still valid at its last
    * check.
    */
-  following(token: string, issued: IssuedToken): () => boolean;
+  trackValidity(token: string, issued: IssuedToken): () => boolean;
 }
 
 /** The state of `--root-token-file`. */
@@ -116,7 +116,7 @@ export class Callers {
   readonly #node: IdentifyingNode;
   readonly #issuer: Issuer | undefined;
   readonly #renewals = new TokenRenewals();
-  readonly #lasting = new Set<() => void>();
+  readonly #streamRechecks = new Set<() => void>();
   /** The streams that wait for their recheck, in order. */
   readonly #due = new Set<() => void>();
   #rechecks: NodeJS.Timeout | undefined;
@@ -152,22 +152,22 @@ export class Callers {
     done: (caller: Caller | Problem) => void,
     purpose: Purpose = "change",
   ): void {
-    const shown = remembered(credentials);
+    const presented = withCachedCertificate(credentials);
     // The administrator must be able to diagnose a cluster that does not form. A change could add a user, and
     // a stream could carry changes.
-    if (purpose === "read" && this.awaitsAdministrator && this.rootToken?.matches(shown.token)) {
+    if (purpose === "read" && this.awaitsAdministrator && this.rootToken?.matches(presented.token)) {
       done(nobody);
       return;
     }
-    const lasts = purpose === "stream";
-    const token = this.#issuer === undefined ? undefined : shown.token;
+    const isStream = purpose === "stream";
+    const token = this.#issuer === undefined ? undefined : presented.token;
     if (token === undefined || !issuedForm.test(token) || !this.#node.machine.auth.isOn) {
-      this.#identify(shown, done, lasts);
-    } else if (this.#issuer?.known(token) !== undefined) this.#identify(shown, done, lasts);
+      this.#identify(presented, done, isStream);
+    } else if (this.#issuer?.known(token) !== undefined) this.#identify(presented, done, isStream);
     else {
-      shown.certificateName();
+      presented.certificateName();
       this.#issuer?.check(token).then(
-        () => this.#identify(shown, done, lasts),
+        () => this.#identify(presented, done, isStream),
         (thrown: unknown) => done(problemOf(thrown)),
       );
     }
@@ -178,20 +178,20 @@ export class Callers {
    * the caller is unknown.
    */
   async recognize(credentials: Credentials): Promise<Caller> {
-    const shown = remembered(credentials);
-    const token = this.#issuer === undefined ? undefined : shown.token;
+    const presented = withCachedCertificate(credentials);
+    const token = this.#issuer === undefined ? undefined : presented.token;
     if (token !== undefined && issuedForm.test(token) && this.#issuer?.known(token) === undefined) {
-      shown.certificateName();
+      presented.certificateName();
       await this.#issuer?.check(token).catch(() => undefined);
     }
-    const found = this.#find(shown);
+    const found = this.#find(presented);
     return found instanceof RequestError ? nobody : found;
   }
 
-  #identify(shown: Credentials, done: (caller: Caller | Problem) => void, lasts: boolean): void {
-    const find = (): Caller | RequestError => this.#find(shown);
+  #identify(presented: Credentials, done: (caller: Caller | Problem) => void, isStream: boolean): void {
+    const find = (): Caller | RequestError => this.#find(presented);
     const found = find();
-    const isUnrecognized = lasts && found === nobody && isShown(shown);
+    const isUnrecognized = isStream && found === nobody && hasCredentials(presented);
     if (!(found instanceof RequestError) && !isUnrecognized) {
       done(found);
       return;
@@ -199,7 +199,7 @@ export class Callers {
     // This node may lag, and not know yet of the token, or that authentication is on.
     this.#node.read((failure) => {
       const caller = failure ?? find();
-      done(caller === nobody ? { ...nobody, byNow: find } : caller);
+      done(caller === nobody ? { ...nobody, identifyAgain: find } : caller);
     });
   }
 
@@ -209,7 +209,7 @@ export class Callers {
    * caller is still unknown.
    */
   problemOfAnonymous(credentials: Credentials): RequestError | undefined {
-    return isShown(credentials) && this.#find(credentials) !== nobody ? knownByNow : undefined;
+    return hasCredentials(credentials) && this.#find(credentials) !== nobody ? identifiedTooLate : undefined;
   }
 
   #find({ token, certificateName }: Credentials): Caller | RequestError {
@@ -244,8 +244,8 @@ export class Callers {
     const issued = issuer?.known(token);
     if (issuer !== undefined && issued !== undefined) {
       const { user } = issued;
-      const isGood = issuer.following(token, issued);
-      return this.#node.machine.auth.person(user) && { user, tokenHash: undefined, isGood };
+      const isStillValid = issuer.trackValidity(token, issued);
+      return this.#node.machine.auth.person(user) && { user, tokenHash: undefined, isStillValid };
     }
     const login = readLoginToken(token);
     if (login === undefined) return this.#ownerOf(hashOf(token));
@@ -254,11 +254,11 @@ export class Callers {
     if (password === undefined || !isSigned(login, password) || !this.#renewals.use(login)) return undefined;
     // A stream that was opened with a login token may continue as long as the password is valid: it need not
     // break whenever its client gets a new token. An open stream counts as use of the token.
-    const isGood = (): boolean => {
+    const isStillValid = (): boolean => {
       this.#renewals.use(login);
       return this.#node.machine.auth.password(user)?.tokenKey === password.tokenKey;
     };
-    return { user, tokenHash: undefined, isGood };
+    return { user, tokenHash: undefined, isStillValid };
   }
 
   #ownerOf(tokenHash: string): Caller | undefined {
@@ -272,15 +272,15 @@ export class Callers {
    * Returns the reason why a previously admitted caller would now be rejected, or undefined if it is still
    * valid.
    */
-  problemOf({ user, tokenHash, isGood, byNow }: Caller): RequestError | undefined {
+  problemOf({ user, tokenHash, isStillValid, identifyAgain }: Caller): RequestError | undefined {
     const { auth } = this.#node.machine;
-    const known = byNow?.();
+    const known = identifyAgain?.();
     if (known instanceof RequestError) return known;
-    if (known !== undefined && known !== nobody) return knownByNow;
+    if (known !== undefined && known !== nobody) return identifiedTooLate;
     if (!auth.isOn) return undefined;
     if (user === "") return enabledMeanwhile;
     if (tokenHash !== undefined ? this.#ownerOf(tokenHash) !== undefined : auth.person(user) !== undefined) {
-      if (isGood === undefined || isGood()) return undefined;
+      if (isStillValid === undefined || isStillValid()) return undefined;
     }
     return new RequestError("UNAUTHENTICATED", "the token or user of this call is no longer valid");
   }
@@ -290,14 +290,14 @@ export class Callers {
    * expire, until the returned function is called.
    */
   whileOpen(recheck: () => void): () => void {
-    this.#lasting.add(recheck);
+    this.#streamRechecks.add(recheck);
     this.#rechecks ??= setInterval(() => {
       if (this.#node.machine.auth.isOn) this.#recheckAll();
     }, bounds.authPollMs).unref();
     return () => {
-      this.#lasting.delete(recheck);
+      this.#streamRechecks.delete(recheck);
       this.#due.delete(recheck);
-      if (this.#lasting.size > 0) return;
+      if (this.#streamRechecks.size > 0) return;
       clearInterval(this.#rechecks);
       this.#rechecks = undefined;
     };
@@ -312,7 +312,7 @@ export class Callers {
   }
 
   #recheckAll(): void {
-    for (const recheck of this.#lasting) this.#due.add(recheck);
+    for (const recheck of this.#streamRechecks) this.#due.add(recheck);
     if (!this.#isRechecking) this.#recheckDue();
   }
 
@@ -339,7 +339,7 @@ export class Callers {
  * Caches a connection's certificate name on first use. Once the connection has closed, gRPC reports no
  * certificate or throws, and an exception in a read callback would stop the node.
  */
-function remembered({ token, certificateName }: Credentials): Credentials {
+function withCachedCertificate({ token, certificateName }: Credentials): Credentials {
   let isCached = false;
   let name: string | undefined;
   return {
@@ -352,6 +352,6 @@ function remembered({ token, certificateName }: Credentials): Credentials {
   };
 }
 
-function isShown({ token, certificateName }: Credentials): boolean {
+function hasCredentials({ token, certificateName }: Credentials): boolean {
   return token !== undefined || certificateName() !== undefined;
 }

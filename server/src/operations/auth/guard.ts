@@ -31,14 +31,14 @@ export class Guard {
 
   /**
    * Calls `done` once, with the caller or the reason for the rejection, which is recorded. `address` is
-   * host:port of the client. `lasts` is set for streams: see `Callers.identify`.
+   * host:port of the client. `isStream` is set for streams: see `Callers.identify`.
    */
   admit(
     call: Call,
     credentials: Credentials,
     address: string,
     done: (caller: Caller | Problem) => void,
-    lasts = false,
+    isStream = false,
   ): void {
     this.#identify(
       call,
@@ -47,7 +47,7 @@ export class Guard {
         const problem = isCaller(caller) ? this.#checkPolicy(call, caller) : caller;
         if (problem === undefined) {
           // Audit a stream when it starts: the client receives its secrets even if it never reads to the end.
-          if (lasts && isCaller(caller))
+          if (isStream && isCaller(caller))
             this.audit?.call(call, { user: caller.user, address }, [], undefined);
           done(caller);
           return;
@@ -57,7 +57,7 @@ export class Guard {
         this.audit?.denied(`/${call.method}`, isCaller(caller) ? caller.user : "", address, problem);
         done(problem);
       },
-      lasts,
+      isStream,
     );
   }
 
@@ -108,7 +108,7 @@ export class Guard {
     call: Call,
     credentials: Credentials,
     done: (caller: Caller | Problem) => void,
-    lasts: boolean,
+    isStream: boolean,
   ): void {
     const identified = (caller: Caller | Problem): void => {
       if (isCaller(caller) && this.#checkPolicy(call, caller) !== undefined)
@@ -116,7 +116,7 @@ export class Guard {
       else done(caller);
     };
     const single = call.changes ? "change" : "read";
-    this.callers.identify(credentials, identified, lasts ? "stream" : single);
+    this.callers.identify(credentials, identified, isStream ? "stream" : single);
   }
 
   #checkPolicy({ policy }: Call, { user }: Caller): Problem | undefined {

@@ -119,15 +119,15 @@ describe("the keys of an issuer", () => {
     vi.spyOn(bounds, "certificatesPollMs", "get").mockReturnValue(0);
     vi.spyOn(bounds, "issuerKeysUnknownKeyPollMs", "get").mockReturnValue(0);
     const tokens = await issuer(write(first, second));
-    const isGood = [first, second].map((key) =>
-      tokens.following(signedToken(key, claims), { user: "anna", expiresMs: claims.exp * 1_000 }),
+    const isStillValid = [first, second].map((key) =>
+      tokens.trackValidity(signedToken(key, claims), { user: "anna", expiresMs: claims.exp * 1_000 }),
     );
     const looked = async (): Promise<boolean[]> => {
-      for (const look of isGood) look();
-      await eventuallyPasses(() => expect(isGood[0]?.()).toBe(false));
-      return isGood.map((look) => look());
+      for (const look of isStillValid) look();
+      await eventuallyPasses(() => expect(isStillValid[0]?.()).toBe(false));
+      return isStillValid.map((look) => look());
     };
-    expect(isGood.map((look) => look())).toEqual([true, true]);
+    expect(isStillValid.map((look) => look())).toEqual([true, true]);
     write(second);
     expect(await looked()).toEqual([false, true]);
     writeFileSync(join(dir, "keys.json"), "{");

@@ -77,18 +77,22 @@ export class IssuedTokens implements Issuer {
    * be revoked in the meantime, and the token's expiry is no protection because an attacker with the key
    * could choose it.
    */
-  following(token: string, { expiresMs }: IssuedToken): () => boolean {
-    let isGood = true;
+  trackValidity(token: string, { expiresMs }: IssuedToken): () => boolean {
+    let isStillValid = true;
     let polledAtMs = performance.now();
     return () => {
-      if (isGood && performance.now() - polledAtMs >= this.#keys.goodMs && this.known(token) === undefined) {
+      if (
+        isStillValid &&
+        performance.now() - polledAtMs >= this.#keys.goodMs &&
+        this.known(token) === undefined
+      ) {
         polledAtMs = performance.now();
         this.check(token).catch((error: unknown) => {
           // A failure to load the issuer's keys does not invalidate the token.
-          isGood = !(error instanceof RequestError && error.code === "UNAUTHENTICATED");
+          isStillValid = !(error instanceof RequestError && error.code === "UNAUTHENTICATED");
         });
       }
-      return isGood && Date.now() < expiresMs;
+      return isStillValid && Date.now() < expiresMs;
     };
   }
 

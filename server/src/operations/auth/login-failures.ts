@@ -21,7 +21,7 @@ export class LoginFailures {
   /** Failure counts, in order of expiry. */
   readonly #failures = new Map<string, Failures>();
   /** The (user, address) pairs of successful logins, oldest first. */
-  readonly #familiar = new Set<string>();
+  readonly #successfulLogins = new Set<string>();
 
   /**
    * Counts a login attempt. @throws RequestError (UNAUTHENTICATED) with the time to wait, after too many
@@ -31,7 +31,7 @@ export class LoginFailures {
     const nowMs = performance.now();
     const counted = countedFor(user, address);
     const [own] = counted;
-    for (const [key, max] of this.#familiar.has(own[0]) ? [own] : counted) {
+    for (const [key, max] of this.#successfulLogins.has(own[0]) ? [own] : counted) {
       const known = this.#failures.get(key);
       if (known === undefined || known.endsMs <= nowMs || known.count < max) continue;
       const seconds = Math.ceil((known.endsMs - nowMs) / 1_000);
@@ -44,10 +44,11 @@ export class LoginFailures {
   succeeded(user: string, address: string | undefined): void {
     const [[own], ...others] = countedFor(user, address);
     this.#failures.delete(own);
-    this.#familiar.delete(own);
-    this.#familiar.add(own);
-    const [oldest] = this.#familiar;
-    if (this.#familiar.size > bounds.loginFailuresKept && oldest !== undefined) this.#familiar.delete(oldest);
+    this.#successfulLogins.delete(own);
+    this.#successfulLogins.add(own);
+    const [oldest] = this.#successfulLogins;
+    if (this.#successfulLogins.size > bounds.loginFailuresKept && oldest !== undefined)
+      this.#successfulLogins.delete(oldest);
     for (const [key] of others) {
       const known = this.#failures.get(key);
       if (known !== undefined) known.count -= 1;

@@ -46,7 +46,7 @@ async function setPassword(user: string, password: string): Promise<void> {
 /** Returns "in" on success, and otherwise the error. */
 async function login(user: string, password: string, peer = "10.0.0.1:5000", known = ""): Promise<string> {
   const request = { user, password, ttlMs: 0 };
-  return await logins.login(request, { peer, user: known, isGivenUp: () => false }).then(
+  return await logins.login(request, { peer, user: known, isCancelled: () => false }).then(
     ({ token }) => (token === "" ? "nobody is asked" : "in"),
     (error: Error) => error.message,
   );
@@ -169,7 +169,7 @@ describe("a login", () => {
   it("a cancelled login skips the password check", async () => {
     const request = { user: "anna", password: "correct horse", ttlMs: 0 };
     await expect(
-      logins.login(request, { peer: "10.0.0.1:1", user: "", isGivenUp: () => true }),
+      logins.login(request, { peer: "10.0.0.1:1", user: "", isCancelled: () => true }),
     ).rejects.toThrow("cancelled the login");
     expect(scrypt).not.toHaveBeenCalled();
   });

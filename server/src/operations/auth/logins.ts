@@ -3,7 +3,7 @@ import { networkOf } from "../../options/addresses.js";
 import { authKey, authValue, type PasswordRecord } from "../../state-machine/index.js";
 import { RequestError } from "../errors.js";
 import { addressOf } from "../limits/limiters.js";
-import { type AuthNode, type AuthStore, deleteOf, exists, isOfRevision, putOf } from "./auth-store.js";
+import { type AuthNode, type AuthStore, deleteOf, exists, hasModRevision, putOf } from "./auth-store.js";
 import type { Caller } from "./callers.js";
 import { checkAdministratorIsLeft } from "./last-administrator.js";
 import { LoginFailures } from "./login-failures.js";
@@ -22,7 +22,7 @@ export interface LoginClient {
    */
   readonly user: string;
   /** Whether the client no longer waits for the response. */
-  readonly isGivenUp: () => boolean;
+  readonly isCancelled: () => boolean;
 }
 
 /** A password login request. */
@@ -48,7 +48,7 @@ export class Logins {
   readonly #store: AuthStore;
   readonly #checks = new PasswordChecks();
   readonly #failures = new LoginFailures();
-  readonly #wrong = new WrongPasswords();
+  readonly #wrongPasswords = new WrongPasswords();
   readonly #passwordBytesMin: number;
 
   constructor(node: AuthNode, store: AuthStore, passwordBytesMin = 0) {
@@ -60,7 +60,7 @@ export class Logins {
   /** Returns a token; "" while authentication is off. */
   async login(
     { user, password, ttlMs: requestedMs, isRenewed }: Login,
-    { peer, user: known, isGivenUp }: LoginClient,
+    { peer, user: known, isCancelled }: LoginClient,
   ): Promise<{ readonly token: string; readonly ttlMs: number }> {
     const name = checkedName(user, "a user");
     const ttlMs = requestedMs || bounds.loginTtlMs;
@@ -80,7 +80,7 @@ export class Logins {
     const record = await this.#checked(
       { user: name, address, password: isTooLong ? "" : password, salt: isTooLong ? undefined : kept?.salt },
       isTooLong ? undefined : kept,
-      isGivenUp,
+      isCancelled,
     );
     // Older members would reject a renewable token.
     const isRenewable = isRenewed === true && this.#store.hasEtcdAuthFormat;
@@ -94,17 +94,17 @@ export class Logins {
   async #checked(
     attempt: Attempt,
     kept: PasswordRecord | undefined,
-    isGivenUp: () => boolean,
+    isCancelled: () => boolean,
   ): Promise<PasswordRecord> {
     const { user, address, password } = attempt;
     const isRight = await this.#checks.isRight(password, kept, () => {
       // The check may have been queued for so long that the client has given up and retried.
-      if (isGivenUp()) throw new RequestError("CANCELLED", "the client cancelled the login");
-      if (this.#wrong.has(attempt)) throw wrongPassword();
+      if (isCancelled()) throw new RequestError("CANCELLED", "the client cancelled the login");
+      if (this.#wrongPasswords.has(attempt)) throw wrongPassword();
       this.#failures.begin(user, address);
     });
     if (!isRight || kept === undefined) {
-      this.#wrong.add(attempt);
+      this.#wrongPasswords.add(attempt);
       throw wrongPassword();
     }
     this.#failures.succeeded(user, address);
@@ -117,7 +117,7 @@ export class Logins {
   async setPassword(
     caller: Caller,
     { user, password, currentPassword }: NewPassword,
-    isGivenUp: () => boolean,
+    isCancelled: () => boolean,
   ): Promise<void> {
     const denial = this.#node.machine.auth.checkAdministrator(caller.user);
     if (denial !== undefined && (user !== caller.user || currentPassword === "" || password === "")) {
@@ -138,15 +138,15 @@ export class Logins {
       await this.#checked(
         { user: name, address: undefined, password: currentPassword, salt: kept?.salt },
         kept,
-        isGivenUp,
+        isCancelled,
       );
       await this.#store.understoodByAll("users changing their own passwords");
       const record = await this.#checks.recordOf(found.record.id, password);
       // The state machine does not check permissions for this write, so make it conditional on the records
       // that were checked here.
       const isSame = [
-        isOfRevision(key, before?.modRevision ?? 0),
-        isOfRevision(authKey("user", name), found.modRevision),
+        hasModRevision(key, before?.modRevision ?? 0),
+        hasModRevision(authKey("user", name), found.modRevision),
       ];
       if (await this.#store.writeByOperator(isSame, [putOf(key, authValue<"password">(record))])) return;
       throw new RequestError(

@@ -5,7 +5,7 @@ import { ResponseMemory } from "./response-memory.js";
 
 const QUARTER = bounds.largeResponsesBytesMax / 4;
 
-function reserving() {
+function newMemory() {
   const memory = new ResponseMemory();
   const granted: string[] = [];
   const reserve = (owner: object, name: string, bytes = QUARTER) =>
@@ -14,7 +14,7 @@ function reserving() {
 }
 
 it("makes a user's requests wait in order, and leaves memory for other users", async () => {
-  const { granted, reserve, anna, bob } = reserving();
+  const { granted, reserve, anna, bob } = newMemory();
   const first = reserve(anna, "first");
   for (const name of ["second", "third"]) reserve(anna, name);
   reserve(anna, "small", 1);
@@ -28,7 +28,7 @@ it("makes a user's requests wait in order, and leaves memory for other users", a
 });
 
 it("unused reserved memory goes to the next waiter, and cancelled waiters are skipped", async () => {
-  const { granted, reserve, anna } = reserving();
+  const { granted, reserve, anna } = newMemory();
   const whole = reserve(anna, "whole", 8 * QUARTER);
   const gone = reserve(anna, "gone");
   reserve(anna, "next");

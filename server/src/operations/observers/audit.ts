@@ -70,7 +70,7 @@ export class Audit {
   readonly #sink: AuditSink;
   readonly #node: () => string;
   #minuteBeganMs = Number.NEGATIVE_INFINITY;
-  #ofNobody = 0;
+  #anonymousRecords = 0;
   #leftOut = 0;
 
   constructor(sink: AuditSink, node: () => string) {
@@ -116,7 +116,7 @@ export class Audit {
       subjects,
       ...(code === undefined ? given : {}),
     };
-    if (user === "" && (code !== undefined || call.isRationed)) this.#recordAnonymous(record);
+    if (user === "" && (code !== undefined || call.limitsAnonymousAudit)) this.#recordAnonymous(record);
     else this.#record(record);
   }
 
@@ -145,13 +145,13 @@ export class Audit {
     const nowMs = performance.now();
     if (nowMs - this.#minuteBeganMs >= 60_000) {
       this.#minuteBeganMs = nowMs;
-      this.#ofNobody = 0;
+      this.#anonymousRecords = 0;
     }
-    if (this.#ofNobody >= bounds.auditAnonymousMax) {
+    if (this.#anonymousRecords >= bounds.auditAnonymousMax) {
       this.#leftOut += 1;
       return;
     }
-    this.#ofNobody += 1;
+    this.#anonymousRecords += 1;
     this.#record({ ...record, ...(this.#leftOut === 0 ? {} : { leftOut: this.#leftOut }) });
     this.#leftOut = 0;
   }

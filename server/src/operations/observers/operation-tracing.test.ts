@@ -12,7 +12,7 @@ import { OperationMeter } from "./operation-meter.js";
 import { traceOf } from "./operation-tracing.js";
 
 /** A tracer that records its calls. */
-function noting() {
+function recordingTracer() {
   const notes: unknown[] = [];
   const context: TraceContext = { $typeName: "quorate.v1.TraceContext", traceparent: "p", tracestate: "" };
   const begin = (name: string): Span => ({
@@ -32,7 +32,7 @@ const client = new RequestClient("", "", unlimited);
 const observers = { meter: new OperationMeter(), audit: undefined, requestLog: undefined };
 
 it("a span names the method and path, and omits an overlong path", () => {
-  const { tracer, context, notes } = noting();
+  const { tracer, context, notes } = recordingTracer();
   traceOf(tracer, operationCalls.put, put("/a"), context);
   traceOf(tracer, operationCalls.put, put(`/${"a".repeat(bounds.pathBytesMax)}`), undefined);
   expect(notes).toEqual([
@@ -42,14 +42,14 @@ it("a span names the method and path, and omits an overlong path", () => {
 });
 
 it("traces a keepalive only if the client sent a trace context", () => {
-  const { tracer, context } = noting();
+  const { tracer, context } = recordingTracer();
   const request = { kind: "keepAlive", leases: [1] } as const;
   expect(traceOf(tracer, operationCalls.keepAlive, request, undefined)).toBeUndefined();
   expect(traceOf(tracer, operationCalls.keepAlive, request, context)).toBeDefined();
 });
 
 it("a span ends with the error code, after the response is sent", async () => {
-  const { tracer, notes } = noting();
+  const { tracer, notes } = recordingTracer();
   const done = (): void => process.nextTick(() => notes.push("sent"));
   const operation = new InFlightOperation(
     { ...observers, tracer },

@@ -10,11 +10,11 @@ import { type Origin, RequestClient } from "../origin.js";
 import { RequestLog } from "./request-log.js";
 
 const { put: putCall, get: getCall } = operationCalls;
-const of = (user: string, numbers: Partial<Origin> = {}): Origin => ({
+const originFor = (user: string, numbers: Partial<Origin> = {}): Origin => ({
   client: new RequestClient(user, "", unlimited),
   ...numbers,
 });
-const anna = of("anna", { sessionId: 7, sequence: 9 });
+const anna = originFor("anna", { sessionId: 7, sequence: 9 });
 const aPut: RequestInfo = { call: putCall, request: put("/a"), origin: anna };
 const refused = "OVERLOADED";
 
@@ -36,7 +36,7 @@ it("logs a slow request with its caller and the stages in which it waited", () =
   const beganMs = performance.now();
   const parent = { traceparent: "00-ab-cd-01", tracestate: "" };
   const wrote = { ...aPut, origin: { ...anna, parent } };
-  const read: RequestInfo = { call: getCall, request: range("/b"), origin: of("") };
+  const read: RequestInfo = { call: getCall, request: range("/b"), origin: originFor("") };
   vi.advanceTimersByTime(99);
   slow.ended(read, refused, beganMs, performance.now());
   vi.advanceTimersByTime(201);
@@ -88,7 +88,7 @@ it("logs an internal error with its stack and the request's caller", () => {
 
 it("logs a limited number of requests per second, and counts the suppressed ones", () => {
   const beganMs = performance.now();
-  const put = { ...aPut, origin: of("") };
+  const put = { ...aPut, origin: originFor("") };
   vi.advanceTimersByTime(200);
   for (let i = 0; i < bounds.requestsLoggedMax + 5; i += 1) {
     slow.ended(put, refused, beganMs, performance.now());

@@ -24,7 +24,7 @@ export class RequestLog {
   /** When the current read started executing, after the state was confirmed to be current. */
   #readingMs: number | undefined;
   #secondBeganMs = Number.NEGATIVE_INFINITY;
-  #inSecond = 0;
+  #requestsThisSecond = 0;
 
   constructor({ thresholdMs, logger, settling }: RequestLogParts) {
     this.#settling = settling;
@@ -66,14 +66,14 @@ export class RequestLog {
   #mayLog(): boolean {
     const nowMs = performance.now();
     if (nowMs - this.#secondBeganMs >= 1_000) {
-      const left = this.#inSecond - bounds.requestsLoggedMax;
+      const left = this.#requestsThisSecond - bounds.requestsLoggedMax;
       if (left > 0)
         this.#logger.warn({ count: left }, "more requests were slow or failed with an internal error");
       this.#secondBeganMs = nowMs;
-      this.#inSecond = 0;
+      this.#requestsThisSecond = 0;
     }
-    this.#inSecond += 1;
-    return this.#inSecond <= bounds.requestsLoggedMax;
+    this.#requestsThisSecond += 1;
+    return this.#requestsThisSecond <= bounds.requestsLoggedMax;
   }
 
   /**

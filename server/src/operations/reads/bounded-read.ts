@@ -40,7 +40,11 @@ export function readBounded(machine: Read, range: Range, bytesMax: number): Rang
  * Invariant: all entries are read at one revision. For a read of the current state, that revision is no older
  * than the call. If it is compacted midway, the read restarts.
  */
-export function* readBoundedInSteps(machine: () => Read, range: Range, bytesMax: number): Reading<RangeResult> {
+export function* readBoundedInSteps(
+  machine: () => Read,
+  range: Range,
+  bytesMax: number,
+): Reading<RangeResult> {
   const step = new ReadStep();
   return yield* readWithRestart(range, () => readAtRevision(machine, range, bytesMax, step));
 }
@@ -48,10 +52,10 @@ export function* readBoundedInSteps(machine: () => Read, range: Range, bytesMax:
 /** Reads a range. A read of the current state restarts if its revision is compacted meanwhile. */
 export function* readWithRestart<Result extends RangeResult | Problem>(
   range: Range,
-  reading: () => Steps<Result>,
+  read: () => Steps<Result>,
 ): Steps<Result> {
   for (let attempt = 1; ; attempt += 1) {
-    const result = yield* reading();
+    const result = yield* read();
     const isOvertaken = result.kind === "error" && result.code === "COMPACTED" && range.revision === 0;
     if (!isOvertaken || attempt === bounds.statAttemptsMax) return result;
   }

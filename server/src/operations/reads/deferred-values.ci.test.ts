@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
 import { finish, StoredEntry } from "../../state-machine/index.js";
 import { put, range, TestMachine } from "../../state-machine/machine.test-support.js";
-import { deferringValues } from "./deferred-values.js";
+import { valueDeferrer } from "./deferred-values.js";
 import { readUnpagedInSteps } from "./unpaged-read.js";
 
 const MIB = 1_048_576;
@@ -16,8 +16,10 @@ function readTooMuch() {
   t.flush();
   const held = new Set<number>();
   const machine = () => t.machine;
-  const defer = deferringValues(machine, (revision) => held.add(revision));
-  const result = finish(readUnpagedInSteps(machine, range("/d/", { end: "/d0", limit: 0 }), 8 * MIB, { defer }));
+  const defer = valueDeferrer(machine, (revision) => held.add(revision));
+  const result = finish(
+    readUnpagedInSteps(machine, range("/d/", { end: "/d0", limit: 0 }), 8 * MIB, { defer }),
+  );
   if (result.kind !== "range") throw new Error(result.message);
   const textOfEntry = (at: number): string => Buffer.from(result.entries[at]?.entry?.value ?? "").toString();
   return { t, held, result, textOfEntry };

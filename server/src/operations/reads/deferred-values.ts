@@ -10,7 +10,7 @@ export type DeferValue = (entry: StoredEntry, revision: number) => Entry;
  * keep a revision from automatic compaction for a while. Using a value throws COMPACTED if it is gone
  * nevertheless, and is not allowed while an entry is partly applied.
  */
-export function deferringValues(
+export function valueDeferrer(
   machine: () => Pick<StateMachine, "read" | "compactedRevision">,
   hold: (revision: number) => void,
 ): DeferValue {

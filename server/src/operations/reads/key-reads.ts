@@ -6,7 +6,7 @@ import type { Problem } from "../errors.js";
 import type { InFlightOperation } from "../in-flight-operation.js";
 import type { RequestLog } from "../observers/request-log.js";
 import { readBoundedInSteps } from "./bounded-read.js";
-import { deferringValues } from "./deferred-values.js";
+import { valueDeferrer } from "./deferred-values.js";
 import { ListCache } from "./list-cache.js";
 import type { ReadPace } from "./read-pace.js";
 import { pagedBytes, readInSteps } from "./reserved-steps.js";
@@ -39,7 +39,7 @@ export interface UnpagedList {
 export class KeyReads {
   readonly #parts: KeyReadsParts;
   readonly #cache = new ListCache();
-  readonly #deferValues = deferringValues(
+  readonly #deferValues = valueDeferrer(
     () => this.#parts.node.machine,
     (revision) => this.#parts.node.heldHistory.holdForPaging(revision, performance.now()),
   );

@@ -49,17 +49,17 @@ export class ListCache {
   /** The cached result of a read of at most `responseBytesMax` bytes; undefined on a miss. */
   find(machine: StateMachine, range: Range, responseBytesMax: number): RangeResult | undefined {
     if (!isCacheable(range) || machine !== this.#machine?.deref()) return undefined;
-    const question = questionOf(range, responseBytesMax);
-    const list = this.#lists.get(question);
+    const cacheKey = cacheKeyOf(range, responseBytesMax);
+    const list = this.#lists.get(cacheKey);
     if (list?.result === undefined) return undefined;
-    this.#lists.delete(question);
+    this.#lists.delete(cacheKey);
     const { revision } = machine;
     if (!machine.isUnchangedSince(list.revision, range.childrenOf ?? range.key, range.end)) {
       this.#bytes -= list.bytes;
       return undefined;
     }
     list.revision = revision;
-    this.#lists.set(question, list);
+    this.#lists.set(cacheKey, list);
     return { ...list.result, revision, isKept: true };
   }
 
@@ -71,14 +71,14 @@ export class ListCache {
       this.#bytes = 0;
       this.#machine = new WeakRef(machine);
     }
-    const question = questionOf(range, responseBytesMax);
+    const cacheKey = cacheKeyOf(range, responseBytesMax);
     const cached =
-      result.entries.length <= FIRST_READ_ENTRIES_MAX || this.#lists.has(question) ? result : undefined;
-    this.#drop(question);
-    const ownBytes = OVERHEAD_BYTES + question.length;
+      result.entries.length <= FIRST_READ_ENTRIES_MAX || this.#lists.has(cacheKey) ? result : undefined;
+    this.#drop(cacheKey);
+    const ownBytes = OVERHEAD_BYTES + cacheKey.length;
     const bytes = cached?.entries.reduce((sum, entry) => sum + bytesOf(entry), ownBytes) ?? ownBytes;
     if (bytes > this.#bytesMax) return;
-    this.#lists.set(question, { result: cached, bytes, revision: result.revision });
+    this.#lists.set(cacheKey, { result: cached, bytes, revision: result.revision });
     this.#bytes += bytes;
     for (const [longestUnused, { revision }] of this.#lists) {
       // A list that is older than the change log can never be returned again.
@@ -88,9 +88,9 @@ export class ListCache {
     }
   }
 
-  #drop(question: string): void {
-    this.#bytes -= this.#lists.get(question)?.bytes ?? 0;
-    this.#lists.delete(question);
+  #drop(cacheKey: string): void {
+    this.#bytes -= this.#lists.get(cacheKey)?.bytes ?? 0;
+    this.#lists.delete(cacheKey);
   }
 }
 
@@ -102,6 +102,6 @@ function isCacheable({ revision, key, end = "" }: Range): boolean {
   return revision === 0 && Math.max(key.length, end.length) <= 2 * bounds.pathBytesMax;
 }
 
-function questionOf(range: Range, responseBytesMax: number): string {
+function cacheKeyOf(range: Range, responseBytesMax: number): string {
   return JSON.stringify([range, responseBytesMax]);
 }

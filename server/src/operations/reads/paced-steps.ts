@@ -16,7 +16,7 @@ export async function runPaced<Result>(
   const first = steps.next();
   if (first.done) return first.value;
   return await new Promise<Result>((resolve, reject) => {
-    const go = (): void => {
+    const advance = (): void => {
       try {
         const step = steps.next();
         if (step.done) resolve(step.value);
@@ -25,7 +25,7 @@ export async function runPaced<Result>(
         reject(thrown);
       }
     };
-    const later = (): void => pace.runLater(go, (failure) => reject(errorOf(failure)), client);
+    const later = (): void => pace.runLater(advance, (failure) => reject(errorOf(failure)), client);
     later();
   });
 }

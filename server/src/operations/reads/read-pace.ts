@@ -28,7 +28,7 @@ export class ReadPace {
   /** Milliseconds spent on reads in this event-loop iteration. */
   #tookMs = 0;
   #isScheduled = false;
-  #isOver = false;
+  #isStopped = false;
 
   /** `afterApply` defers a read until no entry is partly applied. */
   constructor(afterApply: Node["afterApply"] = (read) => read()) {
@@ -40,7 +40,7 @@ export class ReadPace {
    * reason.
    */
   run(run: () => void, reject: PacedRead["reject"], client?: Client): void {
-    if (this.#isOver) {
+    if (this.#isStopped) {
       reject(stopping);
       return;
     }
@@ -59,7 +59,7 @@ export class ReadPace {
 
   /** Called when the node stops. */
   stop(): void {
-    this.#isOver = true;
+    this.#isStopped = true;
     for (const { reject } of this.#waiting.splice(0)) reject(stopping);
   }
 
@@ -69,8 +69,8 @@ export class ReadPace {
   }
 
   #runNow({ run, reject, client }: PacedRead): void {
-    if (this.#isOver || client?.isGone) {
-      reject(this.#isOver ? stopping : readCancelled);
+    if (this.#isStopped || client?.isGone) {
+      reject(this.#isStopped ? stopping : readCancelled);
       return;
     }
     this.#afterApply((failure) => {

@@ -32,11 +32,11 @@ export function readInSteps<Found extends RangeResult | TxnResult>(
   const memory = bytesMax > bounds.responseBytesMax ? client.memory : undefined;
   const reject = (failure: Failure): void => done(failure);
   const later = (read: () => void): void => pace.runLater(read, reject, client);
-  const restart = (): void => later(() => go(begin(bytesMax)));
-  const go = (steps: Steps<Found | Problem>): void => {
+  const restart = (): void => later(() => advance(begin(bytesMax)));
+  const advance = (steps: Steps<Found | Problem>): void => {
     const step = steps.next();
     if (!step.done) {
-      if (memory?.isReserved !== false) later(() => go(steps));
+      if (memory?.isReserved !== false) later(() => advance(steps));
       else if (client.limiter.canReserve(bytesMax)) memory.reserve(bytesMax, restart);
       else readIfSmall(pace, { client, begin, done }, () => memory.reserve(bytesMax, restart));
       return;
@@ -53,7 +53,7 @@ export function readInSteps<Found extends RangeResult | TxnResult>(
       memory.reserve(isProblem(outcome) ? 0 : Math.min(resultBytes(outcome), bytesMax), () => done(outcome));
     }
   };
-  go(begin(bytesMax));
+  advance(begin(bytesMax));
 }
 
 /** The bytes of a result that count as a paged response: none if it has, or will get, its own reservation. */
@@ -76,12 +76,12 @@ function readIfSmall<Found extends RangeResult | TxnResult>(
       tooLarge();
     else done(outcome);
   };
-  const go = (steps: Steps<Found | Problem>): void => {
+  const advance = (steps: Steps<Found | Problem>): void => {
     const step = steps.next();
     if (step.done) end(step.value);
-    else pace.runLater(() => go(steps), end, client);
+    else pace.runLater(() => advance(steps), end, client);
   };
   const reservation = client.limiter.reserveSmall(() =>
-    pace.runLater(() => go(begin(bytesMax)), end, client),
+    pace.runLater(() => advance(begin(bytesMax)), end, client),
   );
 }

@@ -91,16 +91,16 @@ class TxnRead {
   *#compare(compare: Compare): Steps<boolean | ErrorResult> {
     let isFound = false;
     const comparer = this.#comparer;
-    const ofValues = compare.target.kind === "value";
+    const comparesValues = compare.target.kind === "value";
     for (const { key: first, end } of rangesOf(compare)) {
       for (let key: string | undefined = first; key !== undefined; ) {
         const page = this.#machine().read({
           kind: "range",
           key,
           end,
-          limit: ofValues ? PAGE_STORAGE_READS_MAX : STEP_ENTRIES,
+          limit: comparesValues ? PAGE_STORAGE_READS_MAX : STEP_ENTRIES,
           revision: this.revision,
-          keysOnly: !ofValues,
+          keysOnly: !comparesValues,
           defersValues: true,
           countOnly: false,
           childrenOf: undefined,

@@ -133,7 +133,7 @@ function* readAtRevision(
     if (mustMeasure && more && bytes - entries.length * ENTRY_BYTES > bounds.responseBytesMax) {
       mustMeasure = false;
       const rest = { ...range, key, revision, limit: limit - readCount };
-      if (yield* checkSize(machine, rest, bytesMax - bytes, selection)) {
+      if (yield* exceedsLimit(machine, rest, bytesMax - bytes, selection)) {
         if (defer === undefined) return new ResponseTooLarge(bytesMax);
         deferRest = defer;
       }
@@ -156,7 +156,7 @@ function* readAtRevision(
 }
 
 /** Whether the large values of a range exceed `bytesMax`. It loads none, so a rejection takes no memory. */
-function* checkSize(
+function* exceedsLimit(
   machine: () => Read,
   range: Range,
   bytesMax: number,

@@ -70,7 +70,7 @@ export class SessionOpening {
     const grant = {
       ...granted,
       ...(secretHash !== "" && { secretHash }),
-      ...(clientInfo !== undefined && { client: bounded(clientInfo) }),
+      ...(clientInfo !== undefined && { client: sanitizeClientInfo(clientInfo) }),
     };
     const rejection = node.machine.auth.checkLeaseShare(user, grant) ?? limiter.begin();
     if (rejection !== undefined) {
@@ -162,7 +162,7 @@ export class SessionOpening {
 }
 
 /** Truncates the strings and replaces control characters, because they are printed to terminals. */
-function bounded({ host, pid, application }: ClientInfo): ClientInfo {
+function sanitizeClientInfo({ host, pid, application }: ClientInfo): ClientInfo {
   const { clientInfoCharactersMax: max } = bounds;
   const printable = (text: string): string =>
     Array.from(text.slice(0, 2 * max))

@@ -6,7 +6,7 @@ import type { Change, Entry, Key } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import type { ReadPace } from "../reads/read-pace.js";
 import { initialPage } from "./initial-page.js";
-import { type LockWaiters, queueSpec, type AcquiredListener } from "./lock-waiters.js";
+import { type AcquiredListener, type LockWaiters, queueSpec } from "./lock-waiters.js";
 import type { WatchAccess } from "./watch-access.js";
 import { problemOfStart } from "./watch-start.js";
 
@@ -21,7 +21,7 @@ export interface WatchRequest {
   /** Whether to send the existing entries first. Only for a path watch without a start revision. */
   readonly initial: boolean;
   /** Whether a future start revision is accepted and waited for, instead of being rejected. */
-  readonly takesFuture?: true;
+  readonly acceptsFutureRevision?: true;
   /** If the watched key is a lock queue entry, the listener to notify when that entry acquires the lock. */
   readonly onAcquired?: AcquiredListener | undefined;
   /**
@@ -155,9 +155,9 @@ export class ClientWatches {
         else setTimeout(() => this.#beginAfterRead(watch, request), bounds.watchStartRetryMs).unref();
         return;
       }
-      const strange = failure ?? request.problem?.();
-      if (strange === undefined) this.#begin(watch, request);
-      else this.end(watch, strange);
+      const problem = failure ?? request.problem?.();
+      if (problem === undefined) this.#begin(watch, request);
+      else this.end(watch, problem);
     });
   }
 
@@ -197,7 +197,10 @@ export class ClientWatches {
     );
   }
 
-  #begin(watch: ClientWatch, { startRevision, initial, takesFuture, onAcquired }: WatchRequest): void {
+  #begin(
+    watch: ClientWatch,
+    { startRevision, initial, acceptsFutureRevision, onAcquired }: WatchRequest,
+  ): void {
     const { node, access } = this.#parts;
     const spec = access.narrowed(watch.spec);
     watch.spec = spec;
@@ -205,7 +208,7 @@ export class ClientWatches {
     const { revision, compactedRevision } = node.machine;
     const problem =
       access.check(spec) ??
-      problemOfStart(startRevision, takesFuture ? startRevision : revision, compactedRevision);
+      problemOfStart(startRevision, acceptsFutureRevision ? startRevision : revision, compactedRevision);
     if (problem !== undefined) {
       this.end(watch, problem);
       return;

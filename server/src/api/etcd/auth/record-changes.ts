@@ -1,4 +1,4 @@
-import { type AuthStore, isOfRevision, type Named, putOf } from "../../../operations/auth/auth-store.js";
+import { type AuthStore, hasModRevision, type Named, putOf } from "../../../operations/auth/auth-store.js";
 import type { Caller } from "../../../operations/auth/callers.js";
 import { authKey, authValue } from "../../../state-machine/index.js";
 import { etcdError } from "../errors.js";
@@ -29,7 +29,7 @@ export async function changeRecord<Of extends Kind>(
     const after = await change(before?.record);
     if (after === undefined) return;
     const key = authKey(kind, name);
-    const isUnchanged = isOfRevision(key, before?.modRevision ?? 0);
+    const isUnchanged = hasModRevision(key, before?.modRevision ?? 0);
     if (await store.write(caller, [isUnchanged], [putOf(key, authValue<Of>(after))])) return;
   }
   throw etcdError("tooManyRequests");

@@ -82,12 +82,12 @@ export function userMethods(
     }),
     unary(
       method.authenticate,
-      { ...changes("open"), isRationed: true },
+      { ...changes("open"), limitsAnonymousAudit: true },
       async ({ name, password }, client): Promise<Written<AuthenticateResponse>> => {
         // A client that hears that authentication is off goes on without a token.
         if (callers.awaitsAdministrator) throw notSecuredYet;
         const login = { user: name, password, ttlMs: 0, isRenewed: true } as const;
-        const who = { peer: client.address, user: "", isGivenUp: () => client.isGone };
+        const who = { peer: client.address, user: "", isCancelled: () => client.isGone };
         const { token } = await logins.login(login, who).catch((thrown: unknown) => {
           if (thrown instanceof TooManyPasswords) throw tooManyPasswords(thrown);
           // An invalid user name is reported like an unknown user.

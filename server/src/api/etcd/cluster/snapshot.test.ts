@@ -5,7 +5,7 @@ import { requestedBackups } from "../../../backup/requested-backup.js";
 import { bounds } from "../../../bounds.js";
 import { HeldHistory } from "../../../node/maintenance/held-history.js";
 import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
-import { filling, SnapshotStream } from "./snapshot.js";
+import { gzipPadding, SnapshotStream } from "./snapshot.js";
 
 /** Starts a Snapshot call at a node that has to install the leader's state before it can read. */
 function snapshotAtLateFollower(isRead: boolean) {
@@ -73,7 +73,7 @@ it("a snapshot is padded to a length that etcd clients accept, and decompresses 
   for (let length = 0; length < 1_100; length += 1) {
     const packed = gzipSync(Buffer.from("x".repeat(7)), { level: 0 });
     const bytes = Buffer.concat([packed, gzipSync(Buffer.alloc(length), { level: 0 })]);
-    const whole = Buffer.concat([bytes, filling(bytes.length)]);
+    const whole = Buffer.concat([bytes, gzipPadding(bytes.length)]);
     expect(whole.length % 512).toBe(32);
     if (length % 100 === 0) expect(gunzipSync(whole)).toHaveLength(7 + length);
   }

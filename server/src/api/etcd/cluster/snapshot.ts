@@ -61,7 +61,7 @@ export class SnapshotStream implements StreamHandler<unknown> {
         bytes += piece.length;
         await this.#sendPiece(piece, Math.max(1, spaceBytes - bytes));
       }
-      await this.#sendPiece(filling(bytes), 0);
+      await this.#sendPiece(gzipPadding(bytes), 0);
     } finally {
       release();
       source.destroy();
@@ -96,7 +96,7 @@ function gone(): RequestError {
 }
 
 /** Returns an empty gzip member whose comment pads the snapshot to a length that etcd clients accept. */
-export function filling(bytes: number): Buffer {
+export function gzipPadding(bytes: number): Buffer {
   const head = Buffer.from([0x1f, 0x8b, 8, 16, 0, 0, 0, 0, 0, 0xff]);
   const end = Buffer.from([3, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
   const surplus = (bytes + head.length + end.length + PAGE_BYTES - SUM_BYTES) % PAGE_BYTES;

@@ -65,7 +65,7 @@ export async function acquire(
     isShared: true,
   } as const;
   const { client } = request;
-  const { lease } = await despiteOverload(client, () =>
+  const { lease } = await retryOnOverload(client, () =>
     outcomeOf<GrantResult>((done) => operations.change(originOf(client), grant, done)),
   );
   try {
@@ -101,7 +101,7 @@ class Acquisition {
   readonly #create: Put;
   readonly #rewrite: Put;
   /** The revision of this call's last write; 0 before the first. */
-  #claim = 0;
+  #lastWriteRevision = 0;
   /** Whether the entry is known not to have held the lock before this call's last write. */
   #wasWaiting = false;
 
@@ -132,23 +132,23 @@ class Acquisition {
     const { client } = this.#request;
     if (client.isGone) throw cancelled();
     const isNew = createdAt(this.#key, 0);
-    const { succeeded, revision } = await despiteOverload(client, () =>
+    const { succeeded, revision } = await retryOnOverload(client, () =>
       this.#queue.transact(client, [isNew], [this.#create], [this.#rewrite]),
     );
-    this.#claim = revision;
+    this.#lastWriteRevision = revision;
     this.#wasWaiting = succeeded;
   }
 
   async #waitUntilFirst(): Promise<Acquired> {
     const { lease, client } = this.#request;
     for (;;) {
-      const { own, predecessor, revision } = await despiteOverload(client, () => this.#position(client));
-      if (own === undefined || own.createRevision > this.#claim) throw await this.#lossOfEntry();
+      const { own, predecessor, revision } = await retryOnOverload(client, () => this.#position(client));
+      if (own === undefined || own.createRevision > this.#lastWriteRevision) throw await this.#lossOfEntry();
       if (predecessor !== undefined) {
         await this.#queue.deleted(predecessor.key, revision, client);
-      } else if (own.modRevision === this.#claim || (await this.#reclaim(own.createRevision))) {
+      } else if (own.modRevision === this.#lastWriteRevision || (await this.#reclaim(own.createRevision))) {
         const { key, createRevision } = own;
-        return { key, lease, createRevision, revision: Math.max(revision, this.#claim) };
+        return { key, lease, createRevision, revision: Math.max(revision, this.#lastWriteRevision) };
       }
     }
   }
@@ -157,7 +157,7 @@ class Acquisition {
   async #lossOfEntry(): Promise<Error> {
     const { lease, client } = this.#request;
     if (client.isGone) return cancelled();
-    return (await despiteOverload(client, () => this.#queue.hasLease(lease, client)))
+    return (await retryOnOverload(client, () => this.#queue.hasLease(lease, client)))
       ? new EtcdError(status.UNAVAILABLE, "etcdserver: the entry was deleted while the call waited: retry")
       : new RequestError("SESSION_EXPIRED", "the lease has expired or was revoked");
   }
@@ -170,11 +170,11 @@ class Acquisition {
     const { client } = this.#request;
     if (client.isGone) throw cancelled();
     const isSame = createdAt(this.#key, createRevision);
-    const { succeeded, revision } = await despiteOverload(client, () =>
+    const { succeeded, revision } = await retryOnOverload(client, () =>
       this.#queue.transact(client, [isSame], [this.#rewrite]),
     );
     if (!succeeded) return false;
-    this.#claim = revision;
+    this.#lastWriteRevision = revision;
     this.#wasWaiting = false;
     return true;
   }
@@ -192,7 +192,11 @@ class Acquisition {
   async #leave(client: Client): Promise<void> {
     if (!this.#wasWaiting) await this.#position(client);
     if (!this.#wasWaiting) return;
-    await this.#queue.transact(client, [writtenAt(this.#key, this.#claim)], [deleteOf(this.#key)]);
+    await this.#queue.transact(
+      client,
+      [writtenAt(this.#key, this.#lastWriteRevision)],
+      [deleteOf(this.#key)],
+    );
   }
 }
 
@@ -204,7 +208,7 @@ function writtenAt(key: Key, revision: number): Compare {
  * Retries a request that was rejected because of overload (and so was not applied). Failing instead would
  * cost the waiter its place in the queue.
  */
-async function despiteOverload<Result>(client: Client, request: () => Promise<Result>): Promise<Result> {
+async function retryOnOverload<Result>(client: Client, request: () => Promise<Result>): Promise<Result> {
   for (;;) {
     try {
       return await request();

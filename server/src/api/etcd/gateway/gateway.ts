@@ -225,18 +225,18 @@ class GatewayAuthorizer {
   ): Promise<Reply> {
     const { remoteAddress, remotePort } = request.socket;
     const address = `${remoteAddress}:${remotePort}`;
-    const lasts = "open" in method;
-    const shown = credentialsOf(request);
+    const isStream = "open" in method;
+    const presented = credentialsOf(request);
     const caller =
       call.policy === "open"
         ? nobody
-        : await outcomeOf<Caller>((done) => this.guard.admit(call, shown, address, done, lasts)).catch(
+        : await outcomeOf<Caller>((done) => this.guard.admit(call, presented, address, done, isStream)).catch(
             (thrown: unknown) => {
               throw toEtcdError(thrown);
             },
           );
     const limiter = this.guard.callers.limiters.of(caller.user, address);
-    const onEnd = lasts ? undefined : (ended: () => void): void => void response.once("close", ended);
+    const onEnd = isStream ? undefined : (ended: () => void): void => void response.once("close", ended);
     const client = new RequestClient(
       caller.user,
       address,

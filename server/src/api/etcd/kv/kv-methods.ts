@@ -40,7 +40,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       const result = await outcomeOf<RangeResult>((done) => {
         if (range.end === undefined) operations.read({ client }, range, done, freshness);
         else operations.readUnpaged({ client }, range, done, freshness, readOptionsOf(request));
-      }).catch(explained);
+      }).catch(rethrowReworded);
       const bytes = range.end === undefined ? 0 : resultBytes(result);
       checkMessageLength(bytes);
       // No memory has been reserved yet for a result that came from the list cache.
@@ -81,7 +81,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       if (expectedBytes > bounds.responseBytesMax) await reserved(client, expectedBytes);
       const result = await outcomeOf<TxnResult>((done) =>
         operations.change(originOf(client), txn, done),
-      ).catch(explained);
+      ).catch(rethrowReworded);
       await reservedFor(client, result);
       const response = await runPaced(
         buildTxnResponse(request, result, headers.at(result.revision)),
@@ -103,7 +103,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
 }
 
 /** Rewords TOO_LARGE, because etcd's message for it says that the request is too large, not the response. */
-function explained(thrown: unknown): never {
+function rethrowReworded(thrown: unknown): never {
   throw thrown instanceof ResponseTooLarge ? responseTooLarge(thrown) : thrown;
 }
 

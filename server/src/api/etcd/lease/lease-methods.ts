@@ -161,12 +161,12 @@ async function stateOf(
   const keys: Key[] = [];
   for (;;) {
     const after = keys.at(-1) ?? "";
-    const question = {
+    const pageRequest = {
       kind: "timeToLive",
       lease,
       keys: withKeys ? { after, limit: bounds.listNodesMax } : undefined,
     } as const;
-    const state = await outcomeOf<LeaseState>((done) => operations.timeToLive({ client }, question, done));
+    const state = await outcomeOf<LeaseState>((done) => operations.timeToLive({ client }, pageRequest, done));
     for (const key of state.keys) keys.push(key);
     if (!state.more) return { ...state, keys };
   }

@@ -1,7 +1,7 @@
 import { Client, credentials, Server, ServerCredentials, type ServerWritableStream } from "@grpc/grpc-js";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { EncodedMessage } from "../../grpc/encoded-message.js";
-import { type ResponseBatch, ResponseBatches, sendingBatches } from "./response-batches.js";
+import { batchInterceptor, type ResponseBatch, ResponseBatches } from "./response-batches.js";
 
 const textOf = (bytes: Buffer): string => bytes.toString();
 const bytesOf = (text: string): Buffer => Buffer.from(text);
@@ -24,7 +24,7 @@ it("a thousand stream responses arrive as separate, ordered messages in a few so
     writes = write.mock.calls.length;
     call.end();
   };
-  const server = new Server({ interceptors: [sendingBatches] });
+  const server = new Server({ interceptors: [batchInterceptor] });
   server.addService({ serve: method }, { serve });
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>

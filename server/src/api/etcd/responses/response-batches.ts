@@ -21,7 +21,7 @@ interface BatchStream<Reply> {
   write(batch: ResponseBatch<Reply> | EncodedMessage, sent: () => void): unknown;
 }
 
-/** Writes the responses of a stream, in order, to a server with {@link sendingBatches}. */
+/** Writes the responses of a stream, in order, to a server with {@link batchInterceptor}. */
 export class ResponseBatches<Reply> {
   readonly #stream: BatchStream<Reply>;
   #last: ResponseBatch<Reply> | undefined;
@@ -68,5 +68,5 @@ class BatchSendingCall extends ServerInterceptingCall {
  * Lets a server's streams accept batches. Other calls are returned unwrapped. The cast is safe because gRPC
  * uses only the interface of `ServerInterceptingCall`.
  */
-export const sendingBatches: ServerInterceptor = ({ responseStream }, call) =>
+export const batchInterceptor: ServerInterceptor = ({ responseStream }, call) =>
   responseStream ? new BatchSendingCall(call) : (call as ServerInterceptingCall);

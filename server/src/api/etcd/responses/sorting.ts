@@ -7,7 +7,10 @@ const STEP_ITEMS = 4_096;
  * Sorts a list in steps. Items that compare as equal keep their order. Returns the list itself if it is
  * short.
  */
-export function* sortInSteps<Item>(items: Item[], compare: (left: Item, right: Item) => number): Steps<Item[]> {
+export function* sortInSteps<Item>(
+  items: Item[],
+  compare: (left: Item, right: Item) => number,
+): Steps<Item[]> {
   if (items.length <= STEP_ITEMS) return items.sort(compare);
   let runs: Item[][] = [];
   for (let at = 0; at < items.length; at += STEP_ITEMS) {

@@ -197,7 +197,10 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
       isCreating = false;
     });
     this.#byId.set(id, watch);
-    watch.watch = this.#watches.add({ spec, startRevision: start, initial: false, takesFuture: true }, watch);
+    watch.watch = this.#watches.add(
+      { spec, startRevision: start, initial: false, acceptsFutureRevision: true },
+      watch,
+    );
   }
 
   /**
@@ -328,7 +331,7 @@ class EtcdWatch implements ClientWatchSink {
   readonly #stream: EtcdWatchStream;
   readonly #id: bigint;
   readonly #withPrevious: boolean;
-  readonly #takesParts: boolean;
+  readonly #acceptsFragments: boolean;
   /** Called when the watch is created, and when it ends. */
   readonly #notify: (isOver: boolean) => void;
   #isCreated = false;
@@ -343,7 +346,7 @@ class EtcdWatch implements ClientWatchSink {
     this.#stream = stream;
     this.#id = id;
     this.#withPrevious = previous;
-    this.#takesParts = takesParts;
+    this.#acceptsFragments = takesParts;
     this.#notify = notify;
   }
 
@@ -364,9 +367,9 @@ class EtcdWatch implements ClientWatchSink {
     const bytes = changes.reduce((sum, change) => sum + bytesOfChange(change, this.#withPrevious), 0);
     // For a fragment, `revision` is the previous, complete revision.
     const batch = { changes, revision: more ? revision + 1 : revision, more, remaining, bytes };
-    if (this.#takesParts) this.#stream.sendEvents(this.#id, batch, this.#withPrevious);
+    if (this.#acceptsFragments) this.#stream.sendEvents(this.#id, batch, this.#withPrevious);
     else if (!this.#stream.sendUnfragmented(this.#id, batch, this.#withPrevious))
-      this.watch?.end("TOO_LARGE", tooMuch(batch.revision), revision);
+      this.watch?.end("TOO_LARGE", revisionTooLargeMessage(batch.revision), revision);
   }
 
   progress(revision: number): void {
@@ -387,7 +390,7 @@ class EtcdWatch implements ClientWatchSink {
   }
 }
 
-function tooMuch(revision: number): string {
+function revisionTooLargeMessage(revision: number): string {
   return `revision ${revision} has more than ${bounds.unpagedResponseBytesMax} bytes of changes: watch from it with fragments`;
 }
 
@@ -398,12 +401,13 @@ function tooMuch(revision: number): string {
 function reasonOf(problem: Problem): string {
   if (problem.code === "CANCELLED") return "";
   if (problem.code === "TOO_LARGE") return `etcdserver: ${problem.message}`;
-  if (problem.code === "UNAUTHENTICATED") return reasonAs("Unauthenticated", etcdError("invalidAuthToken"));
+  if (problem.code === "UNAUTHENTICATED")
+    return reasonWithCode("Unauthenticated", etcdError("invalidAuthToken"));
   if (problem.code === "PERMISSION_DENIED")
-    return reasonAs("PermissionDenied", etcdError("permissionDenied"));
+    return reasonWithCode("PermissionDenied", etcdError("permissionDenied"));
   return etcdErrorOf(problem).message;
 }
 
-function reasonAs(code: string, { message }: EtcdError): string {
+function reasonWithCode(code: string, { message }: EtcdError): string {
   return `rpc error: code = ${code} desc = ${message}`;
 }

@@ -97,10 +97,10 @@ export function addAuthService(
     login: handler(calls.login, async (request, call) => {
       // The response would say that no token is needed.
       if (callers.awaitsAdministrator) throw notSecuredYet;
-      const isSomebody = call.credentials.token !== undefined;
-      const { user } = isSomebody ? await identified(callers, call).catch(() => nobody) : nobody;
+      const hasToken = call.credentials.token !== undefined;
+      const { user } = hasToken ? await identified(callers, call).catch(() => nobody) : nobody;
       const login = { ...request, ttlMs: safeInteger(request.ttlMs, "a TTL") };
-      const client = { peer: call.client.address, user, isGivenUp: () => call.client.isGone };
+      const client = { peer: call.client.address, user, isCancelled: () => call.client.isGone };
       const { token, ttlMs } = await logins.login(login, client);
       return { token, ttlMs: BigInt(ttlMs) };
     }),

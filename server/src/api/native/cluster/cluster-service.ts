@@ -74,8 +74,8 @@ export function addClusterService(
     return state.auth.checkAdministrator(user) === undefined;
   };
   const status: Method<typeof ClusterService.method.status> = async (call) => {
-    const mayHave = await mayHaveHash(call);
-    return await state.afterApply((view) => statusOf(node, identity, view, mayHave ? view.hash : ""));
+    const mayReadHash = await mayHaveHash(call);
+    return await state.afterApply((view) => statusOf(node, identity, view, mayReadHash ? view.hash : ""));
   };
 
   const ping: Method<typeof ClusterService.method.ping> = async ({ request, client }) => {
