@@ -168,11 +168,13 @@ describe("a transaction that writes and reads past revisions", () => {
 
   it("a transaction that reads too much history is rejected before writing, once all members enforce the limit", () => {
     const old = overwritten();
-    const reading = (count: number): Txn => txn([], [put("/w", "1"), txn([], times(count, old))]);
-    expect(state.command(logged(reading(33), levelOf("pastReadLimit")))).toMatchObject({ code: "TOO_LARGE" });
+    const txnWithReads = (count: number): Txn => txn([], [put("/w", "1"), txn([], times(count, old))]);
+    expect(state.command(logged(txnWithReads(33), levelOf("pastReadLimit")))).toMatchObject({
+      code: "TOO_LARGE",
+    });
     expect(state.text("/w")).toBeUndefined();
-    expect(state.command(logged(reading(31), levelOf("pastReadLimit"))).kind).toBe("txn");
-    expect(state.command(logged(reading(33), levelOf("pastReadLimit") - 1)).kind).toBe("txn");
+    expect(state.command(logged(txnWithReads(31), levelOf("pastReadLimit"))).kind).toBe("txn");
+    expect(state.command(logged(txnWithReads(33), levelOf("pastReadLimit") - 1)).kind).toBe("txn");
   });
 
   it("a transaction that writes and reads past revisions gets its own log entry", () => {

@@ -16,7 +16,7 @@ import {
 const SECRET = "a secret";
 
 /** A node that learns of the session only through a linearizable read. */
-function lagging() {
+function laggingNode() {
   const t = new TestMachine();
   const session = { kind: "grant", ttlMs: 10_000, lease: 0, session: true } as const;
   const node = {
@@ -39,25 +39,25 @@ function lagging() {
 }
 
 it("using a session requires its secret, even on a node that has not applied its creation yet", () => {
-  expect(lagging().codeOf(checkSecret, noSecret)).toBe("PERMISSION_DENIED");
-  expect(lagging().codeOf(checkSecret, shown("another"))).toBe("PERMISSION_DENIED");
-  expect(lagging().codeOf(checkSecret, shown(SECRET))).toBeUndefined();
-  expect(lagging().codeOf(checkSecret, shown(SECRET), 2)).toBe("SESSION_EXPIRED");
+  expect(laggingNode().codeOf(checkSecret, noSecret)).toBe("PERMISSION_DENIED");
+  expect(laggingNode().codeOf(checkSecret, shown("another"))).toBe("PERMISSION_DENIED");
+  expect(laggingNode().codeOf(checkSecret, shown(SECRET))).toBeUndefined();
+  expect(laggingNode().codeOf(checkSecret, shown(SECRET), 2)).toBe("SESSION_EXPIRED");
 });
 
 it("the hash of a session secret permits only outcome queries", () => {
   const hash = shown(createHash("sha256").update(SECRET).digest("hex"));
-  expect(lagging().codeOf(checkQuerySecret, hash)).toBeUndefined();
-  expect(lagging().codeOf(checkQuerySecret, shown(SECRET))).toBeUndefined();
-  expect(lagging().codeOf(checkQuerySecret, noSecret)).toBe("PERMISSION_DENIED");
-  expect(lagging().codeOf(checkSecret, hash)).toBe("PERMISSION_DENIED");
+  expect(laggingNode().codeOf(checkQuerySecret, hash)).toBeUndefined();
+  expect(laggingNode().codeOf(checkQuerySecret, shown(SECRET))).toBeUndefined();
+  expect(laggingNode().codeOf(checkQuerySecret, noSecret)).toBe("PERMISSION_DENIED");
+  expect(laggingNode().codeOf(checkSecret, hash)).toBe("PERMISSION_DENIED");
 });
 
 it("a session keepalive requires the secret, or the session's own stream", () => {
   const renewed = (secret: PresentedSecret | undefined, sessionId = 0): string => {
     const answers: string[] = [];
     const client = new RequestClient("", "", unlimited);
-    keepAlive(lagging().node, [1], { client, sessionId, secret }, ({ kind }) => answers.push(kind));
+    keepAlive(laggingNode().node, [1], { client, sessionId, secret }, ({ kind }) => answers.push(kind));
     return answers.join();
   };
   expect([renewed(shown(SECRET)), renewed(undefined, 1)]).toEqual(["keptAlive", "keptAlive"]);

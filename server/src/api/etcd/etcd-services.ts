@@ -95,7 +95,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
     ...electionMethods(operations, headers, queue),
   ];
   const methods = served.map((method) =>
-    checked(leaderLoss.handling(method), keyLimit(operations), [
+    checked(leaderLoss.wrapMethod(method), keyLimit(operations), [
       leaderLoss.monitor,
       // A watch stream checks its credentials itself, together with the permissions of each watch.
       ...(method.call === watchCall ? [] : [whileAuthenticated(guard.callers)]),

@@ -18,7 +18,7 @@ const noQuorum = new RequestError("NO_QUORUM", "no leader");
 it("a request waits for the next leader", async () => {
   const node = { leader: 0, leaderlessMs: 1 };
   const attempt = vi.fn().mockRejectedValueOnce(noQuorum).mockResolvedValue("applied");
-  const response = new LeaderLoss(node, 60_000).retrying(client, attempt);
+  const response = new LeaderLoss(node, 60_000).retryOnLeaderLoss(client, attempt);
   node.leader = 2;
   expect(await response).toBe("applied");
 });
@@ -30,7 +30,7 @@ it("a request is not retried if it may have been applied, or if the node has lon
   ] as const) {
     const attempt = vi.fn().mockRejectedValue(error);
     const loss = new LeaderLoss({ leader: 2, leaderlessMs }, 60_000);
-    await expect(loss.retrying(client, attempt)).rejects.toBe(error);
+    await expect(loss.retryOnLeaderLoss(client, attempt)).rejects.toBe(error);
     expect(attempt).toHaveBeenCalledOnce();
   }
 });

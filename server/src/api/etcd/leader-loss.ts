@@ -36,7 +36,7 @@ export class LeaderLoss {
    * Retries an attempt that failed with NO_QUORUM, which guarantees that it changed nothing. A partitioned
    * node fails without waiting, so that clients switch to another node.
    */
-  async retrying<Response>(client: Client, attempt: () => Promise<Response>): Promise<Response> {
+  async retryOnLeaderLoss<Response>(client: Client, attempt: () => Promise<Response>): Promise<Response> {
     let deadlineMs: number | undefined;
     for (let pauseMs = CHECK_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
       try {
@@ -57,11 +57,11 @@ export class LeaderLoss {
    * Wraps a method to handle leader loss. Only unary calls that map to one key or lease operation are
    * retried, because other calls may make several changes.
    */
-  handling(method: UnaryMethod | StreamMethod): UnaryMethod | StreamMethod {
+  wrapMethod(method: UnaryMethod | StreamMethod): UnaryMethod | StreamMethod {
     if ("open" in method || !isOperation(method.call)) return method;
     return {
       ...method,
-      serve: (request, client) => this.retrying(client, () => method.serve(request, client)),
+      serve: (request, client) => this.retryOnLeaderLoss(client, () => method.serve(request, client)),
     };
   }
 

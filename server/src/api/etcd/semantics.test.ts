@@ -103,10 +103,12 @@ describe("a range", () => {
 });
 
 describe("a transaction", () => {
-  const putting = (key: string) => ({ request: { case: "requestPut" as const, value: { key: bytes(key) } } });
+  const putRequest = (key: string) => ({
+    request: { case: "requestPut" as const, value: { key: bytes(key) } },
+  });
 
   it("a transaction applies all changes at one revision, which its responses report", async () => {
-    const { header, responses } = await ask("txn", { success: [putting("a"), putting("b")] });
+    const { header, responses } = await ask("txn", { success: [putRequest("a"), putRequest("b")] });
     expect(header).toMatchObject({ revision: 1, clusterId: 1, memberId: 2, raftTerm: 3 });
     expect(responses).toMatchObject([
       { response: { case: "responsePut" } },
@@ -133,7 +135,7 @@ describe("a transaction", () => {
   });
 
   it("nested transactions share the operation limit of the outer one", async () => {
-    const many = Array.from({ length: 100 }, (_, at) => putting(`k${at}`));
+    const many = Array.from({ length: 100 }, (_, at) => putRequest(`k${at}`));
     const inner = (success: typeof many) => ({
       request: { case: "requestTxn" as const, value: { success } },
     });

@@ -18,7 +18,7 @@ const emitSlices: Form = function* (_, emit) {
   }
 };
 
-function sending() {
+function startSend() {
   vi.useFakeTimers();
   const output = new PassThrough().on("error", () => undefined);
   destroyWhenStalled(output);
@@ -36,13 +36,13 @@ afterEach(() => {
 });
 
 it("a streamed response is cancelled if its client stops reading", async () => {
-  const { output, outcome } = sending();
+  const { output, outcome } = startSend();
   await vi.advanceTimersByTimeAsync(bounds.clientStalledMs);
   expect([await outcome, output.destroyed]).toEqual(["cancelled", true]);
 });
 
 it("a streamed response is completed however long a slow client takes", async () => {
-  const { output, outcome } = sending();
+  const { output, outcome } = startSend();
   for (let slice = 0; slice <= SLICES; slice++) {
     await vi.advanceTimersByTimeAsync(bounds.clientStalledMs * 0.9);
     output.read();

@@ -51,7 +51,7 @@ beforeEach(() => {
 const enableAuth = (): void => change(put(authOnKey, "1"));
 
 /** Builds call credentials with an optional token. */
-const showing = (
+const credentialsWith = (
   token?: string,
   certificateName: () => string | undefined = () => undefined,
 ): Credentials => ({
@@ -80,7 +80,7 @@ describe("a call", () => {
       for (const purpose of ["read", "change", "stream"] as const) {
         const done = (caller) =>
           caller.code === "UNAVAILABLE" ? undefined : admitted.push([token, purpose]);
-        pending.identify(showing(token), done, purpose);
+        pending.identify(credentialsWith(token), done, purpose);
       }
     }
     expect(admitted).toEqual([["root's", "read"]]);
@@ -164,7 +164,7 @@ describe("a call", () => {
   it("accepts a token that the node learns of only by catching up", () => {
     enableAuth();
     const found: unknown[] = [];
-    callers.identify(showing("quorate_2"), (caller) => found.push(caller));
+    callers.identify(credentialsWith("quorate_2"), (caller) => found.push(caller));
     expect(found).toEqual([]);
     const token = { id: "u", user: "bert", userId: "2", note: "", createdMs: 0, expiresMs: 0 };
     change(put(authKey("token", hashOf("quorate_2")), authValue<"token">(token)));
@@ -174,18 +174,18 @@ describe("a call", () => {
 });
 
 describe("credentials that a lagging node does not know yet", () => {
-  const credentials = showing("quorate_2");
+  const credentials = credentialsWith("quorate_2");
   const token = { id: "u", user: "bert", userId: "2", note: "", createdMs: 0, expiresMs: 0 };
   const hear = (): void => change(put(authKey("token", hashOf("quorate_2")), authValue<"token">(token)));
 
-  function lasting(shown: Credentials): (Caller | { code: string })[] {
+  function openStream(shown: Credentials): (Caller | { code: string })[] {
     const found: (Caller | { code: string })[] = [];
     callers.identify(shown, (caller) => found.push(caller), "stream");
     return found;
   }
 
   it("a stream with unknown credentials waits for the node to catch up", () => {
-    const found = lasting(credentials);
+    const found = openStream(credentials);
     expect(found).toEqual([]);
     hear();
     enableAuth();
@@ -197,7 +197,7 @@ describe("credentials that a lagging node does not know yet", () => {
     const [caller] = ((found) => {
       reads[0]?.();
       return found;
-    })(lasting(showing(undefined, () => "carl"))) as [Caller];
+    })(openStream(credentialsWith(undefined, () => "carl"))) as [Caller];
     expect(caller).toMatchObject({ user: "" });
     expect(callers.problemOf(caller)).toBeUndefined();
     change(put(authKey("user", "carl"), authValue<"user">({ id: "3", roles: [] })));
@@ -212,18 +212,18 @@ describe("credentials that a lagging node does not know yet", () => {
     enableAuth();
     hear();
     expect(callers.problemOfAnonymous(credentials)).toMatchObject({ code: "UNAVAILABLE" });
-    expect(callers.problemOfAnonymous(showing())).toBeUndefined();
+    expect(callers.problemOfAnonymous(credentialsWith())).toBeUndefined();
   });
 
   it("a call without credentials triggers no linearizable read", () => {
-    expect(lasting(showing())).toMatchObject([{ user: "" }]);
+    expect(openStream(credentialsWith())).toMatchObject([{ user: "" }]);
     expect(reads).toEqual([]);
   });
 });
 
 describe("a client that disconnects during authentication", () => {
   /** Credentials that report `commonName` at first, and then behave like a closed gRPC connection. */
-  function leaving(commonName: string, afterwards: () => undefined) {
+  function departedCredentials(commonName: string, afterwards: () => undefined) {
     let isGone = false;
     const connection = () => (isGone ? afterwards() : commonName);
     const leave = (): void => {
@@ -240,11 +240,11 @@ describe("a client that disconnects during authentication", () => {
       [callers, "quorate_2"],
       [new Callers(node, undefined, issuer), "a.b.c"],
     ] as const) {
-      const { connection, leave } = leaving("shop", () => {
+      const { connection, leave } = departedCredentials("shop", () => {
         throw new TypeError("Cannot read properties of null (reading 'raw')");
       });
       const found: unknown[] = [];
-      asked.identify(showing(token, connection), (caller) => found.push(caller));
+      asked.identify(credentialsWith(token, connection), (caller) => found.push(caller));
       leave();
       while (reads.length === 0) await new Promise((resolve) => setImmediate(resolve));
       for (const fresh of reads.splice(0)) fresh();
@@ -254,9 +254,9 @@ describe("a client that disconnects during authentication", () => {
 
   it("disconnecting during authentication does not bypass the certificate check", () => {
     enableAuth();
-    const { connection, leave } = leaving("bert", () => undefined);
+    const { connection, leave } = departedCredentials("bert", () => undefined);
     const found: unknown[] = [];
-    callers.identify(showing("quorate_2", connection), (caller) => found.push(caller));
+    callers.identify(credentialsWith("quorate_2", connection), (caller) => found.push(caller));
     leave();
     const token = { id: "u", user: "anna", userId: "1", note: "", createdMs: 0, expiresMs: 0 };
     change(put(authKey("token", hashOf("quorate_2")), authValue<"token">(token)));

@@ -40,7 +40,7 @@ it("logs a slow request with its caller and the stages in which it waited", () =
   vi.advanceTimersByTime(99);
   slow.ended(read, refused, beganMs, performance.now());
   vi.advanceTimersByTime(201);
-  slow.reading(() => {
+  slow.timeRead(() => {
     vi.advanceTimersByTime(5);
     slow.ended(read, refused, beganMs, performance.now());
   });

@@ -44,7 +44,7 @@ export class RequestLog {
   }
 
   /** Runs a read that responds synchronously, and records when it began. */
-  reading(read: () => void): void {
+  timeRead(read: () => void): void {
     this.#readingMs = performance.now();
     try {
       read();

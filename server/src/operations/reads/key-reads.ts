@@ -128,7 +128,7 @@ export class KeyReads {
     node.afterApply((failure) => {
       if (failure !== undefined) reject(failure);
       else if (requestLog === undefined) read();
-      else requestLog.reading(read);
+      else requestLog.timeRead(read);
     });
   }
 }

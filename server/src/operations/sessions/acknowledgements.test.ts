@@ -10,7 +10,7 @@ const LEVEL = levelOf("acknowledgements");
 const large = put("/large", "x".repeat(SESSION_RESERVED_BYTES), { returnPrevious: true });
 
 /** A session that retains the large results of its writes 1 and 2. */
-function retaining(level = LEVEL, t = new TestMachine()) {
+function retainingNode(level = LEVEL, t = new TestMachine()) {
   t.reachLevel(level);
   t.run(large);
   const sessionId = t.session();
@@ -33,7 +33,7 @@ function retaining(level = LEVEL, t = new TestMachine()) {
 
 describe("an idle session", () => {
   it("releases the results that its client has received, with one command", () => {
-    const { t, submitted, report } = retaining();
+    const { t, submitted, report } = retainingNode();
     report(3);
     report(3);
     expect(t.machine.roughResultBytes).toBe(0);
@@ -41,7 +41,7 @@ describe("an idle session", () => {
   });
 
   it("keeps the result that its client still waits for", () => {
-    const { t, sessionId, report } = retaining();
+    const { t, sessionId, report } = retainingNode();
     const { revision } = t.machine;
     report(2);
     expect(t.on(sessionId, 2, large)).toMatchObject({ kind: "put", revision });
@@ -49,13 +49,13 @@ describe("an idle session", () => {
   });
 
   it("can use its next sequence number, whatever its client has reported", () => {
-    const { t, sessionId, report } = retaining();
+    const { t, sessionId, report } = retainingNode();
     report(1_000);
     expect(t.on(sessionId, 3, put("/next"))).toMatchObject({ kind: "put" });
   });
 
   it("proposes nothing while a write is in flight, or below the feature level", () => {
-    const [busy, old] = [retaining(), retaining(LEVEL - 1)];
+    const [busy, old] = [retainingNode(), retainingNode(LEVEL - 1)];
     busy.writes.begin(busy.sessionId);
     busy.report(3);
     old.report(3);
@@ -64,7 +64,7 @@ describe("an idle session", () => {
 });
 
 it.each([LEVEL - 1, LEVEL])("at level %i, an acknowledgement leaves its sequence number unused", (level) => {
-  const { t, sessionId } = retaining(level);
+  const { t, sessionId } = retainingNode(level);
   const command = { sessionId, sequence: 3, lowestPending: 3, fence: undefined, body: acknowledgement };
   const understood = asUnderstood(command, (format) => format <= level);
   expect(understood && t.command(understood)).toMatchObject({ code: "OVERLOADED" });
@@ -76,6 +76,6 @@ it.each([
   [LEVEL - 1, "error"],
   [LEVEL, "delete"],
 ])("at level %i, another session's delete beside a full cluster limit returns %s", (level, kind) => {
-  const { t } = retaining(level, new TestMachine({ resultBytesMax: 2 * SESSION_RESERVED_BYTES }));
+  const { t } = retainingNode(level, new TestMachine({ resultBytesMax: 2 * SESSION_RESERVED_BYTES }));
   expect(t.on(t.session(), 1, del("/lock"))).toMatchObject({ kind });
 });

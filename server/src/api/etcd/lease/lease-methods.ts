@@ -243,7 +243,7 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
     const { client } = this.#stream;
     const attempt = (): Promise<KeptAlive> =>
       outcomeOf<KeptAlive>((done) => this.#operations.keepAlive({ client }, ids.map(leaseIdOf), done));
-    this.#leaderLoss.retrying(client, attempt).then(
+    this.#leaderLoss.retryOnLeaderLoss(client, attempt).then(
       (renewed) => {
         this.#isRenewing = false;
         if (this.#isOver) return;

@@ -12,7 +12,7 @@ async function turns(): Promise<void> {
 }
 
 /** Two streams with two watches each of a large revision, while the node's response memory is in use. */
-async function waiting(keyBytes = 1_000, usedBytes = bounds.largeResponsesBytesMax) {
+async function startWaiting(keyBytes = 1_000, usedBytes = bounds.largeResponsesBytesMax) {
   const { run, open, limiter, encodings } = watchedStore();
   for (let at = 0; at < KEYS; at++) run(put(`/a/${at}`.padEnd(keyBytes, "x")));
   const streams = [open(), open()] as const;
@@ -37,7 +37,7 @@ async function waiting(keyBytes = 1_000, usedBytes = bounds.largeResponsesBytesM
 }
 
 it("a large revision waits for response memory, is sent whole, and frees the memory", async () => {
-  const { other, counts, isAllFree } = await waiting();
+  const { other, counts, isAllFree } = await startWaiting();
   expect(counts()).toEqual([[], []]);
   other.release();
   await turns();
@@ -46,7 +46,7 @@ it("a large revision waits for response memory, is sent whole, and frees the mem
 });
 
 it("a watch that is cancelled or closed while it waits for memory keeps nobody waiting", async () => {
-  const { streams, other, counts, isAllFree } = await waiting();
+  const { streams, other, counts, isAllFree } = await startWaiting();
   streams[0].request({ case: "cancelRequest", value: { watchId: 0n } });
   streams[1].stream.closed();
   other.release();
@@ -56,11 +56,11 @@ it("a watch that is cancelled or closed while it waits for memory keeps nobody w
 });
 
 it("a revision of many small changes does not wait for response memory", async () => {
-  expect((await waiting(10)).counts().flat()).toEqual([KEYS, KEYS, KEYS, KEYS]);
+  expect((await startWaiting(10)).counts().flat()).toEqual([KEYS, KEYS, KEYS, KEYS]);
 });
 
 it("a large revision reserves only about its own size", async () => {
   // A user may take as much as remains free, which leaves 4 MB here.
-  const { counts } = await waiting(1_000, bounds.largeResponsesBytesMax / 2 - 2_000_000);
+  const { counts } = await startWaiting(1_000, bounds.largeResponsesBytesMax / 2 - 2_000_000);
   expect(counts().flat()).toEqual([KEYS, KEYS, KEYS, KEYS]);
 });

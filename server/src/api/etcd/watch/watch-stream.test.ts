@@ -16,7 +16,7 @@ import { decoded } from "./watch-stream.test-support.js";
 const megabyte = "x".repeat(1_048_576);
 
 /** Opens a stream with one watch. Returns the sent responses and the watch's sink. */
-async function watching(request: object = {}) {
+async function openWatch(request: object = {}) {
   const sent: Written<WatchResponse>[] = [];
   let sink: WatchSink | undefined;
   let watched: WatchSpec | undefined;
@@ -75,7 +75,7 @@ function change(value: string, seq = 100): Change {
 }
 
 it("a watch honours its request options, and gets previous values only on request", async () => {
-  const noPuts = await watching({ filters: [0] });
+  const noPuts = await openWatch({ filters: [0] });
   expect(noPuts.watched).toMatchObject({ puts: false, deletes: true, previous: false });
   const deleted = { ...change("1"), entry: undefined, previous: change("1").entry };
   noPuts.sink.events([deleted], 6, false, 0);
@@ -83,16 +83,16 @@ it("a watch honours its request options, and gets previous values only on reques
     events: [{ type: 1, kv: { key: "/a", modRevision: 6, value: "" } }],
   });
   expect(noPuts.sent.at(-1)).not.toHaveProperty("events.0.prevKv");
-  expect((await watching({ key: Buffer.alloc(0) })).watched).toEqual(
-    (await watching({ key: Buffer.alloc(1) })).watched,
+  expect((await openWatch({ key: Buffer.alloc(0) })).watched).toEqual(
+    (await openWatch({ key: Buffer.alloc(1) })).watched,
   );
-  const { sink, sent } = await watching({ prevKv: true });
+  const { sink, sent } = await openWatch({ prevKv: true });
   sink.events([deleted], 6, false, 0);
   expect(sent.at(-1)).toMatchObject({ events: [{ prevKv: { value: "1" } }] });
 });
 
 it("a request for progress is answered once no watch of the stream lags", async () => {
-  const { sent, stream, synced } = await watching();
+  const { sent, stream, synced } = await openWatch();
   stream.request({ requestUnion: { case: "progressRequest", value: {} } } as unknown as WatchRequest);
   await new Promise((resolve) => setTimeout(resolve, 60));
   expect(sent).toHaveLength(1);
@@ -103,7 +103,7 @@ it("a request for progress is answered once no watch of the stream lags", async 
 });
 
 it("a watch receives a revision in one response, even if the hub delivers it in parts", async () => {
-  const { sink, sent } = await watching();
+  const { sink, sent } = await openWatch();
   for (let part = 0; part < 3; part += 1) sink.events([change(megabyte, part)], 5, true, 3 - part);
   expect(sent).toHaveLength(1);
   sink.events([change("1")], 6, false, 0);
@@ -113,7 +113,7 @@ it("a watch receives a revision in one response, even if the hub delivers it in 
 });
 
 it("a watch is cancelled with a reason if a revision is too large for one response", async () => {
-  const { sink, sent } = await watching();
+  const { sink, sent } = await openWatch();
   for (let part = 0; part < 65; part += 1) sink.events([change(megabyte, part)], 5, true, 65 - part);
   const cancelReason =
     "etcdserver: revision 6 has more than 67108864 bytes of changes: watch from it with fragments";
