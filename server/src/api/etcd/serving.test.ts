@@ -11,20 +11,20 @@ import { Serving } from "./serving.js";
 
 const SLICES = 5;
 
-const slices: Form = function* (_, emit) {
+const emitSlices: Form = function* (_, emit) {
   for (let slice = 0; slice < SLICES; slice++) {
     emit(Buffer.alloc(100_000));
     yield;
   }
 };
 
-function sending() {
+function startSend() {
   vi.useFakeTimers();
   const output = new PassThrough().on("error", () => undefined);
   destroyWhenStalled(output);
   const serving = new Serving({ leader: 1 }, {} as never, { runLater: (step) => step() });
   const response = new LongResponse(WatchResponseSchema, {} as never, "events", []);
-  const outcome = serving.send(response, slices, new RequestClient("", "", unlimited), output).then(
+  const outcome = serving.send(response, emitSlices, new RequestClient("", "", unlimited), output).then(
     () => "sent",
     () => "cancelled",
   );
@@ -36,13 +36,13 @@ afterEach(() => {
 });
 
 it("a streamed response is cancelled if its client stops reading", async () => {
-  const { output, outcome } = sending();
+  const { output, outcome } = startSend();
   await vi.advanceTimersByTimeAsync(bounds.clientStalledMs);
   expect([await outcome, output.destroyed]).toEqual(["cancelled", true]);
 });
 
 it("a streamed response is completed however long a slow client takes", async () => {
-  const { output, outcome } = sending();
+  const { output, outcome } = startSend();
   for (let slice = 0; slice <= SLICES; slice++) {
     await vi.advanceTimersByTimeAsync(bounds.clientStalledMs * 0.9);
     output.read();

@@ -2,12 +2,12 @@ import type { Writable } from "node:stream";
 import { cancelled, errorOf, problemOf } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import type { Client } from "../../operations/origin.js";
-import { inTurns } from "../../operations/reads/paced-steps.js";
+import { runPaced } from "../../operations/reads/paced-steps.js";
 import type { ReadPace } from "../../operations/reads/read-pace.js";
 import { EtcdError, etcdError, etcdErrorOf } from "./errors.js";
 import type { FirstRevision } from "./first-revision.js";
 import type { LongResponse } from "./responses/long-response.js";
-import { type Form, measuring, writing } from "./responses/long-writing.js";
+import { encodeResponse, type Form, measureResponse } from "./responses/long-writing.js";
 
 /** Checks the preconditions of a call, for both gRPC and the gateway. */
 export class Serving {
@@ -41,12 +41,12 @@ export class Serving {
 
   /** Encodes a long response, yielding to the event loop between slices. */
   async encode(response: LongResponse, form: Form, client: Client): Promise<Buffer> {
-    return await inTurns(writing(response, form), this.#pace, client);
+    return await runPaced(encodeResponse(response, form), this.#pace, client);
   }
 
   /** The length of a long response in bytes. */
   async measure(response: LongResponse, form: Form, client: Client): Promise<number> {
-    return await inTurns(measuring(response, form), this.#pace, client);
+    return await runPaced(measureResponse(response, form), this.#pace, client);
   }
 
   /**

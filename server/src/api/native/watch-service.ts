@@ -171,9 +171,9 @@ class WatchConnection implements WatchStream, WaitingStream {
       this.#byId.delete(watchId);
       this.#awaited.delete(watchId);
     });
-    const onTurn = (at: number): void => {
+    const onAcquired = (at: number): void => {
       this.#awaited.delete(watchId);
-      replies.turn(at);
+      replies.acquired(at);
     };
     if (request.heartbeats) {
       this.#awaited.add(watchId);
@@ -186,14 +186,14 @@ class WatchConnection implements WatchStream, WaitingStream {
       }
       const problem = (): Problem | undefined => problemOfHistory(this.#state, historyId);
       // This check needs no quorum: if the node's history ID differs, no watch can resume on it.
-      const strange = problem();
-      if (strange?.code === "HISTORY_CHANGED") throw strange;
+      const historyProblem = problem();
+      if (historyProblem?.code === "HISTORY_CHANGED") throw historyProblem;
       const wanted = {
         spec: toSpec(request),
         startRevision: revision(request.startRevision),
         initial,
         problem,
-        onTurn: request.notifyTurn ? onTurn : undefined,
+        onAcquired: request.notifyTurn ? onAcquired : undefined,
       };
       this.#byId.set(watchId, replies);
       replies.watch = this.#watches.add(wanted, replies);
@@ -219,22 +219,22 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
   readonly #watchId: bigint;
   readonly #previous: boolean;
   /** Whether the client accepts replies that are for several watches. */
-  readonly #takesShared: boolean;
-  readonly #notifiesTurn: boolean;
+  readonly #acceptsSharedReplies: boolean;
+  readonly #notifiesAcquired: boolean;
   readonly #hasHeartbeats: boolean;
   readonly #forget: () => void;
   readonly #holders: HolderProgress;
   /** Whether the client takes progress notifications in place of heartbeats. */
-  #isOfHolder: boolean;
+  #acceptsProgress: boolean;
 
   constructor(outflow: WatchOutflow, holders: HolderProgress, request: WatchCreate, forget: () => void) {
     this.#holders = holders;
-    this.#isOfHolder = request.heartbeats === false;
+    this.#acceptsProgress = request.heartbeats === false;
     this.#outflow = outflow;
     this.#watchId = request.watchId;
     this.#previous = request.previous;
-    this.#takesShared = request.sharedReplies;
-    this.#notifiesTurn = request.notifyTurn === true;
+    this.#acceptsSharedReplies = request.sharedReplies;
+    this.#notifiesAcquired = request.notifyTurn === true;
     this.#hasHeartbeats = request.heartbeats === true;
     this.#forget = forget;
   }
@@ -245,14 +245,14 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
       value: {
         $typeName: "quorate.v1.WatchCreated",
         revision: BigInt(at),
-        ...(this.#notifiesTurn && { notifiesTurn: true }),
+        ...(this.#notifiesAcquired && { notifiesTurn: true }),
         ...(this.#hasHeartbeats && { heartbeats: true }),
       },
     });
   }
 
-  turn(at: number): void {
-    this.#isOfHolder ||= this.#hasHeartbeats;
+  acquired(at: number): void {
+    this.#acceptsProgress ||= this.#hasHeartbeats;
     this.#outflow.write(this.#watchId, {
       case: "turn",
       value: { $typeName: "quorate.v1.WatchTurn", revision: BigInt(at) },
@@ -264,14 +264,14 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
   }
 
   events(changes: readonly Change[], at: number, more: boolean): void {
-    if (this.#isOfHolder) this.#holders.forget(this);
+    if (this.#acceptsProgress) this.#holders.forget(this);
     const seen = { changes, revision: at, previous: this.#previous };
-    if (this.#takesShared && !more) this.#outflow.share(this.#watchId, seen);
+    if (this.#acceptsSharedReplies && !more) this.#outflow.share(this.#watchId, seen);
     else this.#outflow.writeEvents([this.#watchId], seen, more);
   }
 
   progress(at: number): void {
-    if (this.#isOfHolder) this.#holders.send(this, at);
+    if (this.#acceptsProgress) this.#holders.send(this, at);
     else this.sendProgress(at);
   }
 

@@ -8,7 +8,7 @@ import type { ReadPace } from "./read-pace.js";
  * other reads.
  * @throws RequestError if the node stops or the client cancels first.
  */
-export async function inTurns<Result>(
+export async function runPaced<Result>(
   steps: Steps<Result>,
   pace: Pick<ReadPace, "runLater">,
   client?: Client,
@@ -16,7 +16,7 @@ export async function inTurns<Result>(
   const first = steps.next();
   if (first.done) return first.value;
   return await new Promise<Result>((resolve, reject) => {
-    const go = (): void => {
+    const advance = (): void => {
       try {
         const step = steps.next();
         if (step.done) resolve(step.value);
@@ -25,7 +25,7 @@ export async function inTurns<Result>(
         reject(thrown);
       }
     };
-    const later = (): void => pace.runLater(go, (failure) => reject(errorOf(failure)), client);
+    const later = (): void => pace.runLater(advance, (failure) => reject(errorOf(failure)), client);
     later();
   });
 }

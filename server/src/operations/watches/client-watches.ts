@@ -6,7 +6,7 @@ import type { Change, Entry, Key } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import type { ReadPace } from "../reads/read-pace.js";
 import { initialPage } from "./initial-page.js";
-import { type LockTurns, queueSpec, type TurnListener } from "./lock-turns.js";
+import { type AcquiredListener, type LockWaiters, queueSpec } from "./lock-waiters.js";
 import type { WatchAccess } from "./watch-access.js";
 import { problemOfStart } from "./watch-start.js";
 
@@ -21,9 +21,9 @@ export interface WatchRequest {
   /** Whether to send the existing entries first. Only for a path watch without a start revision. */
   readonly initial: boolean;
   /** Whether a future start revision is accepted and waited for, instead of being rejected. */
-  readonly takesFuture?: true;
+  readonly acceptsFutureRevision?: true;
   /** If the watched key is a lock queue entry, the listener to notify when that entry acquires the lock. */
-  readonly onTurn?: TurnListener | undefined;
+  readonly onAcquired?: AcquiredListener | undefined;
   /**
    * Called once this node's state is confirmed to be current. Returns an error if the node cannot serve the
    * watch.
@@ -66,7 +66,7 @@ export interface ClientWatchesParts {
   readonly node: WatchNode;
   readonly access: WatchAccess;
   readonly pace: ReadPace;
-  readonly turns: LockTurns;
+  readonly lockWaiters: LockWaiters;
   readonly stream: WatchStream;
 }
 
@@ -155,9 +155,9 @@ export class ClientWatches {
         else setTimeout(() => this.#beginAfterRead(watch, request), bounds.watchStartRetryMs).unref();
         return;
       }
-      const strange = failure ?? request.problem?.();
-      if (strange === undefined) this.#begin(watch, request);
-      else this.end(watch, strange);
+      const problem = failure ?? request.problem?.();
+      if (problem === undefined) this.#begin(watch, request);
+      else this.end(watch, problem);
     });
   }
 
@@ -197,7 +197,10 @@ export class ClientWatches {
     );
   }
 
-  #begin(watch: ClientWatch, { startRevision, initial, takesFuture, onTurn }: WatchRequest): void {
+  #begin(
+    watch: ClientWatch,
+    { startRevision, initial, acceptsFutureRevision, onAcquired }: WatchRequest,
+  ): void {
     const { node, access } = this.#parts;
     const spec = access.narrowed(watch.spec);
     watch.spec = spec;
@@ -205,7 +208,7 @@ export class ClientWatches {
     const { revision, compactedRevision } = node.machine;
     const problem =
       access.check(spec) ??
-      problemOfStart(startRevision, takesFuture ? startRevision : revision, compactedRevision);
+      problemOfStart(startRevision, acceptsFutureRevision ? startRevision : revision, compactedRevision);
     if (problem !== undefined) {
       this.end(watch, problem);
       return;
@@ -213,22 +216,22 @@ export class ClientWatches {
     watch.sink.created(revision);
     if (initial) this.#pageDue(() => this.#sendInitial(watch, revision, spec.key));
     else this.#attach(watch, startRevision === 0 ? revision + 1 : startRevision);
-    if (onTurn !== undefined) this.#awaitTurn(watch, onTurn);
+    if (onAcquired !== undefined) this.#notifyWhenAcquired(watch, onAcquired);
   }
 
   /**
    * Notifying the next lock holder reveals changes to other entries, so it requires permission to watch the
    * whole queue.
    */
-  #awaitTurn(watch: ClientWatch, onTurn: TurnListener): void {
-    const { turns, access } = this.#parts;
+  #notifyWhenAcquired(watch: ClientWatch, onAcquired: AcquiredListener): void {
+    const { lockWaiters, access } = this.#parts;
     const { key } = watch.spec;
     const lock = key.slice(0, Math.max(0, key.lastIndexOf("/")));
     const isPermitted = (): boolean => access.check(access.narrowed(queueSpec(lock))) === undefined;
-    if (!isPermitted()) onTurn(0);
+    if (!isPermitted()) onAcquired(0);
     else {
-      watch.forgetTurn = turns.add(lock, key, (revision) => {
-        if (this.isAllowed(watch)) onTurn(isPermitted() ? revision : 0);
+      watch.stopWaiting = lockWaiters.add(lock, key, (revision) => {
+        if (this.isAllowed(watch)) onAcquired(isPermitted() ? revision : 0);
       });
     }
   }
@@ -336,9 +339,9 @@ export class ClientWatches {
     watch.sink.ended(problem);
   }
 
-  #detach({ attached, forgetTurn }: ClientWatch): void {
+  #detach({ attached, stopWaiting }: ClientWatch): void {
     if (attached !== undefined) this.#parts.node.watches.remove(attached);
-    forgetTurn?.();
+    stopWaiting?.();
   }
 
   /** Stops all deliveries. Called when the stream has ended. */
@@ -363,7 +366,7 @@ export class ClientWatch implements WatchSink {
   /** The watch in the hub. Undefined until it starts receiving changes. */
   attached: Watch | undefined;
   /** Cancels the notification that the watched queue entry has acquired its lock. */
-  forgetTurn: (() => void) | undefined;
+  stopWaiting: (() => void) | undefined;
   readonly #watches: ClientWatches;
 
   constructor(watches: ClientWatches, spec: WatchSpec, sink: ClientWatchSink) {

@@ -13,7 +13,7 @@ import { EncodedMessage } from "../../grpc/encoded-message.js";
 import { EtcdError, etcdError, unimplemented } from "../errors.js";
 import type { StreamMethod, UnaryMethod } from "../method.js";
 import { LongResponse, StreamedResponse } from "../responses/long-response.js";
-import { inJson } from "../responses/long-writing.js";
+import { emitJson } from "../responses/long-writing.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
 import { Documents, requestOf, responseJson } from "./json.js";
@@ -90,11 +90,11 @@ function serveOne(
             const result = await (place ? serveQueued(request.socket, place, message, serve) : serve());
             if (result instanceof StreamedResponse) {
               response.writeHead(200, { "content-type": "application/json" });
-              await authorizer.serving.send(result, inJson, client, outputOf(response));
+              await authorizer.serving.send(result, emitJson, client, outputOf(response));
               return undefined;
             }
             return result instanceof LongResponse
-              ? await authorizer.serving.encode(result, inJson, client)
+              ? await authorizer.serving.encode(result, emitJson, client)
               : responseJson(method.desc.output, result);
           },
           outcomeOfError,
@@ -225,18 +225,18 @@ class GatewayAuthorizer {
   ): Promise<Reply> {
     const { remoteAddress, remotePort } = request.socket;
     const address = `${remoteAddress}:${remotePort}`;
-    const lasts = "open" in method;
-    const shown = credentialsOf(request);
+    const isStream = "open" in method;
+    const presented = credentialsOf(request);
     const caller =
       call.policy === "open"
         ? nobody
-        : await outcomeOf<Caller>((done) => this.guard.admit(call, shown, address, done, lasts)).catch(
+        : await outcomeOf<Caller>((done) => this.guard.admit(call, presented, address, done, isStream)).catch(
             (thrown: unknown) => {
               throw toEtcdError(thrown);
             },
           );
     const limiter = this.guard.callers.limiters.of(caller.user, address);
-    const onEnd = lasts ? undefined : (ended: () => void): void => void response.once("close", ended);
+    const onEnd = isStream ? undefined : (ended: () => void): void => void response.once("close", ended);
     const client = new RequestClient(
       caller.user,
       address,

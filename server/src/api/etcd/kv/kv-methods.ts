@@ -5,7 +5,7 @@ import { changes, operationCalls } from "../../../operations/calls.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { Client } from "../../../operations/origin.js";
-import { inTurns } from "../../../operations/reads/paced-steps.js";
+import { runPaced } from "../../../operations/reads/paced-steps.js";
 import { ResponseTooLarge } from "../../../operations/reads/unpaged-read.js";
 import {
   type DeleteResult,
@@ -27,8 +27,8 @@ import { numberOf } from "../numbers.js";
 import { streamedIfLarge } from "../responses/long-response.js";
 import { checkMessageLength } from "../responses/message-length.js";
 import { translated } from "../translated.js";
-import { buildingRangeResponse, readOptionsOf, toRange } from "./ranges.js";
-import { buildingTxnResponse, toTxn } from "./transactions.js";
+import { buildRangeResponse, readOptionsOf, toRange } from "./ranges.js";
+import { buildTxnResponse, toTxn } from "./transactions.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
 /** Implements etcd's KV service. */
@@ -40,14 +40,14 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       const result = await outcomeOf<RangeResult>((done) => {
         if (range.end === undefined) operations.read({ client }, range, done, freshness);
         else operations.readUnpaged({ client }, range, done, freshness, readOptionsOf(request));
-      }).catch(explained);
+      }).catch(rethrowReworded);
       const bytes = range.end === undefined ? 0 : resultBytes(result);
       checkMessageLength(bytes);
       // No memory has been reserved yet for a result that came from the list cache.
       if (bytes > bounds.unreservedBytesMax && client.memory?.isReserved === false)
         await reserved(client, bytes);
-      const response = await inTurns(
-        buildingRangeResponse(request, result, headers.at(result.revision)),
+      const response = await runPaced(
+        buildRangeResponse(request, result, headers.at(result.revision)),
         operations.pace,
         client,
       );
@@ -81,10 +81,10 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       if (expectedBytes > bounds.responseBytesMax) await reserved(client, expectedBytes);
       const result = await outcomeOf<TxnResult>((done) =>
         operations.change(originOf(client), txn, done),
-      ).catch(explained);
+      ).catch(rethrowReworded);
       await reservedFor(client, result);
-      const response = await inTurns(
-        buildingTxnResponse(request, result, headers.at(result.revision)),
+      const response = await runPaced(
+        buildTxnResponse(request, result, headers.at(result.revision)),
         operations.pace,
         client,
       );
@@ -103,7 +103,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
 }
 
 /** Rewords TOO_LARGE, because etcd's message for it says that the request is too large, not the response. */
-function explained(thrown: unknown): never {
+function rethrowReworded(thrown: unknown): never {
   throw thrown instanceof ResponseTooLarge ? responseTooLarge(thrown) : thrown;
 }
 

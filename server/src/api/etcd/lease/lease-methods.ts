@@ -161,12 +161,12 @@ async function stateOf(
   const keys: Key[] = [];
   for (;;) {
     const after = keys.at(-1) ?? "";
-    const question = {
+    const pageRequest = {
       kind: "timeToLive",
       lease,
       keys: withKeys ? { after, limit: bounds.listNodesMax } : undefined,
     } as const;
-    const state = await outcomeOf<LeaseState>((done) => operations.timeToLive({ client }, question, done));
+    const state = await outcomeOf<LeaseState>((done) => operations.timeToLive({ client }, pageRequest, done));
     for (const key of state.keys) keys.push(key);
     if (!state.more) return { ...state, keys };
   }
@@ -243,7 +243,7 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
     const { client } = this.#stream;
     const attempt = (): Promise<KeptAlive> =>
       outcomeOf<KeptAlive>((done) => this.#operations.keepAlive({ client }, ids.map(leaseIdOf), done));
-    this.#leaderLoss.retrying(client, attempt).then(
+    this.#leaderLoss.retryOnLeaderLoss(client, attempt).then(
       (renewed) => {
         this.#isRenewing = false;
         if (this.#isOver) return;
