@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { bounds } from "./bounds.js";
+import { operationBounds } from "./operations/bounds.js";
 import { UnreadResponses } from "./operations/limits/unread-responses.js";
 import { areSlowClientsReading, PIECE_BYTES_MAX, writeInPieces } from "./transport/piecewise-writes.js";
 
@@ -15,11 +15,11 @@ it("a read waits while a slow client reads, and is reported once nearly all clie
   const response = [Buffer.alloc(20 * PIECE_BYTES_MAX)];
 
   writeInPieces(new PassThrough(), response, (_, sent) => setTimeout(sent, 1_000), vi.fn());
-  await vi.advanceTimersByTimeAsync(4 * bounds.unreadStalledMs);
+  await vi.advanceTimersByTimeAsync(4 * operationBounds.unreadStalledMs);
   expect(stalled).not.toHaveBeenCalled();
 
   for (let hung = 0; hung < 20; hung++) writeInPieces(new PassThrough(), response, vi.fn(), vi.fn());
   setInterval(() => writeInPieces(new PassThrough(), response, (_, sent) => sent(), vi.fn()), 100);
-  await vi.advanceTimersByTimeAsync(bounds.unreadStalledMs + 500);
+  await vi.advanceTimersByTimeAsync(operationBounds.unreadStalledMs + 500);
   expect(stalled).toHaveBeenCalledOnce();
 });

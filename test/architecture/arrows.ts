@@ -55,10 +55,12 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
   ["backup", ["operations", "node", "state-machine", "storage", "bounds"]],
   ["repair", ["node", "storage", "state-machine", "codec", "raft", "options", "bounds"]],
   ["operations", ["node", "codec", "state-machine", "options", "bounds"]],
-  ["api/grpc", ["operations", "node", "state-machine", "transport", "bounds"]],
+  ["api/bounds", []],
+  ["api/grpc", ["api/bounds", "operations", "node", "state-machine", "transport", "bounds"]],
   [
     "api/native",
     [
+      "api/bounds",
       "api/grpc",
       "backup",
       "operations",
@@ -73,9 +75,23 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
   ],
   [
     "api/etcd",
-    ["api/grpc", "backup", "operations", "node", "codec", "state-machine", "transport", "options", "bounds"],
+    [
+      "api/bounds",
+      "api/grpc",
+      "backup",
+      "operations",
+      "node",
+      "codec",
+      "state-machine",
+      "transport",
+      "options",
+      "bounds",
+    ],
   ],
-  ["api/console", ["api/native", "operations", "codec", "state-machine", "transport", "bounds"]],
+  [
+    "api/console",
+    ["api/bounds", "api/native", "operations", "codec", "state-machine", "transport", "bounds"],
+  ],
   ["checklist", ["api/console", "options"]],
   ["options", ["version"]],
   ["bounds", []],
@@ -132,7 +148,16 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
 
 /** The folders and files of `node/`, lowest layer first: each may import those before it. */
 const nodeFloor: readonly string[] = [
-  ...["backup-report", "durations", "failure", "next-turn", "node-options", "part", "state-divergence"],
+  ...[
+    "bounds",
+    "backup-report",
+    "durations",
+    "failure",
+    "next-turn",
+    "node-options",
+    "part",
+    "state-divergence",
+  ],
   ...[
     "turn-shares",
     "tokens",

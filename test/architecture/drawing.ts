@@ -1,7 +1,7 @@
 import { serverFolders, workspaces } from "./arrows.js";
 
 /** Folders omitted from the diagram, because nearly all others import them and the edges would clutter it. */
-const undrawn = new Set(["config", "version"]);
+const undrawn = new Set(["bounds", "api/bounds", "version"]);
 
 /** Renders the allowed imports between workspaces and between server folders as a Mermaid diagram. */
 export function drawnArrows(): string {

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@quorate/sdk";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../server/src/bounds.js";
 import { startInProcess } from "../../server/src/in-process.js";
+import { operationBounds } from "../../server/src/operations/bounds.js";
 import type { RunningServer } from "../../server/src/server.js";
 import { freePorts } from "./free-ports.js";
 
@@ -18,7 +18,7 @@ const connectWith = (token: string) => connect(endpoint, { token, onStateChange:
 
 beforeEach(async () => {
   // Without the periodic check, only the change itself can end a stream.
-  vi.spyOn(bounds, "authPollMs", "get").mockReturnValue(3_600_000);
+  vi.spyOn(operationBounds, "authPollMs", "get").mockReturnValue(3_600_000);
   dir = mkdtempSync(join(tmpdir(), "quorate-credentials-"));
   const [client, peer, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   endpoint = client;

@@ -1,6 +1,9 @@
 import { configBounds } from "@quorate/common/recipes/configurations";
 import { bounds as sdk } from "../../sdk/src/bounds.js";
+import { apiBounds } from "../../server/src/api/bounds.js";
 import { bounds as server } from "../../server/src/bounds.js";
+import { nodeBounds } from "../../server/src/node/bounds.js";
+import { operationBounds } from "../../server/src/operations/bounds.js";
 import type { Option } from "../../server/src/options/option.js";
 import { optionDefinitions as options } from "../../server/src/options/server-options.js";
 import {
@@ -16,6 +19,7 @@ import {
   TXN_PAST_BYTES_MAX,
   VERSION_OVERHEAD_BYTES,
 } from "../../server/src/state-machine/limits.js";
+import { transportBounds } from "../../server/src/transport/bounds.js";
 
 type Unit = readonly [name: string, size: number];
 
@@ -73,7 +77,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
   "Keys and requests": [
     [
       "Path",
-      `${count(server.pathBytesMax)} bytes of UTF-8, ${server.pathDepthMax} segments, no control characters (C0, DEL, C1)`,
+      `${count(operationBounds.pathBytesMax)} bytes of UTF-8, ${operationBounds.pathDepthMax} segments, no control characters (C0, DEL, C1)`,
       INVALID,
     ],
     [
@@ -86,7 +90,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       `${bytes(server.requestBytesMax)}, or ${bytes(server.requestBytesMax - server.valueBytesMax)} more than a raised value limit`,
       TOO_LARGE,
     ],
-    ["Encoded log entry", bytes(server.entryBytesMax), TOO_LARGE],
+    ["Encoded log entry", bytes(nodeBounds.entryBytesMax), TOO_LARGE],
     [
       "gRPC message",
       `${bytes(server.grpcMessageBytesMax)} for a request, ${bytes(server.grpcReplyBytesMax)} for a response`,
@@ -94,7 +98,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Fields and list items in one gRPC request, including nested ones",
-      count(server.requestFieldsMax),
+      count(apiBounds.requestFieldsMax),
       TOO_LARGE,
     ],
     [
@@ -110,10 +114,10 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       TOO_LARGE,
     ],
     ["Nesting depth", count(TXN_DEPTH_MAX), INVALID],
-    ["Keys that one transaction compares and lists", count(server.txnKeysMax), TOO_LARGE],
+    ["Keys that one transaction compares and lists", count(operationBounds.txnKeysMax), TOO_LARGE],
     [
-      `Keys scanned by all of a node's in-flight write transactions, except those of up to ${server.txnKeysFree} keys`,
-      count(server.txnKeysMax),
+      `Keys scanned by all of a node's in-flight write transactions, except those of up to ${operationBounds.txnKeysFree} keys`,
+      count(operationBounds.txnKeysMax),
       `${OVERLOADED}; the SDK retries`,
     ],
     [
@@ -134,8 +138,8 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
   ],
   Responses: [
     ["Keys and directories in one `list` response", count(server.listNodesMax), PAGED],
-    ["Leases in one response", count(server.listLeasesMax), PAGED],
-    ["Versions in one `history` response", count(server.historyVersionsMax), PAGED],
+    ["Leases in one response", count(apiBounds.listLeasesMax), PAGED],
+    ["Versions in one `history` response", count(operationBounds.historyVersionsMax), PAGED],
     [
       "Entries, versions or a lease's paths in one response",
       bytes(server.responseBytesMax),
@@ -148,7 +152,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Response to an etcd Range",
-      `${bytes(server.grpcResponseBytesMax)}, and [${bytes(server.largeResponsesBytesMax)} of memory](etcd.md#sizes)`,
+      `${bytes(apiBounds.grpcResponseBytesMax)}, and [${bytes(server.largeResponsesBytesMax)} of memory](etcd.md#sizes)`,
       "an error that advises reading fewer keys",
     ],
     [
@@ -158,20 +162,20 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Unread responses on one stream",
-      `${bytes(server.streamUnsentBytesMax)}; ${bytes(server.streamUnsentBytesMin)} while a node's streams have ${bytes(server.streamsUnsentBytesMax)} in all. The last response may exceed it`,
+      `${bytes(server.streamUnsentBytesMax)}; ${bytes(operationBounds.streamUnsentBytesMin)} while a node's streams have ${bytes(operationBounds.streamsUnsentBytesMax)} in all. The last response may exceed it`,
       "the node stops reading the stream's requests",
     ],
     [
       "Other unread responses to reads and unary requests, per node",
-      `1/${1 / server.unreadHeapShare} of the heap limit, at most ${bytes(server.unreadBytesMax)}; after ${time(server.unreadSettledMs)}, a response counts 1/${1 / server.unreadSettledWeight} against that share, but fully against that maximum. Beyond half of that, each connection gets one large response at a time. Responses of up to ${bytes(server.unreadMediumBytes)} have another 1/${1 / server.unreadSpareShare} of this budget`,
-      `reads above ${bytes(server.streamUnsentBytesMin)} wait. A unary write uses the memory of large etcd responses, and gets \`OUTCOME_UNKNOWN\` if that is full too`,
+      `1/${1 / server.unreadHeapShare} of the heap limit, at most ${bytes(server.unreadBytesMax)}; after ${time(operationBounds.unreadSettledMs)}, a response counts 1/${1 / operationBounds.unreadSettledWeight} against that share, but fully against that maximum. Beyond half of that, each connection gets one large response at a time. Responses of up to ${bytes(operationBounds.unreadMediumBytes)} have another 1/${1 / operationBounds.unreadSpareShare} of this budget`,
+      `reads above ${bytes(operationBounds.streamUnsentBytesMin)} wait. A unary write uses the memory of large etcd responses, and gets \`OUTCOME_UNKNOWN\` if that is full too`,
     ],
     ["Time that a read waits for its `minRevision`", time(server.minRevisionWaitMs), "`FUTURE_REVISION`"],
   ],
   "Leases and sessions": [
     [
       "TTL",
-      `${time(server.leaseTtlMinMs)} to ${time(server.leaseTtlMaxMs)}; ${time(server.sessionTtlDefaultMs)} by default for a session`,
+      `${time(operationBounds.leaseTtlMinMs)} to ${time(operationBounds.leaseTtlMaxMs)}; ${time(operationBounds.sessionTtlDefaultMs)} by default for a session`,
       `a shorter TTL is raised; ${INVALID} for a longer one`,
     ],
     [
@@ -180,16 +184,16 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       "a shorter TTL is raised; a longer one is rejected",
     ],
     ["Leases and sessions together", count(leaseBounds.countMax), "`LEASES_EXCEEDED` until some expire"],
-    ["Leases in one keepalive call", count(server.keepAliveLeasesMax), TOO_LARGE],
+    ["Leases in one keepalive call", count(operationBounds.keepAliveLeasesMax), TOO_LARGE],
     [
       "Host name and application name of a session",
-      `${count(server.clientInfoCharactersMax)} characters each`,
+      `${count(operationBounds.clientInfoCharactersMax)} characters each`,
       "truncated",
     ],
-    ["In-flight operations per session", count(server.sessionInFlightMax), OVERLOADED],
+    ["In-flight operations per session", count(apiBounds.sessionInFlightMax), OVERLOADED],
     [
       "Operations in one session message",
-      `${count(server.sessionBatchOperationsMax)}; the SDK sends at most ${sdk.batchOperationsMax}`,
+      `${count(apiBounds.sessionBatchOperationsMax)}; the SDK sends at most ${sdk.batchOperationsMax}`,
       `${TOO_LARGE}, and the stream is closed`,
     ],
     [
@@ -200,7 +204,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     [
       "Results that all sessions retain",
       `${bytes(leaseBounds.resultBytesMax)}, plus a last result`,
-      `\`SESSION_FULL\`, except for a write that returns at most ${bytes(server.smallResultBytesMax)} in a session that retains less than ${bytes(SESSION_RESERVED_BYTES)}`,
+      `\`SESSION_FULL\`, except for a write that returns at most ${bytes(operationBounds.smallResultBytesMax)} in a session that retains less than ${bytes(SESSION_RESERVED_BYTES)}`,
     ],
     [
       "The same, for a write that returns values over 1 KiB",
@@ -226,7 +230,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Extra history for a paged read at a fixed revision",
-      `${time(server.historyHeldMs)} after each page and ${time(server.historyHeldTotalMs)} in total, for ${server.historyHeldMax} revisions per node`,
+      `${time(server.historyHeldMs)} after each page and ${time(server.historyHeldTotalMs)} in total, for ${nodeBounds.historyHeldMax} revisions per node`,
       "`COMPACTED`",
     ],
     [
@@ -260,7 +264,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
   Watches: [
     [
       "Watches on one stream",
-      `${count(server.watchesPerStreamMax)}; ${count(server.etcdWatchesPerStreamMax)} through the etcd API`,
+      `${count(server.watchesPerStreamMax)}; ${count(apiBounds.etcdWatchesPerStreamMax)} through the etcd API`,
       OVERLOADED,
     ],
     [
@@ -275,7 +279,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Time for a client to acknowledge an HTTP/2 ping",
-      `${time(server.clientPingMs)}; ${time(server.clientQueuedPingMs)} if more than ${bytes(server.clientQueuedPingBytes)} were sent since the last ping to a proxy without flow control, such as nginx`,
+      `${time(transportBounds.clientPingMs)}; ${time(transportBounds.clientQueuedPingMs)} if more than ${bytes(transportBounds.clientQueuedPingBytes)} were sent since the last ping to a proxy without flow control, such as nginx`,
       "the connection is closed",
     ],
     [
@@ -292,7 +296,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Attempts that compaction interrupts",
-      `${sdk.watchRelistAttemptsMax} to read the initial entries; ${server.statAttemptsMax} for \`stat\``,
+      `${sdk.watchRelistAttemptsMax} to read the initial entries; ${operationBounds.statAttemptsMax} for \`stat\``,
       "`COMPACTED`",
     ],
     [
@@ -321,7 +325,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
   Cluster: [
     [
       "Members, including learners",
-      `${server.membersMax}; three or five voters are usual`,
+      `${nodeBounds.membersMax}; three or five voters are usual`,
       "`MEMBERSHIP_REFUSED`",
     ],
     [
@@ -331,13 +335,13 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Queued requests per node",
-      `${bytes(server.queuedBytesMax)}, each for ${time(server.queuedMsMax)}; up to ${time(server.queuedBehindValuesMsMax)} behind writes that read many stored values`,
+      `${bytes(operationBounds.queuedBytesMax)}, each for ${time(operationBounds.queuedMsMax)}; up to ${time(operationBounds.queuedBehindValuesMsMax)} behind writes that read many stored values`,
       OVERLOADED,
     ],
-    ["Pending reads per node", count(server.pendingReadsMax), OVERLOADED],
-    ["Proposed but uncommitted data", bytes(server.uncommittedBytesMax), OVERLOADED],
-    ["Users; roles", `${count(server.authNamesMax)} each`, TOO_LARGE],
-    ["Tokens", count(server.authTokensMax), TOO_LARGE],
+    ["Pending reads per node", count(nodeBounds.pendingReadsMax), OVERLOADED],
+    ["Proposed but uncommitted data", bytes(nodeBounds.uncommittedBytesMax), OVERLOADED],
+    ["Users; roles", `${count(operationBounds.authNamesMax)} each`, TOO_LARGE],
+    ["Tokens", count(operationBounds.authTokensMax), TOO_LARGE],
     ["Rules in a role", count(server.authRulesMax), TOO_LARGE],
   ],
 };

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { BackupChecksum, backupHeader } from "@quorate/common/backup/archive";
 import { type ExportedValue, exportRecord, exportValue } from "@quorate/common/backup/exported-key";
-import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
 import { firstKey } from "../operations/byte-keys.js";
 import { remainingTimes } from "../operations/leases/remaining-times.js";
@@ -18,6 +17,7 @@ import {
   savedLine,
   type Value,
 } from "../state-machine/index.js";
+import { backupBounds } from "./bounds.js";
 
 /** The inputs of a backup. */
 export interface ArchiveSource {
@@ -96,12 +96,12 @@ function headerOf({ node, revision, created, withUsers }: ArchiveSource): Return
  * current ones, and a restore omits the keys of any lease that ended after the backup's revision.
  */
 async function* generateLeases({ node, beforePiece }: ArchiveSource): AsyncGenerator<string> {
-  const pageAfter = (id: LeaseId) => node.machine.leasesAfter(id, bounds.backupPageLeases);
+  const pageAfter = (id: LeaseId) => node.machine.leasesAfter(id, backupBounds.backupPageLeases);
   let separator = "";
   for (let after: LeaseId | undefined = 0; after !== undefined; ) {
     await beforePiece();
     const page = pageAfter(after);
-    after = page[bounds.backupPageLeases - 1]?.id;
+    after = page[backupBounds.backupPageLeases - 1]?.id;
     const leases = page.filter(({ isSession }) => !isSession);
     const times = await remainingTimes(node, leases);
     const saved = leases.map(({ id, ttlMs, owner, isShared }, at) => ({
@@ -146,13 +146,19 @@ function pieceOf({ machine }: ArchiveSource["node"], revision: number, { key, en
     const last = page.entries.at(-1);
     if (!page.more || last === undefined) return { text, keys, next: undefined };
     next = `${last.key}\0`;
-    if (text.length >= bounds.backupPieceLength) return { text, keys, next };
+    if (text.length >= backupBounds.backupPieceLength) return { text, keys, next };
   }
 }
 
 function read(machine: StateMachine, range: KeyRange, revision: number): RangeResult {
   const plain = { keysOnly: false, countOnly: false, uncounted: true, childrenOf: undefined } as const;
-  const page = machine.read({ kind: "range", ...range, ...plain, limit: bounds.backupPageKeys, revision });
+  const page = machine.read({
+    kind: "range",
+    ...range,
+    ...plain,
+    limit: backupBounds.backupPageKeys,
+    revision,
+  });
   if (page.kind === "error") throw new Error(page.message);
   return page;
 }

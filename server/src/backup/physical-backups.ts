@@ -1,13 +1,13 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { encodeSnapshotFile, snapshotBytes } from "@quorate/common/backup/snapshot-file";
-import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
 import { RequestError } from "../operations/errors.js";
 import { StateReader, type StateView } from "../operations/state-reader.js";
 import { removeDatabase } from "../storage/database-files.js";
 import { CopyUnavailable, NotEnoughSpace } from "../storage/errors.js";
 import { readPieces } from "../storage/file-pieces.js";
+import { backupBounds } from "./bounds.js";
 
 const INSTEAD = "use `quorate backup create`";
 
@@ -53,7 +53,7 @@ export class PhysicalBackups {
     await this.#state.linearizableRead((view) => this.#checkPermission(user, view));
     if (this.#isBusy) {
       const message = `${this.#parts.node.name} is already sending a snapshot: retry later, or use another node`;
-      throw new RequestError("OVERLOADED", message, 0, bounds.physicalBackupRetryMs);
+      throw new RequestError("OVERLOADED", message, 0, backupBounds.physicalBackupRetryMs);
     }
     this.#isBusy = true;
     try {
@@ -91,7 +91,7 @@ export class PhysicalBackups {
     };
     for await (const piece of encodeSnapshotFile(
       header,
-      readPieces(this.#file, bounds.physicalBackupPieceBytes),
+      readPieces(this.#file, backupBounds.physicalBackupPieceBytes),
     )) {
       node.stateCopies.checkReserve();
       await receiver.write(piece, snapshotBytes(header));

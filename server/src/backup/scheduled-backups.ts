@@ -3,11 +3,11 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { constants, createGzip } from "node:zlib";
 import type { Logger } from "pino";
-import { bounds } from "../bounds.js";
 import type { BackupReport } from "../node/backup-report.js";
 import type { Node } from "../node/node.js";
 import { generateArchive } from "./archive.js";
 import { BackupFolder, type KeptBackup, sizeOf } from "./backup-folder.js";
+import { backupBounds } from "./bounds.js";
 
 /** The dependencies and settings of `ScheduledBackups`. */
 export interface ScheduledBackupsParts {
@@ -51,7 +51,7 @@ export class ScheduledBackups {
   constructor(parts: ScheduledBackupsParts) {
     this.#parts = parts;
     this.#folder = new BackupFolder(parts.directory);
-    this.#timer = setInterval(() => void this.#poll(), Math.min(bounds.backupPollMs, parts.everyMs));
+    this.#timer = setInterval(() => void this.#poll(), Math.min(backupBounds.backupPollMs, parts.everyMs));
     this.#timer.unref();
   }
 
@@ -113,7 +113,7 @@ export class ScheduledBackups {
       }
       this.#failures += 1;
       this.#isFailing = true;
-      leading.dueMs = Date.now() + Math.min(everyMs, bounds.backupRetryMs);
+      leading.dueMs = Date.now() + Math.min(everyMs, backupBounds.backupRetryMs);
       const problem = error instanceof Error ? error.message : String(error);
       logger.error({ directory: this.#parts.directory }, `the backup failed and will be retried: ${problem}`);
     }
@@ -133,7 +133,7 @@ export class ScheduledBackups {
     const beforePiece = async (): Promise<void> => {
       if (!this.#leads) throw new Error("this node is no longer the leader");
       pieces += 1;
-      if (pieces % bounds.backupSpaceCheckPieces === 0) await folder.checkFreeSpace(0, spareBytes);
+      if (pieces % backupBounds.backupSpaceCheckPieces === 0) await folder.checkFreeSpace(0, spareBytes);
       await node.entryApplied();
     };
     const created = new Date(beganMs).toISOString();

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
 import type { LogEntry, Message } from "../raft/index.js";
+import { nodeBounds } from "./bounds.js";
 import { CommitNotices } from "./commit-notices.js";
 
 const entry: LogEntry = { index: 8, term: 1, kind: "commands", data: new Uint8Array(1) };
@@ -22,8 +22,8 @@ afterEach(() => void vi.useRealTimers());
 
 it("sends the newest commit notice when the first one reaches the maximum delay", () => {
   expect(notices.holds(2, append(6), 0)).toBe(true);
-  vi.advanceTimersByTime(bounds.commitNoticeHeldMs - 1);
-  expect(notices.holds(2, append(7), bounds.commitNoticeHeldMs - 1)).toBe(true);
+  vi.advanceTimersByTime(nodeBounds.commitNoticeHeldMs - 1);
+  expect(notices.holds(2, append(7), nodeBounds.commitNoticeHeldMs - 1)).toBe(true);
   expect(sent).toEqual([]);
   vi.advanceTimersByTime(1);
   expect(sent).toEqual([[2, append(7)]]);
@@ -41,7 +41,7 @@ it("gives a notice its own full delay after an earlier one was superseded", () =
   notices.holds(2, append(6, [entry]), 0);
   vi.advanceTimersByTime(2);
   notices.holds(2, append(7), 2);
-  vi.advanceTimersByTime(bounds.commitNoticeHeldMs - 1);
+  vi.advanceTimersByTime(nodeBounds.commitNoticeHeldMs - 1);
   expect(sent).toEqual([]);
   vi.advanceTimersByTime(1);
   expect([sent, vi.getTimerCount()]).toEqual([[[2, append(7)]], 0]);

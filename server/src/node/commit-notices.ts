@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
 import type { Message } from "../raft/index.js";
+import { nodeBounds } from "./bounds.js";
 
 /** Milliseconds for which a follower counts as waiting for commits after it forwards a request. */
 const WAITING_MS = 1_000;
@@ -41,7 +41,7 @@ export class CommitNotices {
       return false;
     }
     if (held === undefined) {
-      const timer = setTimeout(() => this.#release(to), bounds.commitNoticeHeldMs);
+      const timer = setTimeout(() => this.#release(to), nodeBounds.commitNoticeHeldMs);
       this.#held.set(to, { notice: message, timer });
     } else {
       if (held.notice === undefined) held.timer.refresh();

@@ -5,13 +5,13 @@ import { create } from "@bufbuild/protobuf";
 import { SendSnapshotRequestSchema } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { bounds } from "../bounds.js";
 import { StateMachine, UNCOUNTED_VALUE_READS_MAX } from "../state-machine/index.js";
 import { put } from "../state-machine/machine.test-support.js";
 import { LogStore } from "../storage/log/log-store.js";
 import { largeValue, temporaryDirectory } from "../storage/state/state.test-support.js";
 import { StateFile } from "../storage/state/state-file.js";
 import { ThreadedState } from "../storage/state/threaded-state.js";
+import { nodeBounds } from "./bounds.js";
 import { nextTurn } from "./next-turn.js";
 import type { Node } from "./node.js";
 import { ready, startSingleNode, submit } from "./single-node.test-support.js";
@@ -34,8 +34,8 @@ afterEach(async () => {
 
 it("applying waits for the state writer when small log entries rewrite large stored values", async () => {
   const bytesMax = 100_000;
-  vi.spyOn(bounds, "flushBytesMax", "get").mockReturnValue(bytesMax);
-  vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(bytesMax);
+  vi.spyOn(nodeBounds, "flushBytesMax", "get").mockReturnValue(bytesMax);
+  vi.spyOn(nodeBounds, "unwrittenBytesMax", "get").mockReturnValue(bytesMax);
   await submit(node, put("/a", largeValue(0)));
   const write = vi.spyOn(ThreadedState.prototype, "writeInSteps");
   const results = await Promise.all(

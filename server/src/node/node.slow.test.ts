@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { eventually, eventuallyPasses } from "../../../test/eventually.js";
-import { bounds } from "../bounds.js";
 import type { CommandBody } from "../state-machine/index.js";
 import { del, put } from "../state-machine/machine.test-support.js";
 import { openDataDirectory } from "../storage/data-directory.js";
 import { KnownPeers } from "../storage/identity/known-peers.js";
 import { LogStore } from "../storage/log/log-store.js";
+import { nodeBounds } from "./bounds.js";
 import type { Failure } from "./failure.js";
 import type { Node } from "./node.js";
 import { sessionless } from "./requests/proposals.js";
@@ -87,7 +87,7 @@ it("a node applies a write, returns its result, and retains it across a restart"
 it("responds to keepalives during a large delete, except for a lease whose revocation is committed", async () => {
   const node = await start();
   await ready(node);
-  const keys = Array.from({ length: 16 * bounds.applyStepKeysMax }, (_, key) => `/big/${key}`);
+  const keys = Array.from({ length: 16 * nodeBounds.applyStepKeysMax }, (_, key) => `/big/${key}`);
   while (keys.length > 0) await Promise.all(keys.splice(0, 1_024).map((key) => submit(node, put(key, ""))));
   const [kept, revoked] = [1_001, 1_002];
   for (const lease of [kept, revoked])

@@ -1,9 +1,9 @@
-import { bounds } from "../bounds.js";
 import { decodeBatch } from "../codec/command-codec.js";
 import type { FollowerStatus, LogEntry, Raft, RaftStatus, Ready } from "../raft/index.js";
 import type { Command, LeaseId, StateMachine } from "../state-machine/index.js";
 import type { Peers } from "../transport/peers.js";
 import { assemble, type NodeAssembly, type NodeInputs } from "./assembly.js";
+import { nodeBounds } from "./bounds.js";
 import type { Durations } from "./durations.js";
 import { filesLost, noQuorum, stopping } from "./failure.js";
 import type { Renewed } from "./leases/forwarded-keep-alives.js";
@@ -147,8 +147,8 @@ export class Node {
     // One Ready per turn, and the next only when this one is done: socket I/O is handled in between.
     const { isBehind } = state.flusher;
     if (this.#canTakeReady) {
-      const catchUpFactor = hasBacklog(this.#raft) ? bounds.applyCatchUpFactor : 1;
-      const bytesMax = isBehind || this.#unapplied.length > 0 ? 0 : catchUpFactor * bounds.applyBytesMax;
+      const catchUpFactor = hasBacklog(this.#raft) ? nodeBounds.applyCatchUpFactor : 1;
+      const bytesMax = isBehind || this.#unapplied.length > 0 ? 0 : catchUpFactor * nodeBounds.applyBytesMax;
       this.#resumeWork(this.#processReady(this.#raft.ready(bytesMax), catchUpFactor));
     }
     if (isBehind || this.#raft.awaitsDisk) this.#renewBeforeApply();
@@ -202,7 +202,7 @@ export class Node {
    */
   *#processReady(ready: Ready, catchUpFactor: number): Generator<void, void> {
     this.#dispatch(ready);
-    this.machine.beginStep(catchUpFactor * bounds.applyStepKeysMax);
+    this.machine.beginStep(catchUpFactor * nodeBounds.applyStepKeysMax);
     // An installed snapshot already covers the entries that were waiting to be applied, so drop them.
     if (ready.committed.length > 0 || ready.persist?.snapshot !== undefined)
       this.#unapplied = ready.committed;

@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
 import type { ConfigurationAt, RaftConfig } from "../raft/index.js";
+import { nodeBounds } from "./bounds.js";
 import type { NodeOptions } from "./node-options.js";
 
 /** Number of Raft ticks per heartbeat interval. High enough for randomized election timeouts to differ. */
@@ -19,11 +19,11 @@ export function raftConfigOf(options: NodeOptions, configuration: ConfigurationA
     configuration,
     heartbeatTicks: TICKS_PER_HEARTBEAT,
     electionTicks: Math.ceil(options.electionTimeoutMs / tickMsOf(options)),
-    appendBytesMax: bounds.appendBytesMax,
-    inflightMessagesMax: bounds.appendInFlightMax,
-    inflightBytesMax: bounds.appendInFlightBytesMax,
-    uncommittedBytesMax: bounds.uncommittedBytesMax,
-    cacheBytesMax: bounds.logCacheBytesMax,
+    appendBytesMax: nodeBounds.appendBytesMax,
+    inflightMessagesMax: nodeBounds.appendInFlightMax,
+    inflightBytesMax: nodeBounds.appendInFlightBytesMax,
+    uncommittedBytesMax: nodeBounds.uncommittedBytesMax,
+    cacheBytesMax: nodeBounds.logCacheBytesMax,
     random: Math.random,
   };
 }

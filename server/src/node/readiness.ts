@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
 import type { RaftStatus } from "../raft/index.js";
+import { nodeBounds } from "./bounds.js";
 import type { Part } from "./part.js";
 import type { ReadCallback } from "./requests/reads.js";
 
@@ -78,7 +78,7 @@ export class Readiness implements Part {
     if (leader === 0) return { ready: false, reason: "no leader" };
     if (unheard) return { ready: false, reason: "this node's messages do not reach the leader" };
     if (stalled) return { ready: false, reason: "the leader's log entries do not reach this node" };
-    if (commitIndex > appliedIndex + bounds.readyEntriesMax) {
+    if (commitIndex > appliedIndex + nodeBounds.readyEntriesMax) {
       return { ready: false, reason: `applying entry ${appliedIndex} of ${commitIndex}` };
     }
     if (!this.#caughtUp) return { ready: false, reason: "catching up with the leader" };

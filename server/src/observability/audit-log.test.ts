@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pino from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
 import { AuditLog } from "./audit-log.js";
+import { observabilityBounds } from "./bounds.js";
 
 const limits = { fileBytesMax: 100, filesKept: 2, waitingBytesMax: 1_000 };
 let dir = "";
@@ -93,7 +93,7 @@ it("the audit log survives a closed stdout, and reports the lost records to the 
 });
 
 it("the audit log bounds its buffer when stdout hangs, and does not block shutdown", async () => {
-  vi.spyOn(bounds, "auditFlushMs", "get").mockReturnValue(1);
+  vi.spyOn(observabilityBounds, "auditFlushMs", "get").mockReturnValue(1);
   const stdout = new Stdout();
   stdout.reader = "hangs";
   const written = vi.spyOn(stdout, "write");

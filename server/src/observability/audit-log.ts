@@ -1,7 +1,7 @@
 import { appendFile, open, rename, stat, truncate } from "node:fs/promises";
 import type { Logger } from "pino";
-import { bounds } from "../bounds.js";
 import { nextTurn } from "../node/next-turn.js";
+import { observabilityBounds } from "./bounds.js";
 
 /** Bytes read at the end of a file to find its last whole line: longer than any record. */
 const END_BYTES = 1_048_576;
@@ -44,9 +44,9 @@ export class AuditLog {
     file: string,
     logger: Logger,
     limits: AuditLogBounds = {
-      fileBytesMax: bounds.auditFileBytesMax,
-      filesKept: bounds.auditFilesKept,
-      waitingBytesMax: bounds.auditWaitingBytesMax,
+      fileBytesMax: observabilityBounds.auditFileBytesMax,
+      filesKept: observabilityBounds.auditFilesKept,
+      waitingBytesMax: observabilityBounds.auditWaitingBytesMax,
     },
     stdout: RecordStream = process.stdout,
   ) {
@@ -84,7 +84,7 @@ export class AuditLog {
 
   /** Like `written`, but with a timeout for shutdown, since the disk or the reader of stdout may hang. */
   async close(): Promise<void> {
-    const late = new Promise((resolve) => setTimeout(resolve, bounds.auditFlushMs));
+    const late = new Promise((resolve) => setTimeout(resolve, observabilityBounds.auditFlushMs));
     await Promise.race([this.written(), late]);
   }
 

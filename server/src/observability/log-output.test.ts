@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
+import { observabilityBounds } from "./bounds.js";
 import { LogOutput } from "./log-output.js";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -21,14 +21,14 @@ function outputWith(room: number, code = "EAGAIN") {
 
 it("writes a line at once, even one that is larger than the buffer", () => {
   const { output, reader } = outputWith(Infinity);
-  output.write("x".repeat(2 * bounds.logWaitingBytesMax));
-  expect(reader.text).toHaveLength(2 * bounds.logWaitingBytesMax);
+  output.write("x".repeat(2 * observabilityBounds.logWaitingBytesMax));
+  expect(reader.text).toHaveLength(2 * observabilityBounds.logWaitingBytesMax);
   expect(vi.getTimerCount()).toBe(0);
 });
 
 it("keeps the newest lines for a stalled reader, tears none, and counts the others", () => {
   const { output, reader } = outputWith(3);
-  const lines = [..."abcdefg"].map((letter) => letter.repeat(bounds.logWaitingBytesMax / 4));
+  const lines = [..."abcdefg"].map((letter) => letter.repeat(observabilityBounds.logWaitingBytesMax / 4));
   for (const line of lines) output.write(line);
   expect([output.dropped, output.droppedInOutage]).toEqual([2, 2]);
   reader.room = Infinity;
@@ -60,5 +60,5 @@ it.each([
   const beganMs = performance.now();
   output.flushBeforeExit();
   expect(reader.text).toBe(expected);
-  expect(performance.now() - beganMs).toBeLessThanOrEqual(bounds.logExitWaitMs);
+  expect(performance.now() - beganMs).toBeLessThanOrEqual(observabilityBounds.logExitWaitMs);
 });

@@ -1,6 +1,6 @@
 import { constants, fstatSync, openSync, writeSync } from "node:fs";
 import { isatty } from "node:tty";
-import { bounds } from "../bounds.js";
+import { observabilityBounds } from "./bounds.js";
 
 /** Milliseconds between attempts to write to a reader that is behind. Every new line is an attempt too. */
 const RETRY_MS = 20;
@@ -10,7 +10,7 @@ export type WriteBytes = (bytes: Buffer) => number;
 
 /**
  * The destination of the log. It writes each line at once if it can, so that a crash loses none, but never
- * waits for the reader. Lines that cannot be written are buffered. Beyond `bounds.logWaitingBytesMax` the
+ * waits for the reader. Lines that cannot be written are buffered. Beyond `observabilityBounds.logWaitingBytesMax` the
  * oldest are dropped, because the newest explain an exit.
  */
 export class LogOutput {
@@ -44,16 +44,16 @@ export class LogOutput {
     this.#waiting.push(line);
     this.#waitingBytes += Buffer.byteLength(line);
     this.#flush();
-    while (this.#waitingBytes > bounds.logWaitingBytesMax) {
+    while (this.#waitingBytes > observabilityBounds.logWaitingBytesMax) {
       this.#takeOldest();
       this.#dropped += 1;
       this.#unreported += 1;
     }
   }
 
-  /** Blocks until the reader has taken the buffered lines, for at most `bounds.logExitWaitMs`. */
+  /** Blocks until the reader has taken the buffered lines, for at most `observabilityBounds.logExitWaitMs`. */
   flushBeforeExit(): void {
-    const untilMs = performance.now() + bounds.logExitWaitMs;
+    const untilMs = performance.now() + observabilityBounds.logExitWaitMs;
     const neverNotified = new Int32Array(new SharedArrayBuffer(4));
     this.#flush();
     while (this.#retry !== undefined && performance.now() < untilMs) {

@@ -32,8 +32,8 @@ import {
 } from "@opentelemetry/semantic-conventions";
 import { errorDefinitions, type TraceContext, type WireErrorCode } from "@quorate/proto";
 import type { Logger } from "pino";
-import { bounds } from "../bounds.js";
 import type { Span, TraceParent, Tracer } from "../node/traces/tracer.js";
+import { observabilityBounds } from "./bounds.js";
 import { SpanDelivery } from "./span-delivery.js";
 
 /**
@@ -61,7 +61,7 @@ export function startTracing(node: string, version: string, logger: Logger): Tra
   diag.setLogger({ error: log, warn: log, info: log, debug: log, verbose: log }, DiagLogLevel.WARN);
   // Silence the global handler: failed exports are already counted, and reported once.
   setGlobalErrorHandler(() => undefined);
-  const waitingMax = getNumberFromEnv("OTEL_BSP_MAX_QUEUE_SIZE") ?? bounds.spansWaitingMax;
+  const waitingMax = getNumberFromEnv("OTEL_BSP_MAX_QUEUE_SIZE") ?? observabilityBounds.spansWaitingMax;
   const delivery = new SpanDelivery(new OTLPTraceExporter(), waitingMax, (problem) =>
     logger.warn({ problem }, "traces cannot be delivered and are dropped: see OTEL_EXPORTER_OTLP_ENDPOINT"),
   );
@@ -82,7 +82,7 @@ export function startTracing(node: string, version: string, logger: Logger): Tra
       return delivery.dropped;
     },
     close: async () => {
-      const late = new Promise((resolve) => setTimeout(resolve, bounds.spansFlushMs));
+      const late = new Promise((resolve) => setTimeout(resolve, observabilityBounds.spansFlushMs));
       await Promise.race([provider.shutdown().catch(() => undefined), late]);
     },
   };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { eventuallyPasses } from "../../../test/eventually.js";
-import { bounds } from "../bounds.js";
 import { during } from "../node/turn-shares.js";
+import { observabilityBounds } from "./bounds.js";
 import { TurnMeter } from "./turn-meter.js";
 
 /** A meter that samples every 10 ms, or after each longer iteration. */
@@ -82,10 +82,10 @@ describe("the event-loop meter", () => {
     const { meter, turn, idle } = measuring();
     turn(60, 60);
     idle();
-    turn(bounds.longestTurnKeptMs, 0);
+    turn(observabilityBounds.longestTurnKeptMs, 0);
     idle();
     expect(meter.longest.get("other")).toBe(60);
-    turn(bounds.longestTurnKeptMs, 0);
+    turn(observabilityBounds.longestTurnKeptMs, 0);
     idle();
     expect(meter.longest.get("other") ?? 0).toBe(0);
   });

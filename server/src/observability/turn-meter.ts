@@ -1,8 +1,8 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { PerformanceObserver, performance } from "node:perf_hooks";
 import type { Logger } from "pino";
-import { bounds } from "../bounds.js";
 import { type TurnTask, takeLargestShare } from "../node/turn-shares.js";
+import { observabilityBounds } from "./bounds.js";
 
 /** Minimum milliseconds of work between two samples. An iteration may be overestimated by up to this much. */
 const SAMPLE_MS = 10;
@@ -69,7 +69,7 @@ export class TurnMeter {
 
   /**
    * The longest event-loop iteration for each cause, in milliseconds, over a window of one to two times
-   * `bounds.longestTurnKeptMs`.
+   * `observabilityBounds.longestTurnKeptMs`.
    */
   get longest(): ReadonlyMap<TurnCause, number> {
     const all = new Map(this.#older);
@@ -93,7 +93,7 @@ export class TurnMeter {
     }
     this.#last = { nowMs, cpuMs, idleMs };
     if (nowMs >= this.#windowEndsMs) {
-      this.#windowEndsMs = nowMs + bounds.longestTurnKeptMs;
+      this.#windowEndsMs = nowMs + observabilityBounds.longestTurnKeptMs;
       this.#older = this.#recent;
       this.#recent = new Map();
     }
@@ -120,7 +120,7 @@ export class TurnMeter {
     if (ms <= (this.#recent.get(cause) ?? 0)) return;
     this.#recent.set(cause, ms);
     // Log only a new maximum, or an overloaded node would flood its log.
-    if (ms > bounds.turnMsMax) {
+    if (ms > observabilityBounds.turnMsMax) {
       this.#logger.warn(
         { cause, cpuMs: Math.round(ms) },
         "an event-loop iteration was slow and delayed all other work",

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
+import { operationBounds } from "./bounds.js";
 import { requireClusterVersion } from "./cluster-version.js";
 
 const FORMAT = 5;
@@ -22,7 +22,7 @@ describe("a change that older versions do not support", () => {
     const asked = requireClusterVersion(clusterOf(formats), FORMAT, "users");
     setTimeout(() => {
       formats.n2 = FORMAT;
-    }, bounds.formatsPollMs);
+    }, operationBounds.formatsPollMs);
     await expect(asked).resolves.toBeUndefined();
   });
 
@@ -37,7 +37,7 @@ describe("a change that older versions do not support", () => {
       const asked = expect(
         requireClusterVersion(clusterOf({ n1: FORMAT, n2: 0 }), FORMAT, "quotas"),
       ).rejects.toThrow("n2 has not joined yet, and may not support quotas: start it, or remove it");
-      await vi.advanceTimersByTimeAsync(bounds.formatsWaitMs + bounds.formatsPollMs);
+      await vi.advanceTimersByTimeAsync(operationBounds.formatsWaitMs + operationBounds.formatsPollMs);
       await asked;
     } finally {
       vi.useRealTimers();

@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
+import { operationBounds } from "./bounds.js";
 import { RequestError } from "./errors.js";
 
 /**
@@ -12,7 +12,7 @@ export async function requireClusterVersion(
   format: number,
   what: string,
 ): Promise<void> {
-  const deadline = performance.now() + bounds.formatsWaitMs;
+  const deadline = performance.now() + operationBounds.formatsWaitMs;
   while (!memberList.understands(format)) {
     const lacking = memberList
       .members()
@@ -26,7 +26,7 @@ export async function requireClusterVersion(
         `${old.name} has not joined yet, and may not support ${what}: start it, or remove it from the cluster`,
       );
     }
-    await new Promise((resolve) => setTimeout(resolve, bounds.formatsPollMs));
+    await new Promise((resolve) => setTimeout(resolve, operationBounds.formatsPollMs));
   }
 }
 

@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { bounds } from "../bounds.js";
 import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
 import { downgradeCommand } from "../codec/command-format.js";
+import { nodeBounds } from "../node/bounds.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
 import { Proposals, sessionless } from "../node/requests/proposals.js";
 import type { Command, Range, Txn, TxnOperation } from "../state-machine/index.js";
@@ -194,7 +195,7 @@ describe("a long range end", () => {
   it("a long range end never produces an oversized log entry or fails other commands", () => {
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1 });
     const outcomes: unknown[] = [];
-    for (const body of [put("/a"), del("/a", { end: "z".repeat(bounds.entryBytesMax) }), put("/b")]) {
+    for (const body of [put("/a"), del("/a", { end: "z".repeat(nodeBounds.entryBytesMax) }), put("/b")]) {
       proposals.collect(sessionless(body), (outcome) => outcomes.push(outcome));
     }
     expect(proposals.takeBatches(0).map(({ bytes }) => bytes.length < 100)).toEqual([true, true]);

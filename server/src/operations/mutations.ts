@@ -1,4 +1,3 @@
-import { bounds } from "../bounds.js";
 import type { Failure } from "../node/failure.js";
 import type { Node } from "../node/node.js";
 import { type WeighedCommand, weight } from "../node/requests/command-weight.js";
@@ -13,6 +12,7 @@ import {
 } from "../state-machine/index.js";
 import { type Admission, type CheckedMutation, WriteAdmission } from "./admission.js";
 import { withoutHiddenRoots } from "./auth/hidden-roots.js";
+import { operationBounds } from "./bounds.js";
 import type { InFlightOperation } from "./in-flight-operation.js";
 import { checkEnd } from "./leases/ownerless-leases.js";
 import { checked } from "./limits/mutation-bounds.js";
@@ -96,14 +96,14 @@ export class Mutations {
   #txn(operation: InFlightOperation<Result>, txn: Txn, mutation: CheckedMutation): void {
     const { fence } = mutation;
     const { machine } = this.#node;
-    const reach = machine.reachOf(txn, bounds.txnKeysMax);
+    const reach = machine.reachOf(txn, operationBounds.txnKeysMax);
     // A caller without permission for these keys must not learn how many there are, so its transaction is
     // rejected before any key is read.
     const isDenied =
-      reach > bounds.txnKeysFree &&
+      reach > operationBounds.txnKeysFree &&
       machine.auth.check(operation.origin.client.user, txn, fence) !== undefined;
     const keys = isDenied ? 0 : reach;
-    if (keys <= bounds.txnKeysMax && isReadOnly(txn)) {
+    if (keys <= operationBounds.txnKeysMax && isReadOnly(txn)) {
       const { origin } = operation;
       this.#sessionWrites.after(origin.sessionId ?? 0, () =>
         readTxn(this.#node, this.#pace, { origin, txn, fence }, (outcome) => operation.end(outcome)),

@@ -3,6 +3,7 @@ import { bounds } from "../bounds.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
 import { type WeighedCommand, weight } from "../node/requests/command-weight.js";
 import { put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
+import { operationBounds } from "./bounds.js";
 import { unlimited } from "./limits/limiters.js";
 import { partialNode } from "./node.test-support.js";
 import { Operations } from "./operations.js";
@@ -38,7 +39,7 @@ function overloaded() {
 it("a session is closed after its queued writes, however long its backlog is", () => {
   const { operations, submitted, drain } = overloaded();
   operations.change({ client, sessionId: 7, sequence: 1 }, put("/a"), vi.fn());
-  vi.advanceTimersByTime(bounds.queuedMsMax / 2);
+  vi.advanceTimersByTime(operationBounds.queuedMsMax / 2);
   operations.closeSession(client, 7, vi.fn());
   drain();
   expect(submitted.map(({ body }) => body.kind)).toEqual(["put", "revoke"]);

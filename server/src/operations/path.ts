@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
 import type { Key } from "../state-machine/index.js";
+import { operationBounds } from "./bounds.js";
 import { BYTE_KEYS, keyOfName, nameOfBytes } from "./byte-keys.js";
 import { RequestError } from "./errors.js";
 
@@ -17,9 +17,9 @@ export function keyOf(path: string): Key {
       throw invalid(`"${BYTE_KEYS}" must be followed by the bytes of a key, as text or %XX`, path);
     return key;
   }
-  if (path.length > bounds.pathBytesMax) {
+  if (path.length > operationBounds.pathBytesMax) {
     throw invalid(
-      `the path is too long: ${Buffer.byteLength(path)} bytes (limit ${bounds.pathBytesMax} bytes)`,
+      `the path is too long: ${Buffer.byteLength(path)} bytes (limit ${operationBounds.pathBytesMax} bytes)`,
       path,
     );
   }
@@ -28,8 +28,11 @@ export function keyOf(path: string): Key {
   checkDepth(path);
   if (ascii) return path;
   const bytes = Buffer.from(path, "utf8");
-  if (bytes.length > bounds.pathBytesMax) {
-    throw invalid(`the path is too long: ${bytes.length} bytes (limit ${bounds.pathBytesMax} bytes)`, path);
+  if (bytes.length > operationBounds.pathBytesMax) {
+    throw invalid(
+      `the path is too long: ${bytes.length} bytes (limit ${operationBounds.pathBytesMax} bytes)`,
+      path,
+    );
   }
   return bytes.toString("latin1");
 }
@@ -61,8 +64,8 @@ function checkSegments(path: string): void {
 function checkDepth(path: string): void {
   let depth = 0;
   for (let i = path.indexOf("/"); i !== -1; i = path.indexOf("/", i + 1)) depth++;
-  if (depth > bounds.pathDepthMax)
-    throw invalid(`a path is limited to ${bounds.pathDepthMax} segments`, path);
+  if (depth > operationBounds.pathDepthMax)
+    throw invalid(`a path is limited to ${operationBounds.pathDepthMax} segments`, path);
 }
 
 function invalid(rule: string, path: string): RequestError {
@@ -76,12 +79,12 @@ export function directoryPathOf(key: Key): string {
 }
 
 /** A path up to this length cannot exceed the depth limit. */
-const SHORT_PATH = 2 * bounds.pathDepthMax;
+const SHORT_PATH = 2 * operationBounds.pathDepthMax;
 
 /** The path of a key or, if it is not a valid path, its "etcd:" name, which requests also accept. */
 export function pathOf(key: Key): string {
   if (key.length <= SHORT_PATH && ASCII_PATH.test(key) && !key.includes("/.")) return key;
-  if (key.length > bounds.pathBytesMax) return nameOfBytes(key);
+  if (key.length > operationBounds.pathBytesMax) return nameOfBytes(key);
   const text = Buffer.from(key, "latin1").toString("utf8");
   return isPathOf(text, key) ? text : nameOfBytes(key);
 }
@@ -91,7 +94,7 @@ export function pathOf(key: Key): string {
  * messages, whose keys may be unvalidated and many megabytes long.
  */
 export function shortPathOf(key: Key): string {
-  return pathOf(key.slice(0, bounds.pathBytesMax + 1));
+  return pathOf(key.slice(0, operationBounds.pathBytesMax + 1));
 }
 
 function isPathOf(text: string, key: Key): boolean {

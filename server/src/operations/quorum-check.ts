@@ -1,5 +1,5 @@
-import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
+import { operationBounds } from "./bounds.js";
 import { errorOf } from "./errors.js";
 
 /** Milliseconds for which a confirmation also serves later callers: a fifth of the SDK's ping timeout. */
@@ -49,13 +49,13 @@ export class QuorumCheck {
    * the read's error after `holdMs`, or once the client no longer waits.
    */
   waitForQuorum(holdMs: number, isWanted: () => boolean): Promise<void> {
-    const untilMs = performance.now() + Math.min(holdMs, bounds.quorumHoldMaxMs);
+    const untilMs = performance.now() + Math.min(holdMs, operationBounds.quorumHoldMaxMs);
     return new Promise((resolve, reject) => {
       const read = (): void =>
         this.#node.read((failure) => {
           const mayWait = failure?.code === "NO_QUORUM" && performance.now() < untilMs && isWanted();
           if (failure === undefined) resolve();
-          else if (mayWait) setTimeout(read, bounds.quorumHoldRetryMs);
+          else if (mayWait) setTimeout(read, operationBounds.quorumHoldRetryMs);
           else reject(errorOf(failure));
         }, true);
       read();

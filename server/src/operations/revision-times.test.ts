@@ -1,6 +1,6 @@
 import { revisionAtTime, timeOfRevision } from "@quorate/common/timeline";
 import { expect, it } from "vitest";
-import { bounds } from "../bounds.js";
+import { operationBounds } from "./bounds.js";
 import { RevisionTimes } from "./revision-times.js";
 
 it("maps revisions to the times at which the node reached them, except revisions that predate its first sample", () => {
@@ -32,7 +32,7 @@ it("a node reports no timestamps for revisions that it applied while catching up
 it("keeps a day of revision times in bounded space, accurate to 1% of their age", () => {
   const times = new RevisionTimes();
   for (let second = 0; second <= 86_400; second += 1) times.record(second, second * 1_000);
-  expect(times.marks.length).toBeLessThanOrEqual(bounds.timelineMarksMax);
+  expect(times.marks.length).toBeLessThanOrEqual(operationBounds.timelineMarksMax);
   for (const age of [1, 600, 3_600, 80_000]) {
     const second = 86_400 - age;
     const errorMs = (timeOfRevision(times.marks, second) ?? 0) - second * 1_000;

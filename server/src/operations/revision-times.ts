@@ -1,5 +1,5 @@
 import type { TimelineMark } from "@quorate/common/timeline";
-import { bounds } from "../bounds.js";
+import { operationBounds } from "./bounds.js";
 
 /** Milliseconds between samples of the node's revision. */
 const SAMPLE_MS = 250;
@@ -47,8 +47,8 @@ export class RevisionTimes {
     // The marks must stay in order if the clock is set back.
     const timeMs = Math.max(nowMs, last?.timeMs ?? 0);
     this.#marks.push({ revision, timeMs, afterGap: last === undefined || isAfterPause });
-    if (this.#marks.length <= bounds.timelineMarksMax) return;
-    for (let share = RESOLUTION; this.#marks.length > 0.75 * bounds.timelineMarksMax; share *= 1.5) {
+    if (this.#marks.length <= operationBounds.timelineMarksMax) return;
+    for (let share = RESOLUTION; this.#marks.length > 0.75 * operationBounds.timelineMarksMax; share *= 1.5) {
       this.#marks = thinned(this.#marks, timeMs, share);
     }
   }

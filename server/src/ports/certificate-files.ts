@@ -11,6 +11,7 @@ import { type PemKind, pemOf } from "@quorate/common/pem";
 import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
 import { ConfigurationError, NotThereYet } from "../options/configuration-error.js";
+import { portBounds } from "./bounds.js";
 import { RevocationLists } from "./revocation-lists.js";
 
 /** The files of a port: its certificate, its key, the CAs that it trusts, and their revocation lists. */
@@ -175,7 +176,7 @@ export class CertificateFiles {
     const leftMs = this.#read.expiresMs - nowMs;
     const hasExpired = leftMs <= 0;
     const isNewlyExpired = hasExpired && !this.#hasLoggedExpiry;
-    if (leftMs > bounds.certificateExpiryWarnedMs || (nowMs - this.#warnedMs < DAY_MS && !isNewlyExpired))
+    if (leftMs > portBounds.certificateExpiryWarnedMs || (nowMs - this.#warnedMs < DAY_MS && !isNewlyExpired))
       return;
     this.#warnedMs = nowMs;
     this.#hasLoggedExpiry = hasExpired;

@@ -1,7 +1,7 @@
 import { createServer, type Server, Socket } from "node:net";
 import pino from "pino";
 import { expect, it } from "vitest";
-import { bounds } from "../bounds.js";
+import { portBounds } from "./bounds.js";
 import { ConnectionBounds } from "./connection-bounds.js";
 
 const logger = pino({ level: "silent" });
@@ -19,16 +19,16 @@ function connected(server: Server, remoteAddress: string): Socket {
   return socket;
 }
 
-const most = bounds.connectionsMin * bounds.connectionsOfAddressShare;
+const most = portBounds.connectionsMin * portBounds.connectionsOfAddressShare;
 const many = (addressOf: (i: number) => string): string[] =>
   Array.from({ length: 100 }, (_, i) => addressOf(i));
 
 it("one address or IPv6 network may use most, but not all, of a port's connections", () => {
   expect(taken(many(() => "10.0.0.1"))).toBe(most);
-  expect(taken(many((i) => `10.0.0.${i}`))).toBe(bounds.connectionsMin);
-  expect(taken(many((i) => `::ffff:10.0.0.${i}`))).toBe(bounds.connectionsMin);
+  expect(taken(many((i) => `10.0.0.${i}`))).toBe(portBounds.connectionsMin);
+  expect(taken(many((i) => `::ffff:10.0.0.${i}`))).toBe(portBounds.connectionsMin);
   expect(taken(many((i) => `2001:db8:0:1:${i + 1}::1`))).toBe(most);
-  expect(taken(many((i) => `2001:db8:0:${i + 1}::1`))).toBe(bounds.connectionsMin);
+  expect(taken(many((i) => `2001:db8:0:${i + 1}::1`))).toBe(portBounds.connectionsMin);
 });
 
 it("connection limits reserve file descriptors for the node, even under a low open-file limit", () => {
@@ -40,7 +40,7 @@ it("connection limits reserve file descriptors for the node, even under a low op
       return addresses.filter((remoteAddress) => !connected(server, remoteAddress).destroyed).length;
     });
     const connections = all.reduce((sum, each) => sum + each, 0);
-    expect(connections).toBeLessThanOrEqual(filesMax - bounds.filesOfNode);
+    expect(connections).toBeLessThanOrEqual(filesMax - portBounds.filesOfNode);
     expect(Math.min(...all)).toBeGreaterThan(0);
   }
 });

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import type { Logger } from "pino";
-import { bounds } from "../bounds.js";
 import { networkOf } from "../options/addresses.js";
+import { portBounds } from "./bounds.js";
 
 /** The ports of a node. */
-export type PortName = keyof typeof bounds.connectionsShares;
+export type PortName = keyof typeof portBounds.connectionsShares;
 /** The ports that serve gRPC. */
 export type GrpcPortName = Exclude<PortName, "http">;
 
@@ -45,7 +45,7 @@ export class ConnectionBounds {
       const address = socket.remoteAddress ?? "";
       const network = networkOf(address);
       const own = counts.byNetwork.get(network) ?? 0;
-      if (counts.all >= counts.max || own >= counts.max * bounds.connectionsOfAddressShare) {
+      if (counts.all >= counts.max || own >= counts.max * portBounds.connectionsOfAddressShare) {
         socket.destroy();
         this.#reject(port, address, counts.all);
         return;
@@ -65,7 +65,7 @@ export class ConnectionBounds {
   #countsOf(port: PortName): Counts {
     const known = this.#counts.get(port);
     if (known !== undefined) return known;
-    const { connectionsMin, connectionsShares, filesOfNode } = bounds;
+    const { connectionsMin, connectionsShares, filesOfNode } = portBounds;
     const left = Math.max(0, this.#filesMax - filesOfNode);
     const ports = Object.keys(connectionsShares).length;
     const least = Math.max(1, Math.min(connectionsMin, Math.floor(left / ports)));
@@ -81,7 +81,7 @@ export class ConnectionBounds {
   #reject(port: PortName, address: string, connections: number): void {
     this.rejected.set(port, (this.rejected.get(port) ?? 0) + 1);
     const nowMs = performance.now();
-    if (nowMs - this.#loggedMs < bounds.connectionsLogIntervalMs) return;
+    if (nowMs - this.#loggedMs < portBounds.connectionsLogIntervalMs) return;
     this.#loggedMs = nowMs;
     this.#logger.warn(
       { port, address, connections },
@@ -94,8 +94,8 @@ export class ConnectionBounds {
 function openFilesMax(): number {
   try {
     const limits = readFileSync("/proc/self/limits", "utf8");
-    return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? bounds.openFilesUsual);
+    return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? portBounds.openFilesUsual);
   } catch {
-    return bounds.openFilesUsual;
+    return portBounds.openFilesUsual;
   }
 }

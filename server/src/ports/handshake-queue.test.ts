@@ -4,7 +4,7 @@ import { PassThrough } from "node:stream";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { bounds } from "../bounds.js";
+import { portBounds } from "./bounds.js";
 import { HandshakeQueue } from "./handshake-queue.js";
 import { local } from "./revoked.test-support.js";
 
@@ -48,7 +48,7 @@ it("leaves time for other work between costly handshakes", async () => {
 });
 
 it("closes a silent caller, but keeps one that queues for longer", async () => {
-  vi.spyOn(bounds, "tlsHandshakeMs", "get").mockReturnValue(1_000);
+  vi.spyOn(portBounds, "tlsHandshakeMs", "get").mockReturnValue(1_000);
   const { seen, dial, handshake } = await slowPort(50);
   await Promise.all([once(dial(), "close"), ...Array.from({ length: 16 }, handshake)]);
   expect(seen.begun).toBe(16);
@@ -58,7 +58,7 @@ it("begins no handshake for callers that have left or sent too much", async () =
   const { seen, dial, handshake } = await slowPort(0);
   const left = dial();
   left.write("\x16", () => left.destroy());
-  dial().write(Buffer.alloc(bounds.handshakeQueuedBytesMax + 1));
+  dial().write(Buffer.alloc(portBounds.handshakeQueuedBytesMax + 1));
   await once(left, "close");
   await handshake();
   expect(seen.begun).toBe(1);
@@ -81,7 +81,7 @@ it("closes waiting callers with the port", async () => {
 });
 
 it("serves the newest callers first once the oldest has given up", async () => {
-  vi.spyOn(bounds, "handshakeBurstMs", "get").mockReturnValue(0);
+  vi.spyOn(portBounds, "handshakeBurstMs", "get").mockReturnValue(0);
   const queue = new HandshakeQueue();
   const begun = [];
   const callers = [0, 1, 2].map((index) => {

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { bounds } from "../bounds.js";
+import { portBounds } from "./bounds.js";
 
 /**
  * Decides when the TLS handshakes of clients begin. They run on the event loop, so a fleet that reconnects
@@ -14,7 +14,7 @@ export class HandshakeQueue {
   readonly #callers = new Set<Socket>();
   /** The functions that begin the queued handshakes, in order of arrival. */
   readonly #queue = new Map<Socket, () => void>();
-  #budgetMs: number = bounds.handshakeBurstMs;
+  #budgetMs: number = portBounds.handshakeBurstMs;
   #refilledAt = performance.eventLoopUtilization();
   #isScheduled = false;
   /**
@@ -31,7 +31,7 @@ export class HandshakeQueue {
       if (socket === oldest) this.#servesNewest = true;
       socket.destroy();
     };
-    const silent = setTimeout(drop, bounds.tlsHandshakeMs);
+    const silent = setTimeout(drop, portBounds.tlsHandshakeMs);
     let hello = Buffer.alloc(0);
     const forget = (): void => {
       clearTimeout(silent);
@@ -57,7 +57,7 @@ export class HandshakeQueue {
     const read = (bytes: Buffer): void => {
       if (hello.length === 0) setImmediate(enqueue);
       hello = Buffer.concat([hello, bytes]);
-      if (hello.length > bounds.handshakeQueuedBytesMax) drop();
+      if (hello.length > portBounds.handshakeQueuedBytesMax) drop();
     };
     this.#callers.add(socket);
     socket.on("data", read).on("end", drop).on("error", drop).on("close", forget);
@@ -85,7 +85,7 @@ export class HandshakeQueue {
       pass();
       // A TLS socket processes the bytes that preceded it in the next tick.
       await new Promise((resolve) => process.nextTick(resolve));
-      this.#budgetMs -= Math.min(performance.now() - beganMs, bounds.handshakeChargedMsMax);
+      this.#budgetMs -= Math.min(performance.now() - beganMs, portBounds.handshakeChargedMsMax);
     }
     this.#isScheduled = false;
     this.#schedule();
@@ -95,7 +95,7 @@ export class HandshakeQueue {
     const now = performance.eventLoopUtilization();
     const { idle, active } = performance.eventLoopUtilization(now, this.#refilledAt);
     this.#refilledAt = now;
-    const earnedMs = idle + active * bounds.handshakeBusyShare;
-    this.#budgetMs = Math.min(this.#budgetMs + earnedMs, bounds.handshakeBurstMs);
+    const earnedMs = idle + active * portBounds.handshakeBusyShare;
+    this.#budgetMs = Math.min(this.#budgetMs + earnedMs, portBounds.handshakeBurstMs);
   }
 }

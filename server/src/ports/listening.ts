@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import type { Server } from "node:net";
-import { bounds } from "../bounds.js";
+import { portBounds } from "./bounds.js";
 
 /**
  * Listens on every address that the host resolves to. Rejects only if all of them fail, because a name such
@@ -12,7 +12,7 @@ export async function listenAt(host: string, port: number, open: () => Server): 
   const tried = await Promise.allSettled(
     addresses.map(async ({ address }) => {
       const server = open();
-      server.listen(port, address, bounds.listenBacklog);
+      server.listen(port, address, portBounds.listenBacklog);
       await once(server, "listening");
       return server;
     }),

@@ -1,10 +1,10 @@
 import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { bounds } from "../bounds.js";
 import { destroyWhenStalled } from "../transport/stall-timeout.js";
 import { awaitRequest } from "./authority/first-request.js";
 import { PREFACE } from "./authority/frames.js";
+import { portBounds } from "./bounds.js";
 
 /**
  * Routes connections by their first bytes: HTTP/2 to `grpc`, anything else to `http`. This lets one port
@@ -22,7 +22,7 @@ export class MixedConnections {
   }
 
   add(socket: Socket): void {
-    const silent = setTimeout(() => socket.destroy(), bounds.firstBytesMs);
+    const silent = setTimeout(() => socket.destroy(), portBounds.firstBytesMs);
     const fail = (): void => {
       socket.destroy();
     };

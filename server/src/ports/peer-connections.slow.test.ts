@@ -7,6 +7,7 @@ import { pino } from "pino";
 import { afterEach, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
+import { transportBounds } from "../transport/bounds.js";
 import { FramedCall } from "../transport/frames/framed-call.js";
 import { frameOf, PREFACE } from "../transport/frames/frames.js";
 import { type AdmissionState, handshakeMetadata } from "../transport/handshake.js";
@@ -133,7 +134,7 @@ it.each([
   ["another preface", [Buffer.from("QUIT, whoever you are\n")]],
   ["metadata that is not JSON", [PREFACE, frameOf(Buffer.from("{"))]],
   ["metadata that is null", [PREFACE, frameOf(Buffer.from("null"))]],
-  ["too much metadata", [PREFACE, lengthOf(bounds.peerHelloBytesMax + 1)]],
+  ["too much metadata", [PREFACE, lengthOf(transportBounds.peerHelloBytesMax + 1)]],
   ["the handshake of another cluster", [PREFACE, hello({ clusterId: 8 }), frameOf(Buffer.of(10, 0))]],
   ["a frame that is too long", [PREFACE, hello(), lengthOf(bounds.grpcMessageBytesMax + 1)]],
   ["a frame that is not a request", [PREFACE, hello(), frameOf(Buffer.of(10, 99))]],
@@ -154,11 +155,11 @@ it("a framed call stays open only while its pings are acknowledged", async () =>
   new FramedCall(socket, handshakeMetadata(handshake), listener);
   for (let ping = 0; ping < 3; ping++) {
     await once(socket, "data");
-    vi.advanceTimersByTime(bounds.peerPingMs);
+    vi.advanceTimersByTime(transportBounds.peerPingMs);
   }
   expect(socket.destroyed).toBe(false);
   // Advance the clock before the last ping can be acknowledged.
-  vi.advanceTimersByTime(bounds.peerPingMs);
+  vi.advanceTimersByTime(transportBounds.peerPingMs);
   expect(socket.destroyed).toBe(true);
   await once(socket, "close");
   expect([listener.onAccepted.mock.calls.length, listener.onEnded.mock.calls.length]).toEqual([1, 1]);

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
-import { bounds } from "../bounds.js";
 import { PREFACE } from "../transport/frames/frames.js";
+import { portBounds } from "./bounds.js";
 
 /**
  * Routes peer connections by their first byte: the framed protocol to `frames`, anything else to `grpc`. A
@@ -18,7 +18,7 @@ export class PeerConnections {
   }
 
   add(socket: Socket): void {
-    const silent = setTimeout(() => socket.destroy(), bounds.firstBytesMs);
+    const silent = setTimeout(() => socket.destroy(), portBounds.firstBytesMs);
     const forget = (): void => {
       clearTimeout(silent);
       this.#waiting.delete(socket);

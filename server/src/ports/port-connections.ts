@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
 import { type Server, ServerCredentials } from "@grpc/grpc-js";
-import { bounds } from "../bounds.js";
 import { destroyWhenDead } from "../transport/dead-connections.js";
 import type { ExtraProtocol } from "../transport/port.js";
 import { destroyWhenStalled } from "../transport/stall-timeout.js";
 import { setClientAddress } from "./authority/repaired-connection.js";
+import { portBounds } from "./bounds.js";
 import { releaseWhenClosed } from "./closed-streams.js";
 import type { GrpcPortName } from "./connection-bounds.js";
 import { MixedConnections } from "./mixed-connections.js";
@@ -22,7 +22,7 @@ export interface PortConnections {
 /** Dispatches connections to a gRPC server, or to the port's other protocol. */
 export function portConnections(name: GrpcPortName, server: Server, extra?: ExtraProtocol): PortConnections {
   const { injectConnection } = server.createConnectionInjector(ServerCredentials.createInsecure());
-  const windows = new Windows(bounds.windows[name]);
+  const windows = new Windows(portBounds.windows[name]);
   eachSession(server, (session) => windows.add(session));
   if (name === "client") {
     eachSession(server, destroyWhenDead);

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { expect, it } from "vitest";
-import { bounds } from "../bounds.js";
+import { portBounds } from "./bounds.js";
 import { RevocationLists } from "./revocation-lists.js";
 import { between, namesakes, one, two } from "./revoked.test-support.js";
 
@@ -47,7 +47,7 @@ it("rejects a malformed revocation list instead of ignoring it", () => {
   for (const text of ["nothing", one.ann, cut, one.list + cut, one.list + one.ann, damaged]) {
     expect(() => new RevocationLists(text, []), text).toThrow();
   }
-  expect(() => new RevocationLists(" ".repeat(bounds.revocationListsBytesMax + 1), [])).toThrow(
+  expect(() => new RevocationLists(" ".repeat(portBounds.revocationListsBytesMax + 1), [])).toThrow(
     /exceeds the limit/,
   );
 });

@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
-import { bounds } from "../bounds.js";
+import { portBounds } from "./bounds.js";
 import { type DerValue, derTag, readDerValues } from "./der.js";
 
 const noValue: DerValue = { tag: 0, content: new Uint8Array() };
@@ -30,8 +30,8 @@ export class RevocationLists {
    */
   constructor(pem: string, authorities: readonly X509Certificate[]) {
     this.#authorities = authorities;
-    if (pem.length > bounds.revocationListsBytesMax) {
-      throw new Error(`it exceeds the limit of ${bounds.revocationListsBytesMax} bytes`);
+    if (pem.length > portBounds.revocationListsBytesMax) {
+      throw new Error(`it exceeds the limit of ${portBounds.revocationListsBytesMax} bytes`);
     }
     const lists = pem.match(/-----BEGIN X509 CRL-----[^-]+-----END X509 CRL-----/g) ?? [];
     const begun = pem.split("-----BEGIN ").length - 1;

@@ -1,7 +1,7 @@
 import type { RequestListener, Server, ServerOptions } from "node:http";
 import { createServer } from "node:https";
 import { TLSSocket } from "node:tls";
-import { bounds } from "../bounds.js";
+import { portBounds } from "./bounds.js";
 import type { CertificateFiles } from "./certificate-files.js";
 import { revokedCertificateOf } from "./revoked-peer.js";
 
@@ -26,7 +26,7 @@ export class SecureHttp {
         ...files.current.context,
         requestCert: files.requiresClientCertificate,
         rejectUnauthorized: false,
-        handshakeTimeout: bounds.tlsHandshakeMs,
+        handshakeTimeout: portBounds.tlsHandshakeMs,
       },
       listener,
     );

@@ -3,10 +3,10 @@ import { connect, createServer, type TLSSocket, type TlsOptions, type Server as 
 import type { Server } from "@grpc/grpc-js";
 import { expectedServer, hostOf } from "@quorate/proto";
 import type { Logger } from "pino";
-import { bounds } from "../bounds.js";
 import { hostAndPort, type ListenAddress } from "../options/addresses.js";
 import type { Dialling } from "../transport/dialling.js";
 import type { ExtraProtocol, Port } from "../transport/port.js";
+import { portBounds } from "./bounds.js";
 import type { CertificateFiles } from "./certificate-files.js";
 import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
 import { Connections } from "./connections.js";
@@ -105,7 +105,7 @@ export class SecurePort implements Port {
       requestCert: this.#files.requiresClientCertificate,
       rejectUnauthorized: this.#files.requiresClientCertificate,
       ...protocols,
-      handshakeTimeout: bounds.tlsHandshakeMs,
+      handshakeTimeout: portBounds.tlsHandshakeMs,
     });
     secured.on("secureConnection", (socket) => {
       socket.on("error", () => undefined);

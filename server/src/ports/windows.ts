@@ -1,5 +1,5 @@
 import type { ServerHttp2Session } from "node:http2";
-import { bounds } from "../bounds.js";
+import { portBounds } from "./bounds.js";
 
 /** Milliseconds between samples of the received bytes. The samples of one second are kept. */
 const SAMPLE_MS = 100;
@@ -53,7 +53,7 @@ export class Windows {
     };
     resize(windowBytes);
     // Node.js refills the connection's window on arrival, so only the streams' windows limit buffering.
-    session.setLocalWindowSize(bounds.windowBytesMax);
+    session.setLocalWindowSize(portBounds.windowBytesMax);
     // `on` would start the flow, and the gateway would lose a request that it has not begun to read.
     session.on("stream", (stream) => stream.prependListener("data", read));
     session.once("close", () => {
@@ -63,7 +63,7 @@ export class Windows {
   }
 
   #wanted(recentBytes: number, windowBytes: number): number {
-    const bytesMax = Math.min(bounds.windowBytesMax, windowBytes + this.#spareBytes);
+    const bytesMax = Math.min(portBounds.windowBytesMax, windowBytes + this.#spareBytes);
     let wanted = this.#bytesMin;
     while (wanted <= recentBytes && 2 * wanted <= bytesMax) wanted *= 2;
     return wanted;

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { encodeSnapshotFile } from "@quorate/common/backup/snapshot-file";
 import { expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
-import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
 import { ready, startSingleNode, submit } from "../node/single-node.test-support.js";
 import type { Change, Entry } from "../state-machine/index.js";
 import { del, put, range, seeded, txn } from "../state-machine/machine.test-support.js";
+import { storageBounds } from "../storage/bounds.js";
 import { type DataDirectory, openDataDirectory } from "../storage/data-directory.js";
 import { connect } from "../storage/sqlite.js";
 import {
@@ -34,7 +34,7 @@ async function fill(directory: DataDirectory): Promise<void> {
     node,
     txn(
       [],
-      Array.from({ length: bounds.deletedChangesMax }, (_, key) => put(`/old/${key}`)),
+      Array.from({ length: storageBounds.deletedChangesMax }, (_, key) => put(`/old/${key}`)),
     ),
   );
   await submit(node, del("/old", { subtree: true }));

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
+import { nodeBounds } from "../node/bounds.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { authKey, authOnKey, FIRST_LEASE_ID_MIN, inheritedUsersKey } from "../state-machine/index.js";
 import { lockDirectory } from "../storage/directory-lock.js";
@@ -194,7 +194,7 @@ it("a failed recovery leaves no partial files", async () => {
 it("writes a long log to the state in deltas of bounded size", async () => {
   const puts = Array.from({ length: 30 }, (_, at) => put(`/k${at}`, "v".repeat(4_000)));
   using survivor = await Survivor.make([], puts);
-  vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(20_000);
+  vi.spyOn(nodeBounds, "unwrittenBytesMax", "get").mockReturnValue(20_000);
   const write = vi.spyOn(StateFile.prototype, "write");
   expect(await recovered(survivor)).toMatchObject({ keys: 30 });
   expect(Math.max(...write.mock.calls.map(([{ changes }]) => changes.length))).toBe(5);

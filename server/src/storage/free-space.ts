@@ -1,6 +1,6 @@
 import { statfsSync } from "node:fs";
-import { bounds } from "../bounds.js";
 import { blockBytesOf } from "./block-bytes.js";
+import { storageBounds } from "./bounds.js";
 import { NotEnoughSpace } from "./errors.js";
 
 /**
@@ -10,7 +10,7 @@ import { NotEnoughSpace } from "./errors.js";
  */
 export function checkFreeSpace(directory: string, what: string, bytes: number, reserveBytes = 0): void {
   const freeBytes = freeBytesOf(directory);
-  const keptBytes = reserveBytes + bounds.logSegmentBytes;
+  const keptBytes = reserveBytes + storageBounds.logSegmentBytes;
   if (freeBytes === undefined || freeBytes >= bytes + keptBytes) return;
   const size = bytes === 0 ? "" : ` of ${bytes} bytes`;
   const reserve =

@@ -1,5 +1,5 @@
 import type { Http2Session } from "node:http2";
-import { bounds } from "../bounds.js";
+import { transportBounds } from "./bounds.js";
 import { bytesSentOn, ping } from "./pings.js";
 
 /** The flow-control window with which a client, such as nginx, turns flow control off. */
@@ -18,18 +18,18 @@ export function destroyWhenDead(session: Http2Session): void {
   let leftMs: number | undefined;
   const timer = setInterval(() => {
     if (leftMs !== undefined) {
-      leftMs -= bounds.clientPingMs;
+      leftMs -= transportBounds.clientPingMs;
       if (leftMs <= 0) session.destroy();
       return;
     }
     const sentBytes = bytesSentOn(session);
     const isUnpaced = session.remoteSettings?.initialWindowSize === WINDOW_BYTES_MAX;
-    const mayQueue = isUnpaced && sentBytes - acknowledgedBytes > bounds.clientQueuedPingBytes;
-    leftMs = mayQueue ? bounds.clientQueuedPingMs : bounds.clientPingMs;
+    const mayQueue = isUnpaced && sentBytes - acknowledgedBytes > transportBounds.clientQueuedPingBytes;
+    leftMs = mayQueue ? transportBounds.clientQueuedPingMs : transportBounds.clientPingMs;
     ping(session, () => {
       acknowledgedBytes = sentBytes;
       leftMs = undefined;
     });
-  }, bounds.clientPingMs).unref();
+  }, transportBounds.clientPingMs).unref();
   session.once("close", () => clearInterval(timer));
 }

@@ -1,6 +1,7 @@
 import { Client, Metadata, type MethodDefinition, status } from "@grpc/grpc-js";
 import { connectionProblem, endingSilentConnections, unansweredWithoutTls } from "@quorate/proto";
 import { bounds } from "../bounds.js";
+import { transportBounds } from "./bounds.js";
 import { lookupProblem, withHost } from "./dial-targets.js";
 import type { Dialling } from "./dialling.js";
 
@@ -13,8 +14,8 @@ export const peerChannelOptions = {
   "grpc.use_local_subchannel_pool": 1,
   "grpc.max_receive_message_length": bounds.grpcMessageBytesMax,
   "grpc.max_send_message_length": bounds.grpcMessageBytesMax,
-  "grpc.keepalive_time_ms": bounds.peerPingMs,
-  "grpc.keepalive_timeout_ms": bounds.peerPingMs,
+  "grpc.keepalive_time_ms": transportBounds.peerPingMs,
+  "grpc.keepalive_timeout_ms": transportBounds.peerPingMs,
 } as const;
 
 /** Creates a gRPC client for the node at `address`, which resolves to `target`. */

@@ -15,7 +15,7 @@ import {
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { eventually, eventuallyPasses } from "../../../test/eventually.js";
-import { bounds } from "../bounds.js";
+import { transportBounds } from "./bounds.js";
 import { type Lookup, plainDialling } from "./dialling.js";
 import { ACK, FRAMES_KEY } from "./frames/frames.js";
 import { type LinkOptions, PeerLink } from "./peer-link.js";
@@ -300,7 +300,7 @@ it("a link skips its backoff and redials when the peer makes contact", async () 
 });
 
 it("heartbeats and keepalives overtake queued messages, and are not dropped with them", async () => {
-  vi.spyOn(bounds, "peerQueueBytesMax", "get").mockReturnValue(16 * 1_048_576);
+  vi.spyOn(transportBounds, "peerQueueBytesMax", "get").mockReturnValue(16 * 1_048_576);
   const peer = new Peer();
   const address = `127.0.0.1:${await peer.listen(0)}`;
   let lost = 0;

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { PeerMessageSchema } from "@quorate/proto";
 import { afterEach, expect, it, vi } from "vitest";
-import { bounds } from "../bounds.js";
+import { transportBounds } from "./bounds.js";
 import { SendQueue } from "./send-queue.js";
 
 afterEach(() => void vi.restoreAllMocks());
@@ -30,6 +30,6 @@ it("writes one request in a turn, and wakes the event loop only for messages tha
 
 it("wakes the event loop for messages that did not fit in the request", () => {
   const { queue, requestLengths, wakesLoop } = sending();
-  queue.send([proposal(1), proposal(bounds.peerBatchBytesMax)]);
+  queue.send([proposal(1), proposal(transportBounds.peerBatchBytesMax)]);
   expect([requestLengths, wakesLoop()]).toEqual([[1], true]);
 });

@@ -5,6 +5,7 @@ import { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { bounds } from "../bounds.js";
+import { transportBounds } from "./bounds.js";
 import { destroyWhenStalled } from "./stall-timeout.js";
 
 const RESPONSE = Buffer.alloc(5_000_000);
@@ -82,6 +83,6 @@ it("destroys a paused stream while the other streams of its connection are read"
   });
   call().pause();
   for (let count = 0; count < 2; count++) call().resume();
-  await carry(bounds.clientStalledMs + 2 * bounds.clientQueuedMs);
+  await carry(bounds.clientStalledMs + 2 * transportBounds.clientQueuedMs);
   expect(streams.map(({ destroyed }) => destroyed)).toEqual([true, false, false]);
 });

@@ -1,6 +1,7 @@
 import type { Http2Session } from "node:http2";
 import type { Writable } from "node:stream";
 import { bounds } from "../bounds.js";
+import { transportBounds } from "./bounds.js";
 import { PIECE_BYTES_MAX, PIECE_BYTES_MIN, type WriteCallback, writeInPieces } from "./piecewise-writes.js";
 import { bytesSentOn, ping, sessionOf } from "./pings.js";
 
@@ -101,7 +102,7 @@ function ifUnsaturated(session: Http2Session, unsaturated: () => void): void {
   const windowEnd = bytesSentOn(session) + (session.state.remoteWindowSize ?? 0);
   let hasCapacity = false;
   ping(session, (roundTripMs) => {
-    hasCapacity = roundTripMs < bounds.clientQueuedMs && bytesSentOn(session) < windowEnd;
+    hasCapacity = roundTripMs < transportBounds.clientQueuedMs && bytesSentOn(session) < windowEnd;
   });
-  setTimeout(() => hasCapacity && unsaturated(), bounds.clientQueuedMs).unref();
+  setTimeout(() => hasCapacity && unsaturated(), transportBounds.clientQueuedMs).unref();
 }

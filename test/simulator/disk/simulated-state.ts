@@ -14,6 +14,7 @@ import type {
 import { digestEntry } from "../../../server/src/state-machine/keys/entry-digest.js";
 import { staysInStorage } from "../../../server/src/state-machine/keys/stored-entry.js";
 import type { Steps } from "../../../server/src/state-machine/steps.js";
+import { storageBounds } from "../../../server/src/storage/bounds.js";
 import { replaceDatabase } from "../../../server/src/storage/database-files.js";
 import { CorruptData } from "../../../server/src/storage/errors.js";
 import { checkFreeSpace } from "../../../server/src/storage/free-space.js";
@@ -92,7 +93,11 @@ export class SimulatedState implements StateStorage {
   *writeInSteps(delta: StateDelta): Steps<Promise<void>> {
     const rows =
       delta.changes.length + delta.forgotten.length + delta.leases.length + delta.leasesRemoved.length;
-    for (let written = bounds.stateStepRowsMax; written < rows; written += bounds.stateStepRowsMax) {
+    for (
+      let written = storageBounds.stateStepRowsMax;
+      written < rows;
+      written += storageBounds.stateStepRowsMax
+    ) {
       yield;
       this.#enter();
     }

@@ -1,4 +1,4 @@
-import { bounds } from "../../../server/src/bounds.js";
+import { nodeBounds } from "../../../server/src/node/bounds.js";
 import type { Knowledge } from "../cluster/knowledge.js";
 import { violated } from "./violation.js";
 
@@ -46,7 +46,7 @@ export class Decisions {
     this.replaced += 1;
     if (hasData) violated("REPLACE", "a leader replaces a member that still has its data", { id });
     const silentMs = knowledge.silentForMs(id, nowMs);
-    if (silentMs + TICKS_MS >= bounds.steadyMs) return;
+    if (silentMs + TICKS_MS >= nodeBounds.steadyMs) return;
     violated("DECISION", `a leader replaces a member that responded ${silentMs} ms ago`, { id, silentMs });
   }
 

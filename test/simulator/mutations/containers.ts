@@ -64,7 +64,7 @@ export const containerMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/members/autopilot.ts",
-        find: "if (silentForMs < bounds.steadyMs)",
+        find: "if (silentForMs < nodeBounds.steadyMs)",
         replace: "if (silentForMs < 0)",
       },
     ],

@@ -64,8 +64,8 @@ export const frameMutations: readonly Mutation[] = [
       { file: call, find: "    else this.cancel();\n", replace: "" },
       {
         file: service,
-        find: "() => socket.destroy(), 3 * bounds.peerPingMs",
-        replace: "() => undefined, 3 * bounds.peerPingMs",
+        find: "() => socket.destroy(), 3 * transportBounds.peerPingMs",
+        replace: "() => undefined, 3 * transportBounds.peerPingMs",
       },
     ],
   },

@@ -1,9 +1,10 @@
 import { LEADER_PRIORITY_USUAL, type promotions } from "../../../server/src/options/server-options.js";
 import { Random } from "../world/random.js";
+import { productionBounds } from "./bound-tables.js";
 import { type Calm, drawCalms } from "./calm.js";
 import { type DrawnClientBounds, drawClientBounds } from "./client-bounds.js";
 import { type FaultKind, swarmFaultKinds } from "./fault-kinds.js";
-import { type DrawnBounds, drawBounds, productionBounds } from "./server-bounds.js";
+import { type DrawnBounds, drawBounds } from "./server-bounds.js";
 import { concentrate, drawTheme, type Theme } from "./themes.js";
 import { drawVersions, mixed, type Versions } from "./versions.js";
 import { rareWorkloads, type WorkloadKind, workloadKinds } from "./workload-kinds.js";

@@ -1,8 +1,8 @@
 import { PROBES, quietProbes } from "../workload/probe-plan.js";
 import type { Random } from "../world/random.js";
+import { productionBounds } from "./bound-tables.js";
 import { productionClientBounds } from "./client-bounds.js";
 import type { SimulationOptions } from "./options.js";
-import { productionBounds } from "./server-bounds.js";
 import { allNewest } from "./versions.js";
 
 /** The cost of a handshake, in milliseconds, up to which the promised recovery time includes it. */

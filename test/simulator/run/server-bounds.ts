@@ -1,10 +1,5 @@
-import { bounds } from "../../../server/src/bounds.js";
 import type { Random } from "../world/random.js";
-
-/**
- * A copy of the production limits. Each run overwrites `bounds`, which later runs on the same thread share.
- */
-export const productionBounds = { ...bounds };
+import { boundTables, productionBounds } from "./bound-tables.js";
 
 /** Overrides for server limits that a run of a few seconds would otherwise never reach. */
 export interface DrawnBounds extends Partial<ReaderBounds> {
@@ -117,9 +112,11 @@ const smallBounds = {
   preferenceRememberedMs: 15_000,
 };
 
-/** Sets the bounds of every server started from now on. */
+/** Sets the bounds of every server started from now on. Later runs on the same thread share the tables. */
 export function setBounds(
   drawn: DrawnBounds & { readonly appendBytesMax: number; readonly pendingReadsMax: number },
 ): void {
-  Object.assign(bounds, productionBounds, smallBounds, drawn);
+  for (const [name, value] of Object.entries({ ...productionBounds, ...smallBounds, ...drawn })) {
+    for (const table of boundTables) if (name in table) Object.assign(table, { [name]: value });
+  }
 }

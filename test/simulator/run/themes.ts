@@ -1,10 +1,11 @@
 import type { Random } from "../world/random.js";
+import { productionBounds } from "./bound-tables.js";
 import { clones } from "./clones-theme.js";
 import { etcdClients } from "./etcd-theme.js";
 import type { SimulationOptions, WorkloadKind } from "./options.js";
 import { outages } from "./outage-theme.js";
 import { brokenQueues, contended, sharedWork, usersAndRights } from "./recipe-themes.js";
-import { drawBounds, drawReaderBounds, productionBounds } from "./server-bounds.js";
+import { drawBounds, drawReaderBounds } from "./server-bounds.js";
 import type { Theme } from "./theme-kinds.js";
 import { allNewest } from "./versions.js";
 

@@ -1,7 +1,7 @@
-import { bounds } from "../../bounds.js";
 import { isOperation } from "../../operations/calls.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import type { Client } from "../../operations/origin.js";
+import { apiBounds } from "../bounds.js";
 import type { StreamMonitor } from "./checked-method.js";
 import { type EtcdError, etcdError } from "./errors.js";
 import type { StreamMethod, UnaryMethod } from "./method.js";
@@ -25,7 +25,7 @@ export class LeaderLoss {
 
   constructor(node: Pick<NodeInfo, "leader" | "leaderlessMs">, electionTimeoutMs: number) {
     this.#node = node;
-    this.#timeoutMs = bounds.etcdLeaderlessTimeouts * electionTimeoutMs;
+    this.#timeoutMs = apiBounds.etcdLeaderlessTimeouts * electionTimeoutMs;
   }
 
   get #isCutOff(): boolean {

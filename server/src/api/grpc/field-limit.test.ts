@@ -1,10 +1,10 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { KeepAliveRequestSchema, PutRequestSchema, TxnRequestSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
+import { apiBounds } from "../bounds.js";
 import { hasTooManyFields } from "./field-limit.js";
 
-const max = bounds.requestFieldsMax;
+const max = apiBounds.requestFieldsMax;
 
 it.each([
   ["empty list items", [0x0a, 0x00]],

@@ -1,8 +1,8 @@
 import { type DescField, type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import type { MethodDefinition } from "@grpc/grpc-js";
-import { bounds } from "../../bounds.js";
 import { RequestError } from "../../operations/errors.js";
+import { apiBounds } from "../bounds.js";
 
 /** Maximum message nesting depth that protobuf decoders accept. */
 const DEPTH_MAX = 100;
@@ -10,7 +10,7 @@ const DEPTH_MAX = 100;
 /** The decoder's result for a request that exceeds the limit. */
 export const tooManyFields = new RequestError(
   "TOO_LARGE",
-  `the request has more than ${bounds.requestFieldsMax} fields and list items, including nested ones: split it`,
+  `the request has more than ${apiBounds.requestFieldsMax} fields and list items, including nested ones: split it`,
 );
 
 /** A method definition that includes the descriptor of its request type. */
@@ -49,7 +49,7 @@ export function withThrowingFieldLimit<Request, Response>(
 
 /** @throws Error if a large message is malformed. */
 export function hasTooManyFields(type: DescMessage, bytes: Uint8Array): boolean {
-  return bytes.length > bounds.requestFieldsMax && spend(type, bytes, bounds.requestFieldsMax, 1) < 0;
+  return bytes.length > apiBounds.requestFieldsMax && spend(type, bytes, apiBounds.requestFieldsMax, 1) < 0;
 }
 
 /** Subtracts a message's field count from `budget`. Returns a negative number as soon as it is exceeded. */

@@ -8,7 +8,7 @@ import {
   HealthCheckResponseSchema,
   HealthCheckResponse_ServingStatus as Serving,
 } from "@quorate/proto";
-import { bounds } from "../../bounds.js";
+import { apiBounds } from "../bounds.js";
 import { withThrowingFieldLimit } from "./field-limit.js";
 import type { ServiceServer } from "./guarded-server.js";
 import { statusDetails } from "./status-details.js";
@@ -52,8 +52,8 @@ export function addHealthService(server: ServiceServer, { services, isReady }: H
   };
 
   const watch: handleServerStreamingCall<HealthCheckRequest, HealthCheckResponse> = (call) => {
-    if (followers.size >= bounds.healthWatchesMax) {
-      const details = `this node has reached its limit of ${bounds.healthWatchesMax} health watches: use Check instead`;
+    if (followers.size >= apiBounds.healthWatchesMax) {
+      const details = `this node has reached its limit of ${apiBounds.healthWatchesMax} health watches: use Check instead`;
       call.emit("error", { code: status.RESOURCE_EXHAUSTED, details });
       return;
     }
@@ -65,7 +65,7 @@ export function addHealthService(server: ServiceServer, { services, isReady }: H
       lastSent = state;
       call.write(reply(state));
     };
-    const timer = setInterval(sendIfChanged, bounds.healthIntervalMs);
+    const timer = setInterval(sendIfChanged, apiBounds.healthIntervalMs);
     const end = (): void => {
       clearInterval(timer);
       followers.delete(stop);

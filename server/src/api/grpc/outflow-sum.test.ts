@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
+import { operationBounds } from "../../operations/bounds.js";
 import { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
 import { Outflow } from "./outflow.js";
 
@@ -29,7 +29,7 @@ function stream(node: UnsentBytes) {
 it("beyond the node's limit, each further stream that is not read holds only one reply", () => {
   const node = new UnsentBytes();
   const total = Array.from({ length: 200 }, () => stream(node).fill()).reduce((sum, bytes) => sum + bytes);
-  expect(total).toBeLessThanOrEqual(bounds.streamsUnsentBytesMax + 200 * REPLY_BYTES);
+  expect(total).toBeLessThanOrEqual(operationBounds.streamsUnsentBytesMax + 200 * REPLY_BYTES);
 });
 
 it("a stream that is read continues, however many others are not", () => {
@@ -45,7 +45,7 @@ it("idle streams lose their exemption from the stall timeout until the node is b
   const node = new UnsentBytes();
   const idle = Array.from({ length: 16 }, () => stream(node).outflow);
   const small = stream(node).outflow;
-  for (const outflow of idle) outflow.reserve(bounds.streamsUnsentBytesMax / 16 - 1);
+  for (const outflow of idle) outflow.reserve(operationBounds.streamsUnsentBytesMax / 16 - 1);
   expect(idle.every(({ holdsLittle }) => holdsLittle)).toBe(true);
   small.reserve(1_000);
   expect(idle.some(({ blocked, holdsLittle }) => blocked || holdsLittle)).toBe(false);

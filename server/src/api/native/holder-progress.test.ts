@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
+import { apiBounds } from "../bounds.js";
 import { HolderProgress } from "./holder-progress.js";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
@@ -24,7 +24,7 @@ it("sends a withheld notification right after an election, not an interval later
   await vi.advanceTimersByTimeAsync(800);
   expect(sendProgress).not.toHaveBeenCalled();
   confirm.mockResolvedValue(undefined);
-  await vi.advanceTimersByTimeAsync(bounds.holderProgressRetryMs);
+  await vi.advanceTimersByTimeAsync(apiBounds.holderProgressRetryMs);
   expect(sendProgress.mock.calls).toEqual([[7]]);
 });
 

@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { apiBounds } from "../bounds.js";
 
 /** The watch of a lock holder. */
 export interface HolderWatch {
@@ -41,8 +41,8 @@ export class HolderProgress {
   #check(): void {
     this.#timer = undefined;
     if (this.#withheld.size === 0) return;
-    this.#timer = setTimeout(() => this.#check(), bounds.holderProgressRetryMs).unref();
-    const untilMs = performance.now() + bounds.holderProgressAgeMs;
+    this.#timer = setTimeout(() => this.#check(), apiBounds.holderProgressRetryMs).unref();
+    const untilMs = performance.now() + apiBounds.holderProgressAgeMs;
     this.#confirmQuorum().then(
       () => this.#confirmed(untilMs),
       // The timer checks again.

@@ -1,7 +1,7 @@
 import { Metadata } from "@grpc/grpc-js";
 import type { LeasesResponse } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
+import { operationBounds } from "../../operations/bounds.js";
 import { type OperatedNode, Operations } from "../../operations/operations.js";
 import { TestMachine } from "../../state-machine/machine.test-support.js";
 import { addLeaseService } from "./lease-service.js";
@@ -12,7 +12,7 @@ type List = (call: object, callback: (error: unknown, page: LeasesResponse) => v
 
 it("lists a caller's own leases, however many leases of other users lie between them", async () => {
   const t = new TestMachine();
-  const between = bounds.searchedLeasesMax + 1;
+  const between = operationBounds.searchedLeasesMax + 1;
   for (let id = 1; id <= 3 * between; id += 1) t.lease();
   const refused = { kind: "error", code: "PERMISSION_DENIED", message: "not yours" } as const;
   const node = {

@@ -5,12 +5,12 @@ import {
   type LeasesResponse,
   LeasesResponseSchema,
 } from "@quorate/proto";
-import { bounds } from "../../bounds.js";
 import { clientToMessage } from "../../codec/client-codec.js";
 import { outcomeOf } from "../../operations/errors.js";
 import type { LeasesPage } from "../../operations/leases/leases-page.js";
 import type { Operations } from "../../operations/operations.js";
 import { leaseAliasOf, leaseIdOf } from "../../state-machine/index.js";
+import { apiBounds } from "../bounds.js";
 import type { ServiceServer } from "../grpc/guarded-server.js";
 import { allBound } from "./history-binding.js";
 import { grpcHandlers, type Method, type MethodList, methodList } from "./method.js";
@@ -25,7 +25,7 @@ export function addLeaseService(
   sessions: Pick<OpenSessions, "addressOf">,
 ): MethodList {
   const leases: Method<typeof LeaseService.method.leases> = async (call) => {
-    const limit = limitWithin(call.request.limit, bounds.listLeasesMax);
+    const limit = limitWithin(call.request.limit, apiBounds.listLeasesMax);
     const after = leaseIdOf(call.request.after);
     const page = await outcomeOf<LeasesPage>((done) =>
       operations.leases({ client: call.client }, after, limit, done),

@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { apiBounds } from "../bounds.js";
 
 /**
  * Tracks a node's session streams and their client addresses. A stopping node uses it to wait for its clients
@@ -57,8 +57,8 @@ export class OpenSessions {
   dismiss(): Promise<void> {
     this.#isDismissed = true;
     for (const listener of this.#onDismissal) listener();
-    const pacedMs = Math.min(this.#streams * bounds.sessionLeaveMs, bounds.sessionsLeaveMsMax);
-    return this.gone(bounds.sessionsFollowMs + pacedMs);
+    const pacedMs = Math.min(this.#streams * apiBounds.sessionLeaveMs, apiBounds.sessionsLeaveMsMax);
+    return this.gone(apiBounds.sessionsFollowMs + pacedMs);
   }
 
   /**

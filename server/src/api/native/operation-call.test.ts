@@ -15,9 +15,11 @@ import {
 } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../../node/bounds.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
 import type { ReadCallback } from "../../node/requests/reads.js";
 import { RevisionWaits } from "../../node/requests/revision-waits.js";
+import { operationBounds } from "../../operations/bounds.js";
 import { unlimited } from "../../operations/limits/limiters.js";
 import { partialNode } from "../../operations/node.test-support.js";
 import { Operations } from "../../operations/operations.js";
@@ -198,7 +200,7 @@ describe("a user who has used half of a cluster-wide limit", () => {
 });
 
 it("limits concurrent transactions that scan many keys, without blocking other transactions", () => {
-  vi.spyOn(bounds, "txnKeysMax", "get").mockReturnValue(250);
+  vi.spyOn(operationBounds, "txnKeysMax", "get").mockReturnValue(250);
   const { t, operations } = frozenOperations();
   t.run(
     txn(
@@ -275,7 +277,7 @@ describe("a serializable read with a minimal revision", () => {
   });
 
   it("a read with a minimum revision is rejected when too many are waiting", () => {
-    vi.spyOn(bounds, "pendingReadsMax", "get").mockReturnValue(1);
+    vi.spyOn(nodeBounds, "pendingReadsMax", "get").mockReturnValue(1);
     const { answers, get } = frozenOperations();
     get(1n);
     get(1n);
@@ -340,7 +342,7 @@ it("a stopping node fails queued reads without executing them", () => {
 });
 
 it("limits the number of leases in one keepalive", () => {
-  vi.spyOn(bounds, "keepAliveLeasesMax", "get").mockReturnValue(2);
+  vi.spyOn(operationBounds, "keepAliveLeasesMax", "get").mockReturnValue(2);
   const { operations, answers } = frozenOperations();
   const value = create(KeepAliveRequestSchema, { leaseIds: [1n, 2n, 3n] });
   send(operations, { case: "keepAlive", value }, unnumbered, (answer) => answers.push(answer));

@@ -1,7 +1,7 @@
 import { type OutcomeResponse, Verdict, type Written } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { Done } from "../../node/requests/proposals.js";
+import { operationBounds } from "../../operations/bounds.js";
 import { partialNode } from "../../operations/node.test-support.js";
 import { Operations } from "../../operations/operations.js";
 import { noSecret } from "../../operations/session-secret.js";
@@ -102,9 +102,9 @@ describe("the outcome of a mutation", () => {
     const machine = new TestMachine();
     const session = machine.session();
     machine.on(session, 10, put("/a", "1"), 10);
-    expect(told(machine, session, 10 + bounds.outcomeAheadMax).verdict).toBe(Verdict.NOT_APPLIED);
+    expect(told(machine, session, 10 + operationBounds.outcomeAheadMax).verdict).toBe(Verdict.NOT_APPLIED);
     const { hash } = machine.machine;
-    expect(ask(machine, session, 11 + bounds.outcomeAheadMax)).toMatchObject({
+    expect(ask(machine, session, 11 + operationBounds.outcomeAheadMax)).toMatchObject({
       kind: "failed",
       problem: {
         code: "INVALID_ARGUMENT",

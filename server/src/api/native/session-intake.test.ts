@@ -1,9 +1,9 @@
 import { PassThrough } from "node:stream";
 import { expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
+import { apiBounds } from "../bounds.js";
 import { SessionIntake } from "./session-intake.js";
 
-const half = bounds.sessionQueuedBytesMax / 2;
+const half = apiBounds.sessionQueuedBytesMax / 2;
 
 it("pauses a stream at its backlog limit, and resumes it at half of that", () => {
   const stream = new PassThrough();

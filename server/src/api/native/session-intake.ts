@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import type { WriteBacklog } from "../../operations/origin.js";
+import { apiBounds } from "../bounds.js";
 
 /** The readable side of a stream. */
 interface Pausable {
@@ -30,7 +30,7 @@ export class SessionIntake implements WriteBacklog, Pausable {
   added(bytes: number, isNodeBusy: boolean): void {
     this.#queuedBytes += bytes;
     if (this.#resumeBytes !== undefined) return;
-    if (!isNodeBusy && this.#queuedBytes < bounds.sessionQueuedBytesMax) return;
+    if (!isNodeBusy && this.#queuedBytes < apiBounds.sessionQueuedBytesMax) return;
     this.#resumeBytes = this.#queuedBytes / 2;
     this.pause();
   }

@@ -2,6 +2,7 @@ import type { OperationResult, SessionReply, Written } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import type { Problem } from "../../operations/errors.js";
 import type { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
+import { apiBounds } from "../bounds.js";
 import { Outflow, type ReplyMemory, type ReplyStream } from "../grpc/outflow.js";
 import { toWireError } from "./errors.js";
 import type { History } from "./history-binding.js";
@@ -85,7 +86,7 @@ export class SessionReplies {
     let start = 0;
     for (let end = 0, bytes = 0; end < results.length; end++) {
       bytes += resultBytes[end] ?? 0;
-      if (bytes < bounds.sessionReplyBytesMax && end < results.length - 1) continue;
+      if (bytes < apiBounds.sessionReplyBytesMax && end < results.length - 1) continue;
       const reply = this.#replyOf(results.slice(start, end + 1));
       const memory = end === results.length - 1 ? this.#takeMemory() : undefined;
       this.#outflow.write(queuedMs > 0 ? { ...reply, queuedMs } : reply, bytes, memory);

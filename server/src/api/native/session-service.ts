@@ -7,7 +7,6 @@ import {
   type SessionWelcome,
   type StreamHeartbeat,
 } from "@quorate/proto";
-import { bounds } from "../../bounds.js";
 import { overloaded, stopping } from "../../node/failure.js";
 import type { Caller, Callers } from "../../operations/auth/callers.js";
 import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
@@ -17,6 +16,7 @@ import type { NodeInfo } from "../../operations/node-info.js";
 import type { Operations } from "../../operations/operations.js";
 import type { Client } from "../../operations/origin.js";
 import type { LostRevisions } from "../../operations/sessions/lost-revisions.js";
+import { apiBounds } from "../bounds.js";
 import { secretIn } from "../grpc/credentials.js";
 import { onRequestBytes, pingClient } from "../grpc/direct-writes.js";
 import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
@@ -204,11 +204,11 @@ class SessionCall implements Client, WaitingStream {
       this.#fail(helloRequired);
       return;
     }
-    if (request.operations.length > bounds.sessionBatchOperationsMax) {
+    if (request.operations.length > apiBounds.sessionBatchOperationsMax) {
       this.#fail(
         new RequestError(
           "TOO_LARGE",
-          `a session message is limited to ${bounds.sessionBatchOperationsMax} operations`,
+          `a session message is limited to ${apiBounds.sessionBatchOperationsMax} operations`,
         ),
       );
       return;
@@ -234,7 +234,7 @@ class SessionCall implements Client, WaitingStream {
         continue;
       }
       // Keepalives are never rejected because of overload.
-      if (this.#inFlight >= bounds.sessionInFlightMax && operation.case !== "keepAlive") {
+      if (this.#inFlight >= apiBounds.sessionInFlightMax && operation.case !== "keepAlive") {
         this.#replies.reply(sequence, streamFull);
         continue;
       }
@@ -421,7 +421,7 @@ function hasDrifted(reported: number, current: number): boolean {
   return Math.abs(current - reported) > Math.max(8, reported / 8);
 }
 
-const streamFull = overloaded("operations in flight on this stream", bounds.sessionInFlightMax);
+const streamFull = overloaded("operations in flight on this stream", apiBounds.sessionInFlightMax);
 const badLowestPending = new RequestError("INVALID_ARGUMENT", "lowest_pending must be below 2^53");
 const badPredecessor = new RequestError("INVALID_ARGUMENT", "after must be below the sequence number");
 const badSequence = new RequestError(

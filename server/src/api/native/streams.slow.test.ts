@@ -26,6 +26,7 @@ import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { eventually, eventuallyPasses } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../../node/bounds.js";
 import { noQuorum } from "../../node/failure.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
 import type { Done } from "../../node/requests/proposals.js";
@@ -33,6 +34,7 @@ import type { ReadCallback } from "../../node/requests/reads.js";
 import { WatchHub } from "../../node/watches/watch-hub.js";
 import { Callers } from "../../operations/auth/callers.js";
 import { Guard } from "../../operations/auth/guard.js";
+import { operationBounds } from "../../operations/bounds.js";
 import { partialNode } from "../../operations/node.test-support.js";
 import { Operations } from "../../operations/operations.js";
 import { LostRevisions } from "../../operations/sessions/lost-revisions.js";
@@ -45,6 +47,7 @@ import {
   type Range,
 } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { apiBounds } from "../bounds.js";
 import * as directWrites from "../grpc/direct-writes.js";
 import { Heartbeats } from "./heartbeats.js";
 import type { OpenSessions } from "./open-sessions.js";
@@ -224,10 +227,10 @@ it("withholds progress only from lock holders while the node is not current", as
   for (const watch of watches)
     call.write(request({ case: "create", value: { path: "/a", progress: true, ...watch } }));
   await eventuallyPasses(() => expect([idsOf("created").length, idsOf("turn")]).toEqual([5, [2]]));
-  await pause(bounds.holderProgressAgeMs + 100);
+  await pause(apiBounds.holderProgressAgeMs + 100);
   replies.length = 0;
   node.waiting = [];
-  node.watches.tick(performance.now() + bounds.watchProgressIntervalMs);
+  node.watches.tick(performance.now() + nodeBounds.watchProgressIntervalMs);
   call.write(request({ case: "cancel", value: { watchId: 3n } }));
   await eventuallyPasses(() => expect(idsOf("ended")).toEqual([3]));
   expect(idsOf("progress")).toEqual([4, 5]);
@@ -465,7 +468,7 @@ describe("a watch stream", () => {
   });
 
   it("rechecks watch permissions only when the caller's permissions have changed", async () => {
-    vi.spyOn(bounds, "authPollMs", "get").mockReturnValue(1);
+    vi.spyOn(operationBounds, "authPollMs", "get").mockReturnValue(1);
     node.state.enableAuth("root");
     const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
     const held = vi.spyOn(node.machine.auth, "checkScope").mockReturnValue(undefined);
@@ -490,7 +493,7 @@ describe("a watch stream", () => {
   });
 
   it("rejects an unauthorized watch even without a quorum to confirm the permissions", async () => {
-    vi.spyOn(bounds, "authPollMs", "get").mockReturnValue(1);
+    vi.spyOn(operationBounds, "authPollMs", "get").mockReturnValue(1);
     node.state.enableAuth("root");
     const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
     const replies: WatchReply[] = [];
@@ -720,7 +723,9 @@ describe("a session stream", () => {
 
   it("a node renews a session while its backlog pauses the stream, unless the client is frozen or gone", async () => {
     vi.spyOn(bounds, "proposedCostMax", "get").mockReturnValue(1);
-    vi.spyOn(bounds, "sessionQueuedBytesMax", "get").mockReturnValue(10 * bounds.queuedOverheadBytes);
+    vi.spyOn(apiBounds, "sessionQueuedBytesMax", "get").mockReturnValue(
+      10 * operationBounds.queuedOverheadBytes,
+    );
     const ping = vi.spyOn(directWrites, "pingClient").mockImplementation((_call, responded) => responded());
     const renew = vi.spyOn(node, "renewLeases").mockReturnValue();
     const now = vi.spyOn(performance, "now").mockReturnValue(0);
@@ -749,7 +754,7 @@ describe("a session stream", () => {
   });
 
   it("a session stream limits operations in flight, and accepts more as they complete", async () => {
-    vi.spyOn(bounds, "sessionInFlightMax", "get").mockReturnValue(2);
+    vi.spyOn(apiBounds, "sessionInFlightMax", "get").mockReturnValue(2);
     node.fill(1);
     const call = await openSession();
     const answers: [bigint, string | undefined][] = [];
@@ -835,7 +840,7 @@ describe("a session stream", () => {
     ["and succeeds once there is one", 3, "SESSION_EXPIRED"],
     ["and times out without one", Number.POSITIVE_INFINITY, "NO_QUORUM"],
   ])("resuming a session waits for a leader, %s", async (_, refusals, code) => {
-    vi.spyOn(bounds, "sessionLeaderWaitMs", "get").mockReturnValue(refusals === 3 ? 60_000 : 30);
+    vi.spyOn(operationBounds, "sessionLeaderWaitMs", "get").mockReturnValue(refusals === 3 ? 60_000 : 30);
     let asked = 0;
     vi.spyOn(node, "read").mockImplementation((fresh) => fresh(asked++ < refusals ? noQuorum : undefined));
     const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
@@ -850,7 +855,7 @@ describe("a session stream", () => {
 
   describe("without a quorum, a hello that resumes a session", () => {
     function resume(holdMs: number | undefined) {
-      vi.spyOn(bounds, "sessionLeaderWaitMs", "get").mockReturnValue(30);
+      vi.spyOn(operationBounds, "sessionLeaderWaitMs", "get").mockReturnValue(30);
       const read = vi.spyOn(node, "read").mockImplementation((fresh) => fresh(noQuorum));
       const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
       const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
@@ -952,7 +957,7 @@ describe("a session stream", () => {
   });
 
   it("a session stream ends at a message with too many operations", async () => {
-    vi.spyOn(bounds, "sessionBatchOperationsMax", "get").mockReturnValue(2);
+    vi.spyOn(apiBounds, "sessionBatchOperationsMax", "get").mockReturnValue(2);
     const call = await openSession();
     const ended = new Promise<StatusObject>((resolve) => call.on("status", resolve));
     call.on("data", () => undefined);

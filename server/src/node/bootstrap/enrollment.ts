@@ -1,7 +1,6 @@
 import { type Server, status } from "@grpc/grpc-js";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import { hostAndPort } from "../../options/addresses.js";
 import type { ServerOptions } from "../../options/server-options.js";
 import { type DataDirectory, emptyDataDirectory } from "../../storage/data-directory.js";
@@ -16,6 +15,7 @@ import {
   requestEnrollment,
 } from "../../transport/enrollment-calls.js";
 import { callProblem, hasStatus } from "../../transport/peer-channel.js";
+import { nodeBounds } from "../bounds.js";
 import { type Contact, nextStep } from "./enrollment-step.js";
 import { foundingObstacle } from "./founding.js";
 import { newIncarnation } from "./incarnation.js";
@@ -91,7 +91,7 @@ export class Enrollment {
         hostAndPort(address) === undefined
       )
         return;
-      if (this.#callers.size < bounds.membersMax) this.#callers.set(address, performance.now());
+      if (this.#callers.size < nodeBounds.membersMax) this.#callers.set(address, performance.now());
     });
   }
 

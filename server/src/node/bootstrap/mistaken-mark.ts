@@ -1,8 +1,8 @@
-import { bounds } from "../../bounds.js";
 import { decodeBatch } from "../../codec/command-codec.js";
 import type { Command, StateMachine } from "../../state-machine/index.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 import type { LogStore } from "../../storage/log/log-store.js";
+import { nodeBounds } from "../bounds.js";
 
 /**
  * Whether a directory was marked `disowned` only because its node was too old for the cluster. Versions 0.2
@@ -23,7 +23,7 @@ export function isMarkMistaken(
     body.format > 0 &&
     body.format < machine.clusterLevel;
   for (let next = machine.appliedIndex + 1; next <= log.lastIndex(); ) {
-    for (const { kind, data } of log.entries(next, log.lastIndex(), bounds.applyBytesMax)) {
+    for (const { kind, data } of log.entries(next, log.lastIndex(), nodeBounds.applyBytesMax)) {
       if (kind === "commands" && decodeBatch(data).commands.some(isTooOld)) return true;
       next += 1;
     }

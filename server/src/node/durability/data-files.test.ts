@@ -13,8 +13,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import { LogStore } from "../../storage/log/log-store.js";
+import { nodeBounds } from "../bounds.js";
 import { DataFiles } from "./data-files.js";
 
 let root: string;
@@ -48,7 +48,7 @@ afterEach(async () => {
 
 function isLostAfter(checks: number): boolean {
   for (let check = 0; check < checks; check++) {
-    nowMs += bounds.dataFilesIntervalMs;
+    nowMs += nodeBounds.dataFilesIntervalMs;
     files.tick(nowMs);
   }
   return files.isLost;

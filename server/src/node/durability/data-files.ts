@@ -1,7 +1,7 @@
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import type { Message, Raft } from "../../raft/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
+import { nodeBounds } from "../bounds.js";
 import type { Part } from "../part.js";
 
 /** Dependencies of {@link DataFiles}. */
@@ -46,7 +46,7 @@ export class DataFiles implements Part {
   /** @throws the error of a failed store once the files are back, because only a restart can reopen it. */
   tick(nowMs: number): void {
     if (nowMs < this.#nextMs) return;
-    this.#nextMs = nowMs + bounds.dataFilesIntervalMs;
+    this.#nextMs = nowMs + nodeBounds.dataFilesIntervalMs;
     const found = this.#check();
     if (found === "unknown") return;
     if (found === "present") this.#resume();

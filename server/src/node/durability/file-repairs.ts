@@ -1,7 +1,7 @@
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import type { Restorable } from "../../storage/kept-file.js";
 import type { LogStore } from "../../storage/log/log-store.js";
+import { nodeBounds } from "../bounds.js";
 import type { Part } from "../part.js";
 import type { LogQueue } from "./log-queue.js";
 
@@ -46,7 +46,7 @@ export class FileRepairs implements Part {
 
   tick(nowMs: number): void {
     if (nowMs < this.#nextMs) return;
-    this.#nextMs = nowMs + bounds.dataFilesIntervalMs;
+    this.#nextMs = nowMs + nodeBounds.dataFilesIntervalMs;
     this.#repair(this.#parts.logQueue);
   }
 

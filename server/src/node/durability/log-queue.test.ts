@@ -1,8 +1,8 @@
 import { expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { LogEntry, Outgoing } from "../../raft/index.js";
 import { entry } from "../../storage/log/log.test-support.js";
 import type { LogChange } from "../../storage/log/segment-writer.js";
+import { nodeBounds } from "../bounds.js";
 import { LogQueue } from "./log-queue.js";
 
 const acknowledgement = (index: number): Outgoing => ({
@@ -107,8 +107,8 @@ it("neither reports, acknowledges nor writes anything after a failed sync", () =
 
 it("the log queue limits the size of a group commit, and reports when it is full", () => {
   const { queue, written, endSync } = manual();
-  const data = new Uint8Array(bounds.logGroupBytes);
-  for (let index = 1; index <= bounds.logQueueBytesMax / data.length; index += 1)
+  const data = new Uint8Array(nodeBounds.logGroupBytes);
+  for (let index = 1; index <= nodeBounds.logQueueBytesMax / data.length; index += 1)
     queue.add(appended({ ...entry(index), data }), []);
   expect(queue.isFull).toBe(true);
   endSync();
@@ -118,7 +118,7 @@ it("the log queue limits the size of a group commit, and reports when it is full
 
 it("drops the oldest messages when too many wait for one sync", () => {
   const { queue, sent, endSync } = manual();
-  const messages = Array.from({ length: bounds.logGroupMessagesMax + 1 }, (_, at) => acknowledgement(at));
+  const messages = Array.from({ length: nodeBounds.logGroupMessagesMax + 1 }, (_, at) => acknowledgement(at));
   queue.add(voted, messages);
   endSync();
   expect(sent).toEqual(messages.slice(1));
@@ -126,7 +126,7 @@ it("drops the oldest messages when too many wait for one sync", () => {
 
 it.each([
   [2_000, 2_000],
-  [60_000, bounds.voteSyncMsMax],
+  [60_000, nodeBounds.voteSyncMsMax],
 ])(
   "after its vote took %i ms to sync, a node allows other voters %i ms to sync theirs",
   (syncMs, givenMs) => {

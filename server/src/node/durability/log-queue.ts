@@ -1,6 +1,6 @@
-import { bounds } from "../../bounds.js";
 import type { HardState, LogEntry, LogPosition, Outgoing, Persist, Raft } from "../../raft/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
+import { nodeBounds } from "../bounds.js";
 import { Durations } from "../durations.js";
 import type { TracedEntries } from "../traces/traced-entries.js";
 import { during } from "../turn-shares.js";
@@ -66,7 +66,7 @@ export class LogQueue {
 
   /** Whether the write backlog is so large that a follower must stop accepting entries. */
   get isFull(): boolean {
-    return this.#groups.reduce((sum, { bytes }) => sum + bytes, 0) >= bounds.logQueueBytesMax;
+    return this.#groups.reduce((sum, { bytes }) => sum + bytes, 0) >= nodeBounds.logQueueBytesMax;
   }
 
   /**
@@ -116,7 +116,7 @@ export class LogQueue {
 
   #openGroup(): Group {
     const last = this.#groups.at(-1);
-    if (last !== undefined && last !== this.#syncing && last.bytes < bounds.logGroupBytes) return last;
+    if (last !== undefined && last !== this.#syncing && last.bytes < nodeBounds.logGroupBytes) return last;
     const group = new Group();
     this.#groups.push(group);
     return group;
@@ -131,7 +131,7 @@ export class LogQueue {
           : this.#groups.at(-1);
       if (awaited === undefined) due.push(outgoing);
       // Dropping a message is safe: Raft treats it as network loss.
-      else if (awaited.messages.push(outgoing) > bounds.logGroupMessagesMax) awaited.messages.shift();
+      else if (awaited.messages.push(outgoing) > nodeBounds.logGroupMessagesMax) awaited.messages.shift();
     }
     this.#parts.send(due);
   }
@@ -151,7 +151,8 @@ export class LogQueue {
         const nowMs = performance.now();
         const tookMs = nowMs - beganMs;
         this.writes.add(tookMs);
-        if (group.hardState !== undefined) this.#votesDueMs = nowMs + Math.min(tookMs, bounds.voteSyncMsMax);
+        if (group.hardState !== undefined)
+          this.#votesDueMs = nowMs + Math.min(tookMs, nodeBounds.voteSyncMsMax);
         written?.();
         this.#synced(group);
       });

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import type { RaftStatus } from "../../raft/index.js";
+import { nodeBounds } from "../bounds.js";
 import { IndexTimes } from "./index-times.js";
 
 /**
@@ -44,7 +44,8 @@ export class StateProgress {
   /** Whether requests that need the current state are about to time out. */
   get isStalled(): boolean {
     return (
-      this.applyPendingMs >= Math.max(bounds.applyStallMsMin, STALL_TIMEOUTS * this.#parts.electionTimeoutMs)
+      this.applyPendingMs >=
+      Math.max(nodeBounds.applyStallMsMin, STALL_TIMEOUTS * this.#parts.electionTimeoutMs)
     );
   }
 
@@ -68,8 +69,9 @@ export class StateProgress {
     const isWaiting = durableIndex < appliedIndex && durableIndex === this.#durableIndex;
     this.#durableIndex = durableIndex;
     this.checkpointPendingMs = isWaiting ? this.checkpointPendingMs + tickMs : 0;
-    if (this.checkpointPendingMs < bounds.checkpointWarningMs || this.#clockMs < this.#nextWarningMs) return;
-    this.#nextWarningMs = this.#clockMs + bounds.checkpointWarningMs;
+    if (this.checkpointPendingMs < nodeBounds.checkpointWarningMs || this.#clockMs < this.#nextWarningMs)
+      return;
+    this.#nextWarningMs = this.#clockMs + nodeBounds.checkpointWarningMs;
     logger.warn(
       { pendingMs: this.checkpointPendingMs },
       "no checkpoint of state.db completes, so its write-ahead log and the Raft log keep growing: look for another process that reads the file, a long snapshot copy, or a stalled disk",

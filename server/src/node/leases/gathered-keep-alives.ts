@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 
 /** The share of its session's TTL for which a keepalive may wait. */
 const TTL_SHARE = 1 / 40;
@@ -40,7 +40,7 @@ export class GatheredKeepAlives {
   #due(): void {
     const due = this.#waiting;
     this.#waiting = [];
-    if (due.length > 0) this.#schedule(bounds.keepAlivesGatheredMs);
+    if (due.length > 0) this.#schedule(nodeBounds.keepAlivesGatheredMs);
     else this.#timer = undefined;
     for (const resumeWork of due) resumeWork();
   }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { LeaseId } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import { LeaseTimers, type StoredLeases, type TimedLease } from "./lease-timers.js";
 
 function timed(id: number, ttlMs: number, options: Partial<TimedLease> = {}): TimedLease {
@@ -121,7 +121,7 @@ test("a lease expires although the leader stalls before every tick, and a renewe
     // Each stall is longer than the TTL, and the keepalives are read only after every third one.
     if (tick % 3 === 0) expect(clock.renew([2], tick * 2_000 + 1)).toEqual([1_000]);
   }
-  expect(expiredAt).toEqual([[1 + bounds.leaseStalledTicksMax, [1]]]);
+  expect(expiredAt).toEqual([[1 + nodeBounds.leaseStalledTicksMax, [1]]]);
 });
 
 test("leases do not expire on a follower", () => {
@@ -148,7 +148,7 @@ test("a lease granted with a reused id gets a new deadline", () => {
 });
 
 describe("more leases than a new leader takes over in one step", () => {
-  const first = Array.from({ length: 2 * bounds.leasesInheritedMax }, (_, i) => timed(i + 10, 60_000));
+  const first = Array.from({ length: 2 * nodeBounds.leasesInheritedMax }, (_, i) => timed(i + 10, 60_000));
 
   test("leases that predate a new leader expire one full TTL after its election", () => {
     const clock = started([...first, lease]);
@@ -175,11 +175,11 @@ describe("more leases than a new leader takes over in one step", () => {
 
 describe("many simultaneous expiries", () => {
   test("leases that expire together are reported in batches, each after the previous one settles", () => {
-    const count = bounds.leaseBatchMax + 5;
+    const count = nodeBounds.leaseBatchMax + 5;
     const clock = started(Array.from({ length: count }, (_, i) => timed(i + 1, 1_000)));
     run(clock, 100, 900);
     const first = clock.tick(1_000, true, HELD_MS_MAX).expired;
-    expect(first).toHaveLength(bounds.leaseBatchMax);
+    expect(first).toHaveLength(nodeBounds.leaseBatchMax);
     expect(clock.tick(1_025, true, HELD_MS_MAX).expired).toEqual([]);
     for (const id of first) clock.ended(id);
     clock.expirySettled(first, 3, "applied");
@@ -187,7 +187,7 @@ describe("many simultaneous expiries", () => {
   });
 
   test("an expiry batch has a key limit, but always contains at least one lease", () => {
-    const keyCount = bounds.leaseBatchKeysMax;
+    const keyCount = nodeBounds.leaseBatchKeysMax;
     const clock = started([
       timed(1, 1_000, { keyCount: 3 * keyCount }),
       timed(2, 1_001, { keyCount: keyCount - 1 }),

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import { IdTable, type LeaseId } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import type { Settlement } from "../requests/requests.js";
 import { PendingRenewals } from "./pending-renewals.js";
 import { type Queued, TimerQueue } from "./timer-queue.js";
@@ -91,8 +91,8 @@ const NOTHING_DUE: DueLeases = { expired: [], unrenewed: [] };
  * timer starts on first access, so an existing lease is never reported as missing.
  *
  * Invariant: an unrenewed lease expires however often the leader changes. Every leader that lasts at least
- * `bounds.leaseCheckpointFirstMs` deducts at least half of its tenure from the remaining time. Consecutive
- * stalls delay an expiry by at most `bounds.leaseStalledTicksMax` ticks in total.
+ * `nodeBounds.leaseCheckpointFirstMs` deducts at least half of its tenure from the remaining time. Consecutive
+ * stalls delay an expiry by at most `nodeBounds.leaseStalledTicksMax` ticks in total.
  */
 export class LeaseTimers {
   #timers = new IdTable<Timer>();
@@ -156,7 +156,7 @@ export class LeaseTimers {
   #inherit(): void {
     if (this.#inherited === undefined) return;
     const { rest, sinceMs } = this.#inherited;
-    for (let checks = 0; checks < bounds.leasesInheritedMax; checks++) {
+    for (let checks = 0; checks < nodeBounds.leasesInheritedMax; checks++) {
       const { done, value } = rest.next();
       if (done) {
         this.#inherited = undefined;
@@ -186,7 +186,7 @@ export class LeaseTimers {
   #takeOver(lease: TimedLease, nowMs: number): void {
     const { ttlMs, remainingMs } = lease;
     const timeMs = remainingMs === 0 ? ttlMs : Math.min(ttlMs, remainingMs);
-    this.#add(lease, nowMs, timeMs, Math.min(ttlMs / 2, bounds.leaseCheckpointFirstMs));
+    this.#add(lease, nowMs, timeMs, Math.min(ttlMs / 2, nodeBounds.leaseCheckpointFirstMs));
   }
 
   granted(lease: TimedLease, nowMs: number): void {
@@ -350,13 +350,13 @@ export class LeaseTimers {
       return tickMs;
     }
     this.#stalledTicksMs.push(tickMs);
-    return this.#stalledTicksMs.length > bounds.leaseStalledTicksMax
+    return this.#stalledTicksMs.length > nodeBounds.leaseStalledTicksMax
       ? this.#stalledTicksMs.shift()
       : undefined;
   }
 
   #collectExpired(nowMs: number, due: DueBatch, heldMsMax: number): void {
-    for (let checks = 0; checks < bounds.leaseChecksMax; checks++) {
+    for (let checks = 0; checks < nodeBounds.leaseChecksMax; checks++) {
       const check = this.#expiries.first;
       if (check === undefined || check.dueMs > nowMs) return;
       const { timer } = check;
@@ -382,7 +382,7 @@ export class LeaseTimers {
   }
 
   #collectUnrenewed(nowMs: number, due: DueBatch): void {
-    for (let checks = 0; checks < bounds.leaseChecksMax; checks++) {
+    for (let checks = 0; checks < nodeBounds.leaseChecksMax; checks++) {
       const check = this.#checkpoints.first;
       if (check === undefined || check.dueMs > nowMs) return;
       const { timer } = check;
@@ -391,7 +391,7 @@ export class LeaseTimers {
         continue;
       }
       if (timer.checkpointMs <= nowMs) {
-        if (due.unrenewed.length >= bounds.leaseBatchMax) return;
+        if (due.unrenewed.length >= nodeBounds.leaseBatchMax) return;
         const remainingMs = Math.ceil(timer.deadlineMs - nowMs);
         if (timer.resets === 0 && timer.expiry === "none" && remainingMs > 0) {
           timer.checkpointed = true;
@@ -441,7 +441,7 @@ class DueBatch implements DueLeases {
    */
   expire({ id, keyCount }: TimedLease): boolean {
     const full =
-      this.expired.length >= bounds.leaseBatchMax || this.#keys + keyCount > bounds.leaseBatchKeysMax;
+      this.expired.length >= nodeBounds.leaseBatchMax || this.#keys + keyCount > nodeBounds.leaseBatchKeysMax;
     if (full && this.expired.length > 0) return false;
     this.expired.push(id);
     this.#keys += keyCount;

@@ -2,9 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import { RenewLeasesSchema } from "@quorate/proto";
 import { pino } from "pino";
 import { afterEach, expect, test, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { Checkpoint, Expire } from "../../state-machine/index.js";
 import { TestMachine } from "../../state-machine/machine.test-support.js";
+import { nodeBounds } from "../bounds.js";
 import type { Failure } from "../failure.js";
 import type { ReadCallback } from "../requests/reads.js";
 import type { Settlement } from "../requests/requests.js";
@@ -188,7 +188,7 @@ function withManySessions() {
   vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
   const t = new TestMachine();
   const first = t.lease({ ttlMs: 1_000, session: true });
-  for (let i = 1; i < bounds.keepAlivesGatheredLeasesMin; i++) t.lease({ ttlMs: 1_000, session: true });
+  for (let i = 1; i < nodeBounds.keepAlivesGatheredLeasesMin; i++) t.lease({ ttlMs: 1_000, session: true });
   const plain = t.lease({ ttlMs: 5_000 });
   const long = t.lease({ ttlMs: 60_000, session: true });
   return { first, plain, long, ...leading(t) };
@@ -203,7 +203,7 @@ test("with many sessions, keepalives are batched, except for the first one and t
   expect(later).toEqual([[], []]);
   vi.advanceTimersByTime(1);
   expect(later).toEqual([[[1_000]], [[1_000]]]);
-  vi.advanceTimersByTime(bounds.keepAlivesGatheredMs);
+  vi.advanceTimersByTime(nodeBounds.keepAlivesGatheredMs);
   expect(renew(keeper, [first])).toEqual([[1_000]]);
 });
 
@@ -211,7 +211,7 @@ test("the keepalive of a session with a long TTL waits longer for its batch", ()
   const { keeper, first, long } = withManySessions();
   renew(keeper, [first]);
   const answers = renew(keeper, [long]);
-  vi.advanceTimersByTime(bounds.keepAlivesGatheredMs - 1);
+  vi.advanceTimersByTime(nodeBounds.keepAlivesGatheredMs - 1);
   expect(answers).toEqual([]);
   vi.advanceTimersByTime(1);
   expect(answers).toEqual([[60_000]]);
@@ -230,7 +230,7 @@ test("a session does not expire while its keepalive waits in a batch", () => {
   const expired = proposed.flatMap(({ command }) => (command.kind === "expire" ? command.leases : []));
   expect(expired).toContain(first + 2);
   expect(expired).not.toContain(first + 1);
-  vi.advanceTimersByTime(bounds.keepAlivesGatheredMs);
+  vi.advanceTimersByTime(nodeBounds.keepAlivesGatheredMs);
   // The session has been checkpointed by now, so renewing it requires a log entry.
   proposed.at(-1)?.settled("applied");
   expect(answers).toEqual([[1_000]]);

@@ -1,9 +1,9 @@
 import type { PeerMessage } from "@quorate/proto";
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import { formatOf } from "../../codec/command-format.js";
 import type { Raft } from "../../raft/index.js";
 import { type Applied, type Checkpoint, type LeaseId, leaseIdOf } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import { expiryUndecided, type Failure, noQuorum, stopping } from "../failure.js";
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
@@ -96,7 +96,8 @@ export class Lessor implements Part {
    */
   #batchedTtlMs(ids: readonly LeaseId[]): number | undefined {
     const { machine } = this.#parts.state;
-    if (ids.length !== 1 || machine.roughLeaseCount < bounds.keepAlivesGatheredLeasesMin) return undefined;
+    if (ids.length !== 1 || machine.roughLeaseCount < nodeBounds.keepAlivesGatheredLeasesMin)
+      return undefined;
     const [lease] = ids.map((id) => machine.leaseWithoutKeys(id));
     return lease?.isSession ? lease.ttlMs : undefined;
   }

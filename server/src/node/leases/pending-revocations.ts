@@ -1,7 +1,7 @@
-import { bounds } from "../../bounds.js";
 import { decodeBatch } from "../../codec/command-codec.js";
 import type { Raft } from "../../raft/index.js";
 import type { LeaseId } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 
 /** Tracks the leases revoked by entries that are committed but not yet fully applied on this node. */
 export class PendingRevocations {
@@ -24,7 +24,7 @@ export class PendingRevocations {
       this.#indexes.delete(lease);
     }
     this.#scannedIndex = Math.max(this.#scannedIndex, appliedIndex);
-    const entries = this.#raft.unappliedEntries(this.#scannedIndex + 1, bounds.applyBytesMax);
+    const entries = this.#raft.unappliedEntries(this.#scannedIndex + 1, nodeBounds.applyBytesMax);
     for (const { index, kind, data } of entries) {
       this.#scannedIndex = index;
       if (kind !== "commands") continue;

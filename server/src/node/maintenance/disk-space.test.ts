@@ -1,7 +1,7 @@
 import { tmpdir } from "node:os";
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import { DiskSpace } from "./disk-space.js";
 
 function watched(minBytes: number, directory = tmpdir()) {
@@ -15,7 +15,7 @@ it("logs low disk space once, with the amount and the directory", () => {
   const { disk, lines } = watched(2 ** 62);
   expect(disk.isLow).toBe(false);
   disk.tick(0);
-  disk.tick(bounds.diskSpaceIntervalMs);
+  disk.tick(nodeBounds.diskSpaceIntervalMs);
   expect(disk.isLow).toBe(true);
   expect(disk.warning).toMatch(/low on disk space: \d+ bytes are free in .*--disk-space-min-bytes/);
   expect(lines).toHaveLength(1);

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import { freeBytesOf } from "../../storage/free-space.js";
+import { nodeBounds } from "../bounds.js";
 import type { Part } from "../part.js";
 
 /**
@@ -52,7 +52,7 @@ export class DiskSpace implements Part {
   /** Checks the free space if the check interval has elapsed. */
   tick(nowMs: number): void {
     if (this.minBytes === 0 || nowMs < this.#nextMs) return;
-    this.#nextMs = nowMs + bounds.diskSpaceIntervalMs;
+    this.#nextMs = nowMs + nodeBounds.diskSpaceIntervalMs;
     const freeBytes = freeBytesOf(this.#directory);
     if (freeBytes === undefined) return;
     this.#seenBytes = freeBytes;

@@ -1,8 +1,10 @@
 import { beforeEach, expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import { HeldHistory } from "./held-history.js";
 
-const { historyHeldMs, historyHeldMax } = bounds;
+const { historyHeldMs } = bounds;
+const { historyHeldMax } = nodeBounds;
 const none = Number.POSITIVE_INFINITY;
 
 let held: HeldHistory;

@@ -1,4 +1,5 @@
 import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 
 /** The oldest revision that another node reported as being read or kept, and when. */
 interface ReportedHold {
@@ -38,7 +39,7 @@ export class HeldHistory {
     this.#dropEnded(nowMs);
     this.#readings.set(revision, nowMs);
     // The newest hold can be dropped, because the older ones also protect its revision.
-    if (this.#readings.size > bounds.historyHeldMax)
+    if (this.#readings.size > nodeBounds.historyHeldMax)
       this.#readings.delete(Math.max(...this.#readings.keys()));
   }
 

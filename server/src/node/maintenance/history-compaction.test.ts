@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import { HistoryCompaction, type HistoryState } from "./history-compaction.js";
 
 function state(revision: number, compactedRevision = 0, space: Partial<HistoryState> = {}): HistoryState {
@@ -55,7 +56,7 @@ describe("compaction of revisions being read", () => {
 
   it("compaction catches up in steps after the reader finishes", () => {
     const compaction = new HistoryCompaction({ historyRevisionsKept: 100, historyKeptMs: 0 });
-    const { historyForgottenMax: step } = bounds;
+    const { historyForgottenMax: step } = nodeBounds;
     expect(compaction.due(0, state(5 * step, 0))).toBe(step);
     expect(compaction.due(0, state(5 * step, 4.5 * step))).toBe(5 * step - 100);
   });

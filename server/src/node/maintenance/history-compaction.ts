@@ -1,4 +1,5 @@
 import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import { HistoryAges } from "./history-ages.js";
 
 /** History is compacted once it exceeds the configured retention by this factor. */
@@ -62,7 +63,7 @@ export class HistoryCompaction {
     const step = Math.min(
       old,
       this.#readUpTo(old, nowMs, state),
-      compactedRevision + bounds.historyForgottenMax,
+      compactedRevision + nodeBounds.historyForgottenMax,
     );
     const target = Math.max(step, bySpace(state), byRejection(state));
     return target > compactedRevision ? target : undefined;

@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 
 /** How much of the log to keep from before the durable index. */
 export interface LogRetention {
@@ -40,7 +40,7 @@ export function cutIndex(
 ): number {
   // At least `logEntriesHeldMin`: a small retention does not shorten the transfer, which would restart
   // forever if the log were trimmed past it.
-  const heldEntriesMax = Math.max(HELD_LOGS_MAX * logEntriesKept, bounds.logEntriesHeldMin);
+  const heldEntriesMax = Math.max(HELD_LOGS_MAX * logEntriesKept, nodeBounds.logEntriesHeldMin);
   const held = Math.max(heldIndex, durableIndex - heldEntriesMax);
   const byEntries = Math.min(durableIndex - logEntriesKept, held);
   return Math.min(durableIndex, Math.max(byEntries, log.startKeeping(logBytesKept), lostIndex));

@@ -1,7 +1,7 @@
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { FollowerStatus, Raft } from "../../raft/index.js";
+import { nodeBounds } from "../bounds.js";
 import { LowSpaceHandOver, type LowSpaceHandOverParts } from "../members/leadership/low-space-hand-over.js";
 import { LowSpaceControl, type LowSpaceParts } from "./low-space-control.js";
 
@@ -104,7 +104,7 @@ it("a leader low on space transfers leadership to a voter with space, at a limit
   t.handOver.tick(0);
   t.handOver.tick(1);
   expect(t.transfers).toEqual([2]);
-  t.handOver.tick(bounds.diskSpaceHandOverMs);
+  t.handOver.tick(nodeBounds.diskSpaceHandOverMs);
   expect(t.transfers).toEqual([2, 2]);
 });
 

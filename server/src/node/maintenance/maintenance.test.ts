@@ -2,6 +2,7 @@ import { beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES } from "../../state-machine/index.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { nodeBounds } from "../bounds.js";
 import { HeldHistory } from "./held-history.js";
 import { Maintenance, type MaintenanceParts } from "./maintenance.js";
 
@@ -73,17 +74,17 @@ it("retries a lost low-space compaction at the next interval", () => {
   refuseForHistory();
   const maintenance = leader();
   maintenance.tick(0);
-  maintenance.tick(bounds.flushIntervalMs);
+  maintenance.tick(nodeBounds.flushIntervalMs);
   expect(proposed()).toEqual([{ kind: "compact", revision: 3 }]);
   submitted[0]?.ended();
-  maintenance.tick(bounds.flushIntervalMs + 1);
+  maintenance.tick(nodeBounds.flushIntervalMs + 1);
   expect(submitted).toHaveLength(1);
-  maintenance.tick(2 * bounds.flushIntervalMs);
+  maintenance.tick(2 * nodeBounds.flushIntervalMs);
   expect(proposed()[1]).toEqual({ kind: "compact", revision: 3 });
   t.run({ kind: "compact", revision: 3 });
   submitted[1]?.ended();
   t.run(put("/d"));
-  maintenance.tick(3 * bounds.flushIntervalMs);
+  maintenance.tick(3 * nodeBounds.flushIntervalMs);
   expect(submitted).toHaveLength(2);
 });
 
@@ -91,7 +92,7 @@ it("does not read the state when a compaction fails, since another entry may be 
   refuseForHistory();
   const maintenance = leader();
   maintenance.tick(0);
-  maintenance.tick(bounds.flushIntervalMs);
+  maintenance.tick(nodeBounds.flushIntervalMs);
   expect(submitted).toHaveLength(1);
   const read = vi.spyOn(t.machine, "compactedRevision", "get");
   submitted[0]?.ended();
@@ -108,11 +109,11 @@ it("compacts early when puts use up the space, but retries a lost compaction onl
   submitted[0]?.ended();
   maintenance.compactEarlyIfDue(3);
   expect(submitted).toHaveLength(1);
-  maintenance.tick(bounds.flushIntervalMs);
+  maintenance.tick(nodeBounds.flushIntervalMs);
   t.run({ kind: "compact", revision: 2 });
   submitted[1]?.ended();
   t.run(put("/a", "v".repeat(200)));
-  maintenance.compactEarlyIfDue(bounds.flushIntervalMs + 1);
+  maintenance.compactEarlyIfDue(nodeBounds.flushIntervalMs + 1);
   expect(submitted).toHaveLength(3);
 });
 
@@ -157,7 +158,7 @@ it("does not compact for a rejected put after installing a snapshot that does no
   t.flush();
   t.restart();
   maintenance.leaderChanged();
-  maintenance.tick(bounds.flushIntervalMs);
+  maintenance.tick(nodeBounds.flushIntervalMs);
   expect(submitted).toHaveLength(1);
 });
 
@@ -178,11 +179,11 @@ it("rejects puts without compacting while disk space is low, and accepts them ag
     message: expect.stringContaining("low on disk space"),
   });
   expect(t.run(del("/a"))).toMatchObject({ kind: "delete" });
-  maintenance.tick(bounds.flushIntervalMs);
+  maintenance.tick(nodeBounds.flushIntervalMs);
   expect(submitted).toHaveLength(1);
 
   short = false;
-  maintenance.tick(2 * bounds.flushIntervalMs);
+  maintenance.tick(2 * nodeBounds.flushIntervalMs);
   expect(proposed()[1]).toEqual({ kind: "limits", spaceBytesMax: SPACE_BYTES_MAX, sessionResultBytesMax });
   t.run({ kind: "limits", spaceBytesMax: SPACE_BYTES_MAX, sessionResultBytesMax });
   expect(t.run(put("/b"))).toMatchObject({ kind: "put" });
@@ -196,13 +197,13 @@ it("queues a log trim once, and notifies the snapshot sender before the trim is 
     sender: { heldIndex: Number.POSITIVE_INFINITY, logStartsAt, tick: () => undefined },
   });
   maintenance.tick(0);
-  maintenance.tick(bounds.flushIntervalMs);
+  maintenance.tick(nodeBounds.flushIntervalMs);
   expect(cut.mock.calls).toEqual([[{ index: 4_000, term: 1 }]]);
   expect(logStartsAt.mock.calls).toEqual([[4_000], [4_000]]);
 });
 
 it("divides a large compaction into entries, and proposes each as soon as the previous one is applied", () => {
-  vi.spyOn(bounds, "compactionEntryVersions", "get").mockReturnValue(2);
+  vi.spyOn(nodeBounds, "compactionEntryVersions", "get").mockReturnValue(2);
   for (let count = 0; count < 7; count++) t.run(put("/a"));
   const memory = { isLow: true };
   const maintenance = leader({ memory });

@@ -5,6 +5,7 @@ import type { Raft } from "../../raft/index.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES, type Limits } from "../../state-machine/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
 import { newHistoryId } from "../bootstrap/incarnation.js";
+import { nodeBounds } from "../bounds.js";
 import type { FileRepairs } from "../durability/file-repairs.js";
 import type { LogQueue } from "../durability/log-queue.js";
 import type { NodeOptions } from "../node-options.js";
@@ -91,7 +92,7 @@ export class Maintenance implements Part {
       this.#limits.tick();
     }
     if (nowMs >= this.#nextFlushMs) {
-      this.#nextFlushMs = nowMs + bounds.flushIntervalMs;
+      this.#nextFlushMs = nowMs + nodeBounds.flushIntervalMs;
       const { flusher } = this.#parts.state;
       if (this.#parts.understood(levelOf("valueTable"))) flusher.separateValues();
       flusher.requestSync();
@@ -182,7 +183,7 @@ export class Maintenance implements Part {
     const isUrgent = curableNoSpaceRevision > compactedRevision;
     const target = isUrgent
       ? goal
-      : Math.min(goal, machine.revisionCompacting(bounds.compactionEntryVersions));
+      : Math.min(goal, machine.revisionCompacting(nodeBounds.compactionEntryVersions));
     this.#compactionGoal = target < goal ? goal : 0;
     this.#compactionProposed = true;
     this.#compactionTarget = target;

@@ -1,6 +1,6 @@
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import { MemorySpace } from "./memory-space.js";
 
 function watched() {
@@ -17,7 +17,7 @@ function watched() {
   let nowMs = 0;
   const isLowAt = (share: number | undefined): boolean => {
     heap.share = share;
-    nowMs += bounds.memoryPollMs;
+    nowMs += nodeBounds.memoryPollMs;
     memory.tick(nowMs);
     return memory.isLow;
   };

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import type { StateMachine } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import type { WatchedHeap } from "../node-options.js";
 import type { Part } from "../part.js";
 
@@ -64,7 +64,7 @@ export class MemorySpace implements Part {
   tick(nowMs: number): void {
     const { heap, state, logger } = this.#parts;
     if (heap === undefined || nowMs < this.#nextMs) return;
-    this.#nextMs = nowMs + bounds.memoryPollMs;
+    this.#nextMs = nowMs + nodeBounds.memoryPollMs;
     const { share } = heap;
     // The state was just loaded and may already fill the memory. A garbage collection at startup delays no
     // requests.

@@ -1,4 +1,3 @@
-import { bounds } from "../../bounds.js";
 import type {
   Configuration,
   Member,
@@ -7,6 +6,7 @@ import type {
   TransferResult,
 } from "../../raft/index.js";
 import type { AdministeredChange } from "../../transport/administration.js";
+import { nodeBounds } from "../bounds.js";
 import { changeRejected, type Failure, handingOver, leaderOverloaded, noQuorum } from "../failure.js";
 import { newMemberId } from "./first-members.js";
 import { type PriorityOf, successorOf } from "./leadership/successor.js";
@@ -82,8 +82,8 @@ function add(raft: DecidingRaft, name: string, address: string): Decision | Miss
   }
   const neighbour = members.find((member) => member.address === address);
   if (neighbour !== undefined) return addressTaken(neighbour);
-  if (members.length >= bounds.membersMax) {
-    return changeRejected(`a cluster is limited to ${bounds.membersMax} members`);
+  if (members.length >= nodeBounds.membersMax) {
+    return changeRejected(`a cluster is limited to ${nodeBounds.membersMax} members`);
   }
   const id = newMemberId(name);
   return decided(raft.changeMembership({ kind: "addLearner", id, name, address }), id, name);

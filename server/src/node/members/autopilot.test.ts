@@ -1,12 +1,12 @@
 import { pino } from "pino";
 import { beforeEach, describe, expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
 import { type FollowerStatus, idText, type Member } from "../../raft/index.js";
+import { nodeBounds } from "../bounds.js";
 import { changeRejected } from "../failure.js";
 import type { AdministeredChange, AdministeredDone } from "./administration.js";
 import { Autopilot } from "./autopilot.js";
 
-const STEADY_MS = bounds.steadyMs;
+const STEADY_MS = nodeBounds.steadyMs;
 const TICK_MS = 1_000;
 
 const DEAD_MS = 60_000;
@@ -91,10 +91,10 @@ describe("automatic promotion", () => {
 
   it("autopilot retries a rejected promotion one attempt at a time, and logs the rejection once", () => {
     leader.pass(STEADY_MS + TICK_MS);
-    expect(leader.pass(3 * bounds.autopilotRetryMs)).toBe(1);
+    expect(leader.pass(3 * nodeBounds.autopilotRetryMs)).toBe(1);
     for (let times = 1; times <= 3; times++) {
       leader.asked[times - 1]?.done(changeRejected("too few voters are up"));
-      expect(leader.pass(bounds.autopilotRetryMs)).toBe(times + 1);
+      expect(leader.pass(nodeBounds.autopilotRetryMs)).toBe(times + 1);
     }
     expect(leader.lines).toEqual([expect.stringMatching(/cannot promote a member yet/)]);
     expect(leader.autopilot.promotions).toBe(0);

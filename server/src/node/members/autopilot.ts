@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import { type FollowerStatus, idText, type Raft } from "../../raft/index.js";
+import { nodeBounds } from "../bounds.js";
 import type { Part } from "../part.js";
 import type { AdministeredChange, Administration } from "./administration.js";
 import type { MemberList } from "./member-list.js";
@@ -74,7 +74,7 @@ export class Autopilot implements Part {
       those(({ active }) => !active),
     );
     if (this.#isRequestPending || nowMs < this.#nextMs) return;
-    const learner = this.#ready.find(bounds.steadyMs);
+    const learner = this.#ready.find(nodeBounds.steadyMs);
     const dead = removeDeadAfterMs > 0 ? this.#silent.find(removeDeadAfterMs) : undefined;
     if (learner !== undefined) this.#promote(learner, nowMs);
     else if (dead !== undefined && this.#hasSpareVoter) this.#remove(dead, nowMs);
@@ -86,7 +86,7 @@ export class Autopilot implements Part {
    */
   replace(id: number, nowMs: number): string | undefined {
     const silentForMs = Math.round(this.#absent.forMs(id));
-    if (silentForMs < bounds.steadyMs) return `it must be silent for ${bounds.steadyMs / 1_000} s`;
+    if (silentForMs < nodeBounds.steadyMs) return `it must be silent for ${nodeBounds.steadyMs / 1_000} s`;
     if (this.#isRequestPending) return "another membership change is in progress";
     const value = { $typeName: "quorate.v1.ReplaceMemberRequest", member: idText(id) } as const;
     this.#request({ case: "replace", value }, { peer: id, silentForMs }, nowMs, () => {
@@ -124,7 +124,7 @@ export class Autopilot implements Part {
   #request(change: AdministeredChange, facts: object, nowMs: number, done: () => string): void {
     const { administration, logger } = this.#parts;
     this.#isRequestPending = true;
-    this.#nextMs = nowMs + bounds.autopilotRetryMs;
+    this.#nextMs = nowMs + nodeBounds.autopilotRetryMs;
     administration.change(change, (outcome) => {
       this.#isRequestPending = false;
       if (outcome.kind === "done") {

@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import { overloaded, stopping } from "../failure.js";
 import type { Part } from "../part.js";
 import type { ReadCallback } from "./reads.js";
@@ -36,8 +36,8 @@ export class ApplyBarrier implements Part {
   /** Runs a read now, or once the current entry is applied. */
   add(read: ReadCallback): void {
     if (this.#isOpen) read();
-    else if (this.#waiting.length < bounds.pendingReadsMax) this.#waiting.push(read);
-    else read(overloaded("reads waiting for a large change to finish", bounds.pendingReadsMax));
+    else if (this.#waiting.length < nodeBounds.pendingReadsMax) this.#waiting.push(read);
+    else read(overloaded("reads waiting for a large change to finish", nodeBounds.pendingReadsMax));
   }
 
   stop(): void {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import { HeldProposals } from "./held-proposals.js";
 
 function leader() {
@@ -30,7 +30,7 @@ it("a forwarded proposal waits only for the backlog that existed when it arrived
 
 it("held proposals are limited in bytes, and released when leadership is lost", () => {
   const { progress, held, proposed, add } = leader();
-  add("a", bounds.uncommittedBytesMax);
+  add("a", nodeBounds.uncommittedBytesMax);
   add("b");
   expect(proposed).toEqual(["a"]);
   progress.isLeader = false;

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import type { Raft } from "../../raft/index.js";
+import { nodeBounds } from "../bounds.js";
 
 type Progress = Pick<Raft, "isLeader" | "applicableIndex" | "appliedIndex">;
 
@@ -12,7 +12,7 @@ interface Held {
 
 /** Whether a node applies entries more slowly than they are committed. */
 export function hasBacklog({ applicableIndex, appliedIndex }: Omit<Progress, "isLeader">): boolean {
-  return applicableIndex - appliedIndex > bounds.applyBacklogEntries;
+  return applicableIndex - appliedIndex > nodeBounds.applyBacklogEntries;
 }
 
 /**
@@ -48,7 +48,7 @@ export class HeldProposals {
     for (let [first] = this.#held; first !== undefined; [first] = this.#held) {
       const { isLeader, appliedIndex } = this.#progress;
       // Limit the held bytes, because followers running older versions forward writes without any limit.
-      const isFull = this.#bytes > bounds.uncommittedBytesMax;
+      const isFull = this.#bytes > nodeBounds.uncommittedBytesMax;
       if (isLeader && hasBacklog({ applicableIndex: first.index, appliedIndex }) && !isFull) break;
       this.#held.shift();
       this.#bytes -= first.bytes;

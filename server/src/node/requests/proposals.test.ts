@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { eventuallyPasses } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
 import type { CommandBody, Result } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import { type Failure, leaderLost, noQuorum } from "../failure.js";
 import { Proposals, sessionless } from "./proposals.js";
 
@@ -11,7 +11,7 @@ const bad: CommandBody = { kind: "revoke", lease: 2 ** 63 };
 
 describe("proposals", () => {
   it("proposals are rejected while too many are pending, and accepted again afterwards", () => {
-    vi.spyOn(bounds, "pendingCommandsMax", "get").mockReturnValue(2);
+    vi.spyOn(nodeBounds, "pendingCommandsMax", "get").mockReturnValue(2);
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1_000 });
     const outcomes: (Result | Failure)[] = [];
     const collect = (): void => proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome));
@@ -28,7 +28,7 @@ describe("proposals", () => {
   });
 
   it("lease proposals bypass the pending limit and go first, in a separate batch", () => {
-    vi.spyOn(bounds, "pendingCommandsMax", "get").mockReturnValue(1);
+    vi.spyOn(nodeBounds, "pendingCommandsMax", "get").mockReturnValue(1);
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1_000 });
     const outcomes: (Result | Failure)[] = [];
     proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome));
@@ -61,17 +61,17 @@ describe("proposals", () => {
   it("after a leader change, pending proposals are failed in chunks unless they are applied first", async () => {
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1_000 });
     const outcomes: string[] = [];
-    const commands = 3 * bounds.batchCommandsMax;
+    const commands = 3 * nodeBounds.batchCommandsMax;
     for (let at = 0; at < commands; at += 1) {
       proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome.kind));
     }
     const last = proposals.takeBatches(0).at(-1)?.id ?? 0;
     proposals.leaderChanged();
     expect(outcomes.length).toBeLessThan(commands);
-    const results = Array<Result>(bounds.batchCommandsMax).fill({ kind: "done", revision: 1 });
+    const results = Array<Result>(nodeBounds.batchCommandsMax).fill({ kind: "done", revision: 1 });
     proposals.applied({ batch: { origin: 1n, batchId: last }, results });
     await eventuallyPasses(() => expect(outcomes).toHaveLength(commands));
-    expect(outcomes.filter((kind) => kind === "done")).toHaveLength(bounds.batchCommandsMax);
+    expect(outcomes.filter((kind) => kind === "done")).toHaveLength(nodeBounds.batchCommandsMax);
     expect(proposals.pending).toBe(0);
   });
 });

@@ -1,4 +1,3 @@
-import { bounds } from "../../bounds.js";
 import { encodeBatch } from "../../codec/command-codec.js";
 import {
   type Command,
@@ -8,6 +7,7 @@ import {
   UNCOUNTED_VALUE_READS_MAX,
   valueReadsOf,
 } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import { type Failure, leaderLost, overloaded, stopping } from "../failure.js";
 import type { AppliedEntry, Part } from "../part.js";
 import type { OperationTrace } from "../traces/operation-trace.js";
@@ -111,15 +111,16 @@ export class Proposals implements Part {
       this.#leaseBatch.callers.push(done);
       return;
     }
-    if (this.#pendingCount >= bounds.pendingCommandsMax) {
-      done(overloaded("pending mutations of this node", bounds.pendingCommandsMax));
+    if (this.#pendingCount >= nodeBounds.pendingCommandsMax) {
+      done(overloaded("pending mutations of this node", nodeBounds.pendingCommandsMax));
       return;
     }
     const { body } = command;
     const bytes = command.bytes ?? weight(body);
     // A large command gets an entry of its own, so that it fails alone if the entry is too large. So does a
     // transaction that reads old versions: a node holds the results of a whole entry in memory.
-    const isAlone = bytes >= bounds.batchBytesMax || (body.kind === "txn" && body.limitsPastReads === true);
+    const isAlone =
+      bytes >= nodeBounds.batchBytesMax || (body.kind === "txn" && body.limitsPastReads === true);
     // Stored values that puts reuse also stay in memory until the whole entry is applied.
     const valueReads = valueReadsOf(body);
     if (isAlone || this.#valueReads + valueReads > UNCOUNTED_VALUE_READS_MAX) this.#close();
@@ -131,8 +132,8 @@ export class Proposals implements Part {
     this.#collectedBytes += bytes;
     if (
       isAlone ||
-      this.#collectedBytes >= bounds.batchBytesMax ||
-      this.#collected.length >= bounds.batchCommandsMax
+      this.#collectedBytes >= nodeBounds.batchBytesMax ||
+      this.#collected.length >= nodeBounds.batchCommandsMax
     )
       this.#close();
   }
@@ -140,7 +141,7 @@ export class Proposals implements Part {
   /** Each traced command of a log entry costs every node a few spans, so their number is limited. */
   #trace(trace: OperationTrace): void {
     this.#traces ??= [];
-    if (this.#traces.length >= bounds.tracesPerEntryMax) return;
+    if (this.#traces.length >= nodeBounds.tracesPerEntryMax) return;
     trace.step("queue");
     this.#traces.push(trace);
   }
@@ -184,8 +185,8 @@ export class Proposals implements Part {
   #encode(id: number, commands: readonly Command[]): Uint8Array | undefined {
     try {
       const bytes = encodeBatch({ origin: this.#origin, batchId: id, commands });
-      if (bytes.length <= bounds.entryBytesMax) return bytes;
-      const message = `the request is too large: it needs a log entry of ${bytes.length} bytes (at most ${bounds.entryBytesMax}); split it`;
+      if (bytes.length <= nodeBounds.entryBytesMax) return bytes;
+      const message = `the request is too large: it needs a log entry of ${bytes.length} bytes (at most ${nodeBounds.entryBytesMax}); split it`;
       this.fail(id, { kind: "failure", code: "TOO_LARGE", message });
       return undefined;
     } catch (error) {
@@ -269,7 +270,7 @@ export class Proposals implements Part {
   }
 
   #failSome(ids: IterableIterator<number>, failure: Failure, onlyRetriable = false): void {
-    for (let left: number = bounds.failedAtOnceMax; left > 0; ) {
+    for (let left: number = nodeBounds.failedAtOnceMax; left > 0; ) {
       const { done, value: id } = ids.next();
       if (done) return;
       const batch = this.#waiting.get(id);

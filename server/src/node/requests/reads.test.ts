@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { eventuallyPasses } from "../../../../test/eventually.js";
-import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import type { Failure } from "../failure.js";
 import { Reads } from "./reads.js";
 
@@ -96,7 +96,7 @@ test("a refused read index fails its reads", () => {
 });
 
 test("a keepalive's read is exempt from the limit on pending reads", () => {
-  vi.spyOn(bounds, "pendingReadsMax", "get").mockReturnValue(1);
+  vi.spyOn(nodeBounds, "pendingReadsMax", "get").mockReturnValue(1);
   const { reads, begin } = asking();
   collect(reads);
   const outcomes: (Failure | "fresh")[] = [];
@@ -108,7 +108,7 @@ test("a keepalive's read is exempt from the limit on pending reads", () => {
 });
 
 test("reads are rejected while too many are pending, and accepted again afterwards", () => {
-  vi.spyOn(bounds, "pendingReadsMax", "get").mockReturnValue(2);
+  vi.spyOn(nodeBounds, "pendingReadsMax", "get").mockReturnValue(2);
   const { reads, begin } = asking();
   const taken = [collect(reads), collect(reads)];
   expect(collect(reads)).toMatchObject([{ code: "OVERLOADED" }]);
@@ -120,12 +120,12 @@ test("reads are rejected while too many are pending, and accepted again afterwar
 
 test("many pending reads are failed in chunks when the leader is lost, and all at once when the node stops", async () => {
   const { reads, begin } = asking();
-  const count = 3 * bounds.failedAtOnceMax;
+  const count = 3 * nodeBounds.failedAtOnceMax;
   const failed = vi.fn();
   for (let at = 0; at < count; at += 1) reads.collect(failed);
   begin();
   reads.leaderUnreachable();
-  expect(failed).toHaveBeenCalledTimes(bounds.failedAtOnceMax);
+  expect(failed).toHaveBeenCalledTimes(nodeBounds.failedAtOnceMax);
   await eventuallyPasses(() => expect(failed).toHaveBeenCalledTimes(count));
   for (let at = 0; at < count; at += 1) reads.collect(failed);
   reads.stop();

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import type { Raft, ReadState } from "../../raft/index.js";
+import { nodeBounds } from "../bounds.js";
 import { type Failure, noQuorum, overloaded, stopping } from "../failure.js";
 import type { AppliedEntry, Part } from "../part.js";
 
@@ -63,8 +63,8 @@ export class Reads implements Part {
    * expire.
    */
   collect(done: ReadCallback, isKeepAlive = false, confirmed?: Confirmed): void {
-    if (!isKeepAlive && this.#count >= bounds.pendingReadsMax) {
-      done(overloaded("pending reads of this node", bounds.pendingReadsMax));
+    if (!isKeepAlive && this.#count >= nodeBounds.pendingReadsMax) {
+      done(overloaded("pending reads of this node", nodeBounds.pendingReadsMax));
       return;
     }
     this.#count++;
@@ -191,7 +191,7 @@ export class Reads implements Part {
   }
 
   /** Fails all reads, `atOnce` of them in each turn of the event loop. */
-  #failAll(failure: Failure, atOnce: number = bounds.failedAtOnceMax): void {
+  #failAll(failure: Failure, atOnce: number = nodeBounds.failedAtOnceMax): void {
     const batches = [
       ...this.#unconfirmed,
       ...this.#confirmed.map(({ batch }) => batch),

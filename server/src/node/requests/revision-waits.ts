@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import { type Failure, overloaded, stopping } from "../failure.js";
 import type { AppliedEntry, Part } from "../part.js";
 import type { StateKeeper } from "../state/state-keeper.js";
@@ -27,8 +27,8 @@ export class RevisionWaits implements Part {
   }
 
   add(revision: number, giveUpAtMs: number, done: ReadCallback): void {
-    if (this.#waits.length >= bounds.pendingReadsMax) {
-      done(overloaded("reads of this node that wait for a revision", bounds.pendingReadsMax));
+    if (this.#waits.length >= nodeBounds.pendingReadsMax) {
+      done(overloaded("reads of this node that wait for a revision", nodeBounds.pendingReadsMax));
       return;
     }
     this.#waits.push({ revision, done, giveUpAtMs });

@@ -3,11 +3,11 @@ import { create } from "@bufbuild/protobuf";
 import type { ServiceError } from "@grpc/grpc-js";
 import { type SendSnapshotRequest, SendSnapshotRequestSchema } from "@quorate/proto";
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import { NotEnoughSpace } from "../../storage/errors.js";
 import type { PeerLink } from "../../transport/peer-link.js";
 import { SnapshotCall } from "../../transport/snapshot-call.js";
 import { DAMAGED_SNAPSHOT_STATUS } from "../../transport/snapshot-service.js";
+import { nodeBounds } from "../bounds.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 import { SnapshotCopy } from "./snapshot-copy.js";
 import { SnapshotWindow } from "./snapshot-window.js";
@@ -22,7 +22,7 @@ const OVERTAKEN =
   "the log entries that follow the snapshot were discarded: writes during the transfer exceeded --log-bytes-kept or --log-entries-kept";
 const CLOSED = "snapshot cancelled: the link to the member was closed";
 
-/** The limits on a snapshot transfer, named as in bounds.ts. */
+/** The limits on a snapshot transfer, named as in `nodeBounds`. */
 export type SnapshotLimits = Readonly<
   Record<
     | "snapshotChunkBytesMax"
@@ -42,7 +42,7 @@ export interface SnapshotSenderParts {
   readonly logger: Logger;
   /** Called whenever a follower has acknowledged a piece. */
   readonly onProgress?: (peer: number) => void;
-  /** By default, those in bounds.ts. */
+  /** By default, those in `nodeBounds`. */
   readonly limits?: SnapshotLimits;
 }
 
@@ -83,7 +83,7 @@ export class SnapshotSender {
 
   constructor(parts: SnapshotSenderParts) {
     this.#parts = parts;
-    this.#limits = parts.limits ?? bounds;
+    this.#limits = parts.limits ?? nodeBounds;
   }
 
   /**
@@ -263,7 +263,7 @@ export class SnapshotSender {
         }
         this.#parts.onProgress?.(job.link.peer);
         if (installed) return;
-        if (performance.now() - loggedMs < bounds.snapshotProgressMs) continue;
+        if (performance.now() - loggedMs < nodeBounds.snapshotProgressMs) continue;
         loggedMs = performance.now();
         const percent = Math.floor((100 * offset) / copy.size);
         this.#parts.logger.info({ ...factsOf(job, copy), offset, percent }, "snapshot transfer in progress");

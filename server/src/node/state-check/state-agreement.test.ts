@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { nodeBounds } from "../bounds.js";
 import type { StateDivergence } from "../state-divergence.js";
 import { type AgreementMessage, StateAgreement } from "./state-agreement.js";
 
@@ -179,7 +179,7 @@ describe("state divergence", () => {
   it("pending hash comparisons stay bounded when nodes do not respond", () => {
     const nodes = new Nodes(3);
     const silent = nodes.agreements.get(3);
-    for (let n = 0; n < bounds.stateSamplesKept * 3; n += 1) {
+    for (let n = 0; n < nodeBounds.stateSamplesKept * 3; n += 1) {
       nodes.apply([], [3]);
       nodes.pass(100);
     }
@@ -197,8 +197,8 @@ describe("state divergence", () => {
     for (let index = 1n; index <= 200n; index += 1n)
       counting.receive(1, { case: "stateSample", value: { index, hash: "" } }, 0);
     for (let index = 1; index <= 200; index += 1) counting.applied({ index, hash: String(index) });
-    expect(asked).toHaveLength(bounds.stateSamplesKept);
-    expect(asked[0]).toBe(200 - bounds.stateSamplesKept + 1);
+    expect(asked).toHaveLength(nodeBounds.stateSamplesKept);
+    expect(asked[0]).toBe(200 - nodeBounds.stateSamplesKept + 1);
     expect(silent).toBeDefined();
   });
 

@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { nodeBounds } from "../bounds.js";
 import type { Part, StatePosition } from "../part.js";
 import { StateDivergence } from "../state-divergence.js";
 import { StateHashes } from "./state-hashes.js";
@@ -48,7 +48,7 @@ interface Round {
  */
 export class StateAgreement implements Part {
   readonly #parts: AgreementParts;
-  readonly #own = new StateHashes(bounds.stateHashesKept);
+  readonly #own = new StateHashes(nodeBounds.stateHashesKept);
   // Hash requests for indexes that this node has not applied yet. Maps each index to the requesting member.
   readonly #awaited = new Map<number, number>();
   // The leader's newest rounds, by index.
@@ -114,7 +114,7 @@ export class StateAgreement implements Part {
     if (!this.#rounds.has(index)) {
       this.#rounds.set(index, { index, hashes: new Map([[this.#parts.self, hash]]) });
       for (const oldest of this.#rounds.keys()) {
-        if (this.#rounds.size <= bounds.stateSamplesKept) break;
+        if (this.#rounds.size <= nodeBounds.stateSamplesKept) break;
         this.#rounds.delete(oldest);
       }
     }
@@ -131,7 +131,7 @@ export class StateAgreement implements Part {
     }
     this.#awaited.set(index, from);
     for (const oldest of this.#awaited.keys()) {
-      if (this.#awaited.size <= bounds.stateSamplesKept) break;
+      if (this.#awaited.size <= nodeBounds.stateSamplesKept) break;
       this.#awaited.delete(oldest);
     }
   }

@@ -1,8 +1,8 @@
 import { expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import { type CommandBody, StateMachine } from "../../state-machine/index.js";
 import { put } from "../../state-machine/machine.test-support.js";
 import { MemoryState } from "../../storage/state/memory-state.js";
+import { nodeBounds } from "../bounds.js";
 import { Durations } from "../durations.js";
 import { nextTurn } from "../next-turn.js";
 import { sessionless } from "../requests/proposals.js";
@@ -61,8 +61,8 @@ it.each([
 ] as const)(
   "the flusher reports a backlog while too many %s wait for a running write",
   async (_, body, count) => {
-    vi.spyOn(bounds, "unwrittenChangesMax", "get").mockReturnValue(4);
-    vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(10_000);
+    vi.spyOn(nodeBounds, "unwrittenChangesMax", "get").mockReturnValue(4);
+    vi.spyOn(nodeBounds, "unwrittenBytesMax", "get").mockReturnValue(10_000);
     const { flusher, apply, endWrite, onIdle } = slowFlusher();
     flusher.requestSync();
     apply();
@@ -81,8 +81,8 @@ it.each(["its intervals have passed", "the longest delay has passed", "the delta
   "after a flush of many retained results, the next one waits until %s",
   async (reason) => {
     const isCapped = reason === "the longest delay has passed";
-    vi.spyOn(bounds, "flushResultsPerInterval", "get").mockReturnValue(isCapped ? 1 : 10);
-    if (isCapped) vi.spyOn(bounds, "flushSkippedIntervalsMax", "get").mockReturnValue(3);
+    vi.spyOn(nodeBounds, "flushResultsPerInterval", "get").mockReturnValue(isCapped ? 1 : 10);
+    if (isCapped) vi.spyOn(nodeBounds, "flushSkippedIntervalsMax", "get").mockReturnValue(3);
     const { machine, flusher, apply, endWrite } = slowFlusher();
     const passInterval = async (): Promise<void> => {
       flusher.requestSync();
@@ -106,7 +106,7 @@ it.each(["its intervals have passed", "the longest delay has passed", "the delta
     await passInterval();
     await passInterval();
     expect(flusher.durableIndex).toBe(3);
-    if (reason === "the delta is full") apply(put("/large", new Uint8Array(bounds.unwrittenBytesMax)));
+    if (reason === "the delta is full") apply(put("/large", new Uint8Array(nodeBounds.unwrittenBytesMax)));
     else await passInterval();
     expect(machine.deltaSize).toBe(0);
   },
@@ -114,7 +114,7 @@ it.each(["its intervals have passed", "the longest delay has passed", "the delta
 
 it("flushes a large delta early, and keeps it in memory until the write completes", async () => {
   const { machine, flusher, apply, endWrite } = slowFlusher();
-  apply(put("/large", new Uint8Array(bounds.flushBytesMax)));
+  apply(put("/large", new Uint8Array(nodeBounds.flushBytesMax)));
   apply();
   await nextTurn();
   expect(machine.changeLog.length).toBe(2);

@@ -1,12 +1,13 @@
 import { bounds } from "../../bounds.js";
 import { finish, type StateMachine, type StateStorage, type Steps } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import type { Durations } from "../durations.js";
 import { nextTurn } from "../next-turn.js";
 import { during } from "../turn-shares.js";
 
 /** Whether the unwritten changes have reached the limit at which applying entries must pause. */
 export function isDeltaFull({ deltaSize, deltaBytes }: StateMachine): boolean {
-  return deltaSize >= bounds.unwrittenChangesMax || deltaBytes >= bounds.unwrittenBytesMax;
+  return deltaSize >= nodeBounds.unwrittenChangesMax || deltaBytes >= nodeBounds.unwrittenBytesMax;
 }
 
 /** Dependencies of {@link StateFlusher}. */
@@ -65,7 +66,7 @@ export class StateFlusher {
     if (this.#busy === undefined) return false;
     // Count the delta being written too: one entry can exceed the limit several times over, and two such
     // entries must not be in memory at once.
-    return isDeltaFull(this.#parts.machine()) || this.#writingBytes >= 2 * bounds.unwrittenBytesMax;
+    return isDeltaFull(this.#parts.machine()) || this.#writingBytes >= 2 * nodeBounds.unwrittenBytesMax;
   }
 
   /** Requests a flush, followed by a sync and a round of storage maintenance. */
@@ -87,7 +88,7 @@ export class StateFlusher {
     const machine = this.#parts.machine();
     if (this.#skippedIntervals > 0 && !isDeltaFull(machine)) return;
     const { deltaSize, deltaBytes } = machine;
-    if (this.#isSyncDue || deltaSize >= bounds.flushChangesMax || deltaBytes >= bounds.flushBytesMax)
+    if (this.#isSyncDue || deltaSize >= nodeBounds.flushChangesMax || deltaBytes >= nodeBounds.flushBytesMax)
       this.#flush();
   }
 
@@ -164,8 +165,8 @@ export class StateFlusher {
     const delta = machine().takeDelta();
     const results = delta.leases.reduce((sum, { session }) => sum + (session?.olderResults ?? 0), 0);
     this.#skippedIntervals = Math.min(
-      Math.floor(results / bounds.flushResultsPerInterval),
-      bounds.flushSkippedIntervalsMax,
+      Math.floor(results / nodeBounds.flushResultsPerInterval),
+      nodeBounds.flushSkippedIntervalsMax,
     );
     const steps = store.writeInSteps(delta);
     this.#steps = steps;

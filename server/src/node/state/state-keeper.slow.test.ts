@@ -3,13 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { Command } from "../../state-machine/index.js";
 import { put } from "../../state-machine/machine.test-support.js";
+import { storageBounds } from "../../storage/bounds.js";
 import { type DataDirectory, openDataDirectory } from "../../storage/data-directory.js";
 import { diskStorage } from "../../storage/disk-storage.js";
 import { connect } from "../../storage/sqlite.js";
 import { sql } from "../../storage/state/state.test-support.js";
+import { nodeBounds } from "../bounds.js";
 import { sessionless } from "../requests/proposals.js";
 import { beginFlush } from "./flush.test-support.js";
 import { StateKeeper } from "./state-keeper.js";
@@ -33,7 +34,7 @@ afterEach(async () => {
 });
 
 it("yields to the event loop while verifying a large state", async () => {
-  const changes = 3 * bounds.snapshotVerifiedChangesMax + 1;
+  const changes = 3 * nodeBounds.snapshotVerifiedChangesMax + 1;
   const commands = Array.from({ length: changes }, (_, at) => ({
     sessionId: 0,
     sequence: 0,
@@ -73,7 +74,7 @@ it("rejects a snapshot file that contains no state", async () => {
 
 /** Builds an entry that takes several steps to apply and several to write. */
 function largeEntry(): Command[] {
-  return Array.from({ length: 3 * bounds.stateStepRowsMax }, (_, at) => ({
+  return Array.from({ length: 3 * storageBounds.stateStepRowsMax }, (_, at) => ({
     sessionId: 0,
     sequence: 0,
     lowestPending: 0,
@@ -91,9 +92,9 @@ it("a state copy made during a large write contains only complete writes", async
 });
 
 it("a state copy completes under continuous multi-step writes", async () => {
-  vi.spyOn(bounds, "stateStepRowsMax", "get").mockReturnValue(8);
-  vi.spyOn(bounds, "flushChangesMax", "get").mockReturnValue(8);
-  vi.spyOn(bounds, "unwrittenChangesMax", "get").mockReturnValue(64);
+  vi.spyOn(storageBounds, "stateStepRowsMax", "get").mockReturnValue(8);
+  vi.spyOn(nodeBounds, "flushChangesMax", "get").mockReturnValue(8);
+  vi.spyOn(nodeBounds, "unwrittenChangesMax", "get").mockReturnValue(64);
   let index = 1;
   state.machine.apply(index, 1, largeEntry());
   let isCopied = false;

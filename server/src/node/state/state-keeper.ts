@@ -13,6 +13,7 @@ import { removeDatabase } from "../../storage/database-files.js";
 import { CorruptData } from "../../storage/errors.js";
 import { checkFreeSpace } from "../../storage/free-space.js";
 import type { NodeStorage } from "../../storage/node-storage.js";
+import { nodeBounds } from "../bounds.js";
 import { Durations } from "../durations.js";
 import { nextTurn } from "../next-turn.js";
 import type { WatchedHeap } from "../node-options.js";
@@ -248,7 +249,7 @@ export class StateKeeper implements HistoryReader {
       const fits = this.#heap === undefined || MEMORY_PER_FILE_BYTE * indexBytes < this.#heap.freeBytes;
       const received = { meta: image.meta, historyId: image.historyId ?? "", machine: undefined };
       if (!fits) return received;
-      const steps = StateMachine.restoreInSteps(image, this, bounds.snapshotVerifiedChangesMax);
+      const steps = StateMachine.restoreInSteps(image, this, nodeBounds.snapshotVerifiedChangesMax);
       for (;;) {
         const step = during("snapshots", () => steps.next());
         if (step.done) return { ...received, machine: step.value };

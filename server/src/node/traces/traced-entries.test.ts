@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { type PeerMessage, PeerMessageSchema, type TraceContext } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { LogEntry } from "../../raft/index.js";
+import { nodeBounds } from "../bounds.js";
 import { TracedEntries, tracesOf } from "./traced-entries.js";
 import type { Span, Tracer } from "./tracer.js";
 
@@ -82,7 +82,8 @@ describe("the traces of log entries", () => {
 
   it("only a bounded number of the newest entry traces is kept", () => {
     const { begin, entries } = noting();
-    for (let index = 1; index <= bounds.tracedEntriesMax + 1; index++) entries.appended(index, [begin("a")]);
+    for (let index = 1; index <= nodeBounds.tracedEntriesMax + 1; index++)
+      entries.appended(index, [begin("a")]);
     const message = append(1, 2);
     entries.addTo(message);
     expect(contextsIn(message)).toEqual([undefined, ["a"]]);

@@ -1,6 +1,6 @@
 import type { EntryTraces, PeerMessage, Written } from "@quorate/proto";
-import { bounds } from "../../bounds.js";
 import type { LogEntry } from "../../raft/index.js";
+import { nodeBounds } from "../bounds.js";
 import type { Span, Tracer } from "./tracer.js";
 
 /** A log entry with traced commands. */
@@ -92,7 +92,7 @@ export class TracedEntries {
   #add(index: number, traced: TracedEntry): void {
     if (traced.spans.length === 0) return;
     this.#entries.set(index, traced);
-    if (this.#entries.size <= bounds.tracedEntriesMax) return;
+    if (this.#entries.size <= nodeBounds.tracedEntriesMax) return;
     const [oldest] = this.#entries.keys();
     if (oldest !== undefined) this.#entries.delete(oldest);
   }

@@ -1,12 +1,13 @@
 import { bounds } from "../../bounds.js";
 import { StepBudget, type Steps } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import { during } from "../turn-shares.js";
 import { HistoryScan, type ScanExits, type WatchHistory } from "./history-scan.js";
 import type { Watch } from "./watch.js";
 
 /**
  * Watches share scans only with those that lag by about as many revisions. These are the limits of the
- * classes, as fractions of `bounds.watchRecentRevisions`.
+ * classes, as fractions of `nodeBounds.watchRecentRevisions`.
  */
 const LAG_CLASSES = [1 / 512, 1 / 64, 1 / 8, 1, Number.POSITIVE_INFINITY];
 
@@ -52,7 +53,7 @@ export class CatchUp {
     this.#history = history;
     this.#exits = exits;
     this.#queues = LAG_CLASSES.map((fraction) => ({
-      lagMax: fraction * bounds.watchRecentRevisions,
+      lagMax: fraction * nodeBounds.watchRecentRevisions,
       running: this.#newScan(),
       next: this.#newScan(),
     }));

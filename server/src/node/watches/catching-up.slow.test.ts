@@ -8,6 +8,7 @@ import { CHANGE_LOG_COUNT_MAX } from "../../state-machine/limits.js";
 import { del, put } from "../../state-machine/machine.test-support.js";
 import { openDataDirectory } from "../../storage/data-directory.js";
 import { diskStorage } from "../../storage/disk-storage.js";
+import { nodeBounds } from "../bounds.js";
 import { nextTurn } from "../next-turn.js";
 import { sessionless } from "../requests/proposals.js";
 import { beginFlush, madeDurable } from "../state/flush.test-support.js";
@@ -80,7 +81,7 @@ it("a large revision is read from disk over many event-loop iterations, and deli
     readMax = Math.max(readMax, read);
     changesFrom.mockClear();
   }
-  expect(readMax).toBeLessThanOrEqual(bounds.watchCatchUpChangesMax + bounds.watchCatchUpFetchMax);
+  expect(readMax).toBeLessThanOrEqual(bounds.watchCatchUpChangesMax + nodeBounds.watchCatchUpFetchMax);
   expect((await deliveries).flat()).toEqual(["/before", ...keys, "/after"]);
 });
 
@@ -96,5 +97,5 @@ it("a large revision is sent over many event-loop iterations, even to a fast cli
   });
   for (; turnOfEach.length < KEYS + 1; turn += 1) await nextTurn();
   const inTurn = (at: number): number => turnOfEach.filter((each) => each === at).length;
-  expect(Math.max(...[...new Set(turnOfEach)].map(inTurn))).toBe(bounds.watchReplyChangesMax);
+  expect(Math.max(...[...new Set(turnOfEach)].map(inTurn))).toBe(nodeBounds.watchReplyChangesMax);
 });

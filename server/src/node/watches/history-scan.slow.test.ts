@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
 import { type Change, finish } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import { nextTurn } from "../next-turn.js";
 import { stepUntil } from "./steps.test-support.js";
 import { WatchHub } from "./watch-hub.js";
@@ -100,7 +101,7 @@ it("a watch that arrives behind a running scan misses nothing", async () => {
 it("a watch that arrives while a scan is within its first revision receives the whole revision", async () => {
   const { history, watch, write, fill } = store();
   write(Array.from({ length: 5 * SLICE }, (_, at) => `/a/${at}`));
-  fill(2 * bounds.watchRecentRevisions, () => "/b");
+  fill(2 * nodeBounds.watchRecentRevisions, () => "/b");
   const first = watch("/a", 1);
   await stepUntil(() => history.readCount > 0);
   const second = watch("/a", 1);

@@ -1,5 +1,6 @@
 import { bounds } from "../../bounds.js";
 import { type Change, type Key, StepBudget, type Steps } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import type { Watch } from "./watch.js";
 import { WatchIndex } from "./watch-index.js";
 
@@ -132,7 +133,7 @@ export class HistoryScan {
     const needsValue = (key: Key, revision: number): boolean => this.#watches.needsValue(key, revision);
     const isSliceFull = (): boolean =>
       count >= bounds.watchCatchUpChangesMax || bytes >= bounds.watchCatchUpBytesMax;
-    for (let limit = FIRST_FETCH_CHANGES; ; limit = Math.min(limit * 4, bounds.watchCatchUpFetchMax)) {
+    for (let limit = FIRST_FETCH_CHANGES; ; limit = Math.min(limit * 4, nodeBounds.watchCatchUpFetchMax)) {
       const from = last?.revision ?? this.#next;
       const changes = this.#history.changesFrom(from, limit, (last?.seq ?? 0) + 1, needsValue);
       if (changes.length === 0) {
@@ -163,7 +164,7 @@ export class HistoryScan {
 
   /** Delivers what the watches have collected. While the scan is at the end of history, they leave it. */
   *#deliver(): Steps<void> {
-    const budget = new StepBudget(bounds.watchReplyChangesMax);
+    const budget = new StepBudget(nodeBounds.watchReplyChangesMax);
     let untilMs = performance.now() + bounds.readsTurnMs;
     for (const watch of this.#takeDueWatches()) {
       const { pendingCount } = watch;

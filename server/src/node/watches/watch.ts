@@ -1,5 +1,6 @@
 import { bounds } from "../../bounds.js";
 import { type Change, type Key, StoredEntry } from "../../state-machine/index.js";
+import { nodeBounds } from "../bounds.js";
 import { inRange, type KeyRange } from "./range-watches.js";
 
 /** Which changes are delivered, and how. */
@@ -149,7 +150,7 @@ export class Watch {
       this.#lastSentMs = 0;
       const remaining = part.more ? endOfRevision(batch, start) - start : 0;
       this.#sink.events(part.changes, part.revision, part.more, remaining);
-      if (part.more && start >= bounds.watchReplyChangesMax) break;
+      if (part.more && start >= nodeBounds.watchReplyChangesMax) break;
       if (part.isLate) break;
     }
     const first = batch[start];
@@ -196,7 +197,7 @@ export class Watch {
       const full = this.#withPrevious(change);
       if (full === undefined) return undefined;
       bytes += weight(full, this.spec.previous);
-      const isFull = bytes > bounds.watchReplyBytesMax || end - start >= bounds.watchReplyChangesMax;
+      const isFull = bytes > bounds.watchReplyBytesMax || end - start >= nodeBounds.watchReplyChangesMax;
       // Check the time limit, because previous values may have to be read from a slow disk.
       const isLate = full !== change && untilMs !== undefined && performance.now() > untilMs;
       if ((isFull || isLate) && end > start) return { ...this.#cut(changes, start, boundary, end), isLate };
@@ -227,7 +228,7 @@ export class Watch {
     if (!this.#takesMark(revision)) return;
     if (this.#lastSentMs === 0) {
       this.#lastSentMs = nowMs;
-    } else if (nowMs - this.#lastSentMs >= bounds.watchProgressIntervalMs) {
+    } else if (nowMs - this.#lastSentMs >= nodeBounds.watchProgressIntervalMs) {
       this.#mark(revision, nowMs);
     }
   }

@@ -8,6 +8,7 @@ import {
   type RoleRecord,
   type TokenRecord,
 } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 import {
   type AuthStore,
@@ -102,7 +103,7 @@ export class AuthAdministration {
     return await this.#replaceRecord("user", name, ifModRevision, async (before) => {
       checkFreeSpace(
         this.#store.count("user") + (before === undefined ? 1 : 0),
-        bounds.authNamesMax,
+        operationBounds.authNamesMax,
         "users",
       );
       const missing = wanted.find((role) => this.#store.find("role", role) === undefined);
@@ -149,7 +150,7 @@ export class AuthAdministration {
     return await this.#replaceRecord("role", name, ifModRevision, async (before) => {
       checkFreeSpace(
         this.#store.count("role") + (before === undefined ? 1 : 0),
-        bounds.authNamesMax,
+        operationBounds.authNamesMax,
         "roles",
       );
       if (!record.administrator) await checkAdministratorIsLeft(this.#store, caller, { role: name });
@@ -196,7 +197,7 @@ export class AuthAdministration {
       throw new RequestError("TOO_LARGE", `a token's note is limited to ${NOTE_CHARACTERS_MAX} characters`);
     }
     await this.#store.catchUp();
-    checkFreeSpace(this.#store.count("token") + 1, bounds.authTokensMax, "tokens");
+    checkFreeSpace(this.#store.count("token") + 1, operationBounds.authTokensMax, "tokens");
     const found = this.#store.find("user", name);
     if (found === undefined) throw new RequestError("INVALID_ARGUMENT", `there is no user ${name}`);
     const { secret, hash, record } = newToken(name, found.record.id, note, ttlMs);

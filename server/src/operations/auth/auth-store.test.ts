@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
 import { nextTurn } from "../../node/next-turn.js";
 import { ApplyBarrier } from "../../node/requests/apply-barrier.js";
 import { authKey, authValue, type Command } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { operationBounds } from "../bounds.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
 import { nobody } from "./callers.js";
 
@@ -29,7 +29,7 @@ function storeOf(t: TestMachine) {
 
 it("reads many auth records over several event-loop iterations, and counts them without reading them", async () => {
   const t = new TestMachine();
-  const count = 3 * bounds.authSavedMax;
+  const count = 3 * operationBounds.authSavedMax;
   const record = { id: "1", user: "ann", userId: "2", note: "", createdMs: 1, expiresMs: 0 };
   const names = Array.from({ length: count }, (_, at) => String(at).padStart(8, "0"));
   for (const name of names) t.run(put(authKey("token", name), authValue<"token">(record)));
@@ -44,7 +44,7 @@ it("reads many auth records over several event-loop iterations, and counts them 
 
 it("revokes a deleted user's leases among many leases of other users", async () => {
   const t = new TestMachine();
-  const others = 2 * bounds.searchedLeasesMax;
+  const others = 2 * operationBounds.searchedLeasesMax;
   for (let at = 0; at < others; at += 1) t.lease();
   const grant = { kind: "grant", ttlMs: 1_000, lease: 0, session: false } as const;
   const outside = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined };

@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { isEtcdRole, NAME_BYTES_MAX } from "@quorate/common/backup/auth-records";
 import { levelOf } from "@quorate/common/feature-levels";
-import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import { nextTurn } from "../../node/next-turn.js";
 import type { Node } from "../../node/node.js";
@@ -28,6 +27,7 @@ import {
   subtreeEnd,
   unescapedName,
 } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { requireClusterVersion } from "../cluster-version.js";
 import { RequestError } from "../errors.js";
 import { StateReader } from "../state-reader.js";
@@ -104,7 +104,7 @@ export class AuthStore {
     const { first, end } = rangeOf(kind);
     for (let key = first; ; ) {
       await this.#node.entryApplied();
-      const page = this.#read({ key, end, limit: bounds.authSavedMax, uncounted: true });
+      const page = this.#read({ key, end, limit: operationBounds.authSavedMax, uncounted: true });
       for (const { entry } of page.entries) if (entry !== undefined) records.push(named(kind, entry));
       const last = page.entries.at(-1);
       if (!page.more || last === undefined) return records;
@@ -222,12 +222,15 @@ export class AuthStore {
     const found: LeaseId[] = [];
     for (let last: LeaseId = 0; ; ) {
       await this.#node.entryApplied();
-      const part: readonly LeaseInfo[] = this.#node.machine.leasesAfter(last, bounds.searchedLeasesMax);
+      const part: readonly LeaseInfo[] = this.#node.machine.leasesAfter(
+        last,
+        operationBounds.searchedLeasesMax,
+      );
       for (const { id, owner, isShared } of part) {
         if (owner === name && !isShared) found.push(id);
         last = id;
       }
-      if (part.length < bounds.searchedLeasesMax) return found;
+      if (part.length < operationBounds.searchedLeasesMax) return found;
       await nextTurn();
     }
   }

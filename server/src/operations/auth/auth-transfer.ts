@@ -15,6 +15,7 @@ import {
   type SavedRecord,
   savedLine,
 } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 import { type AuthNode, type AuthStore, authSwitch, deleteOf, putOf } from "./auth-store.js";
 import type { Caller } from "./callers.js";
@@ -79,7 +80,7 @@ export class AuthTransfer {
 
   #read(range: KeyRange, asOf: number): RangeResult {
     const plain = { keysOnly: false, countOnly: false, uncounted: true, childrenOf: undefined } as const;
-    const limit = bounds.authSavedMax;
+    const limit = operationBounds.authSavedMax;
     const found = this.#node.machine.read({ kind: "range", ...range, ...plain, limit, revision: asOf });
     if (found.kind === "error") throw new RequestError(found.code, found.message);
     return found;
@@ -98,10 +99,10 @@ export class AuthTransfer {
     certified: string | undefined,
     { records, enabled, add }: Restoration,
   ): Promise<{ readonly token?: string; readonly tokenId?: string }> {
-    if (records.length > bounds.authRestoredMax) {
+    if (records.length > operationBounds.authRestoredMax) {
       throw new RequestError(
         "TOO_LARGE",
-        `at most ${bounds.authRestoredMax} records can be restored in one request`,
+        `at most ${operationBounds.authRestoredMax} records can be restored in one request`,
       );
     }
     const saved = records.map((line) => {
@@ -129,7 +130,7 @@ export class AuthTransfer {
       user,
       id,
       "created to restore a backup",
-      bounds.restoringTokenTtlMs,
+      operationBounds.restoringTokenTtlMs,
     );
     const token = putOf(authKey("token", hash), authValue<"token">(record));
     await this.#store.write(caller, [], replacementWrites([...puts, token, authSwitch.put]));

@@ -1,6 +1,7 @@
 import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import { hashOf } from "../../node/tokens/new-token.js";
+import { operationBounds } from "../bounds.js";
 import { type Problem, problemOf, RequestError } from "../errors.js";
 import { type LimiterBounds, Limiters } from "../limits/limiters.js";
 import type { Credentials } from "./credentials.js";
@@ -293,7 +294,7 @@ export class Callers {
     this.#streamRechecks.add(recheck);
     this.#rechecks ??= setInterval(() => {
       if (this.#node.machine.auth.isOn) this.#recheckAll();
-    }, bounds.authPollMs).unref();
+    }, operationBounds.authPollMs).unref();
     return () => {
       this.#streamRechecks.delete(recheck);
       this.#due.delete(recheck);

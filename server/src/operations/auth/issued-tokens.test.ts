@@ -7,6 +7,7 @@ import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { eventuallyPasses } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 import { IssuedTokens } from "./issued-tokens.js";
 import { type SigningKey, signedToken, signingKey } from "./signed-token.test-support.js";
 
@@ -117,7 +118,7 @@ describe("the keys of an issuer", () => {
 
   it("revoking an issuer key ends the streams opened with its tokens", async () => {
     vi.spyOn(bounds, "certificatesPollMs", "get").mockReturnValue(0);
-    vi.spyOn(bounds, "issuerKeysUnknownKeyPollMs", "get").mockReturnValue(0);
+    vi.spyOn(operationBounds, "issuerKeysUnknownKeyPollMs", "get").mockReturnValue(0);
     const tokens = await issuer(write(first, second));
     const isStillValid = [first, second].map((key) =>
       tokens.trackValidity(signedToken(key, claims), { user: "anna", expiresMs: claims.exp * 1_000 }),
@@ -150,7 +151,7 @@ describe("the keys of an issuer", () => {
     for (let i = 0; i < 5; i += 1)
       expect(await userOf(tokens, signedToken(second, claims))).toMatch(/no appl/);
     expect(asked).toBe(1);
-    vi.spyOn(bounds, "issuerKeysUnknownKeyPollMs", "get").mockReturnValue(0);
+    vi.spyOn(operationBounds, "issuerKeysUnknownKeyPollMs", "get").mockReturnValue(0);
     const later = await issuer(`http://127.0.0.1:${port}/keys`);
     expect(await userOf(later, signedToken(second, claims))).toBe("anna");
     keys = [second, first];

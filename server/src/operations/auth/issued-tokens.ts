@@ -1,8 +1,8 @@
 import { errors, jwtVerify } from "jose";
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import { hashOf } from "../../node/tokens/new-token.js";
 import type { ServerOptions } from "../../options/server-options.js";
+import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 import type { IssuedToken, Issuer } from "./callers.js";
 import { IssuerKeys } from "./issuer-keys.js";
@@ -101,7 +101,8 @@ export class IssuedTokens implements Issuer {
     this.#checked.delete(hash);
     this.#checked.set(hash, { user, expiresMs, checkedAtMs: performance.now() });
     const [oldest] = this.#checked.keys();
-    if (this.#checked.size > bounds.issuedTokensKept && oldest !== undefined) this.#checked.delete(oldest);
+    if (this.#checked.size > operationBounds.issuedTokensKept && oldest !== undefined)
+      this.#checked.delete(oldest);
   }
 }
 

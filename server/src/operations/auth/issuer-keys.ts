@@ -4,6 +4,7 @@ import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } f
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
 import { ConfigurationError } from "../../options/configuration-error.js";
+import { operationBounds } from "../bounds.js";
 
 /** The source of an issuer's keys. */
 interface KeySource {
@@ -34,7 +35,7 @@ export class IssuerKeys {
   #refreshing: Promise<void> | undefined;
 
   private constructor(source: KeySource, logger: Logger) {
-    this.goodMs = Math.max(source.pollMs, bounds.issuerKeysUnknownKeyPollMs);
+    this.goodMs = Math.max(source.pollMs, operationBounds.issuerKeysUnknownKeyPollMs);
     this.#source = source;
     this.#logger = logger;
   }
@@ -133,17 +134,17 @@ function urlSource(given: string): KeySource {
     );
   }
   return {
-    pollMs: bounds.issuerKeysPollMs,
-    unknownKeyPollMs: bounds.issuerKeysUnknownKeyPollMs,
+    pollMs: operationBounds.issuerKeysPollMs,
+    unknownKeyPollMs: operationBounds.issuerKeysUnknownKeyPollMs,
     read: async () => {
-      const signal = AbortSignal.timeout(bounds.issuerKeysTimeoutMs);
+      const signal = AbortSignal.timeout(operationBounds.issuerKeysTimeoutMs);
       const response = await fetch(url, {
         signal,
         redirect: "error",
         headers: { accept: "application/json" },
       });
       if (!response.ok) throw new Error(`${given} responded with status ${response.status}`);
-      return await textWithin(response, bounds.issuerKeysBytesMax);
+      return await textWithin(response, operationBounds.issuerKeysBytesMax);
     },
   };
 }

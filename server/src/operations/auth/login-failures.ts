@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import { escapedName } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 
 /** A login was rejected without checking its password. */
@@ -47,7 +47,7 @@ export class LoginFailures {
     this.#successfulLogins.delete(own);
     this.#successfulLogins.add(own);
     const [oldest] = this.#successfulLogins;
-    if (this.#successfulLogins.size > bounds.loginFailuresKept && oldest !== undefined)
+    if (this.#successfulLogins.size > operationBounds.loginFailuresKept && oldest !== undefined)
       this.#successfulLogins.delete(oldest);
     for (const [key] of others) {
       const known = this.#failures.get(key);
@@ -62,9 +62,9 @@ export class LoginFailures {
       return;
     }
     this.#failures.delete(key);
-    this.#failures.set(key, { count: 1, endsMs: nowMs + bounds.loginFailuresMs });
+    this.#failures.set(key, { count: 1, endsMs: nowMs + operationBounds.loginFailuresMs });
     for (const [oldest, { endsMs }] of this.#failures) {
-      if (endsMs > nowMs && this.#failures.size <= bounds.loginFailuresKept) break;
+      if (endsMs > nowMs && this.#failures.size <= operationBounds.loginFailuresKept) break;
       this.#failures.delete(oldest);
     }
   }
@@ -77,10 +77,10 @@ function countedFor(
   address: string | undefined,
 ): readonly [own: Counted, ...others: Counted[]] {
   const user = escapedName(name);
-  if (address === undefined) return [[user, bounds.loginFailuresMax]];
+  if (address === undefined) return [[user, operationBounds.loginFailuresMax]];
   return [
-    [`${user} ${address}`, bounds.loginFailuresMax],
-    [`${user} `, bounds.loginFailuresManyMax],
-    [` ${address}`, bounds.loginFailuresManyMax],
+    [`${user} ${address}`, operationBounds.loginFailuresMax],
+    [`${user} `, operationBounds.loginFailuresManyMax],
+    [` ${address}`, operationBounds.loginFailuresManyMax],
   ];
 }

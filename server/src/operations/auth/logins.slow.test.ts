@@ -1,9 +1,9 @@
 import { scrypt } from "node:crypto";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { Done } from "../../node/requests/proposals.js";
 import { authKey, authOnKey, authValue, type Command } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { operationBounds } from "../bounds.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
 import { Logins } from "./logins.js";
 
@@ -86,7 +86,7 @@ describe("a non-administrator", () => {
   });
 
   it("password changes are subject to the limit on wrong passwords", async () => {
-    for (let i = 0; i < bounds.loginFailuresMax; i += 1)
+    for (let i = 0; i < operationBounds.loginFailuresMax; i += 1)
       expect(await change("anna", "anna", `guess ${i}`)).toBe(wrong);
     expect(await change("anna", "anna", "correct horse")).toMatch(/too many/);
   });
@@ -106,7 +106,7 @@ describe("a login", () => {
     expect(await login("anna", "wrong horse")).toBe(wrong);
     expect(await login("bert", "wrong horse")).toBe(wrong);
     expect(await login("carl", "wrong horse")).toBe(wrong);
-    expect(await login("anna", "x".repeat(bounds.passwordBytesMax + 1))).toBe(wrong);
+    expect(await login("anna", "x".repeat(operationBounds.passwordBytesMax + 1))).toBe(wrong);
     const [first, ...others] = vi.mocked(scrypt).mock.calls.map(([, , length, options]) => [length, options]);
     expect(others).toEqual([first, first, first, first]);
   });
@@ -114,18 +114,19 @@ describe("a login", () => {
   it("logins are rejected after too many wrong passwords, even concurrent ones", async () => {
     const tries = Array.from({ length: 30 }, (_, i) => login("anna", `guess ${i}`));
     const checked = (await Promise.all(tries)).filter((answer) => answer === wrong);
-    expect(checked).toHaveLength(bounds.loginFailuresMax);
+    expect(checked).toHaveLength(operationBounds.loginFailuresMax);
     expect(await login("anna", "correct horse")).toMatch(/too many/);
     expect(await login("anna", "correct horse", "10.0.0.2:5000")).toBe("in");
     // A client with a valid token is not locked out by another's guesses.
     expect(await login("anna", "correct horse", undefined, "bert")).toMatch(/too many/);
     expect(await login("anna", "correct horse", undefined, "anna")).toBe("in");
-    for (let i = 0; i < bounds.loginFailuresMax; i += 1) await login("anna", `guess ${i}`, undefined, "anna");
+    for (let i = 0; i < operationBounds.loginFailuresMax; i += 1)
+      await login("anna", `guess ${i}`, undefined, "anna");
     expect(await login("anna", "correct horse", undefined, "anna")).toMatch(/too many/);
   });
 
   it("logins of a user that does not exist are limited in the same way", async () => {
-    for (let i = 0; i < bounds.loginFailuresMax; i += 1)
+    for (let i = 0; i < operationBounds.loginFailuresMax; i += 1)
       expect(await login("nobody", `guess ${i}`)).toBe(wrong);
     expect(await login("nobody", "correct horse")).toMatch(/too many wrong passwords: try again in \d+ s/);
     expect(await login("anna", "correct horse")).toBe("in");
@@ -134,14 +135,14 @@ describe("a login", () => {
   it("a login from a user's known address is not blocked by guesses from elsewhere or for other users", async () => {
     const [home, elsewhere] = ["10.0.0.1:5000", "10.0.9.9:5000"];
     expect(await login("anna", "correct horse", home)).toBe("in");
-    for (let i = 0; i < bounds.loginFailuresManyMax; i += 1) {
+    for (let i = 0; i < operationBounds.loginFailuresManyMax; i += 1) {
       await login("anna", `guess ${i}`, `10.0.1.${i}:5000`);
       await login(`nobody${i}`, "wrong horse", home);
     }
     expect(await login("anna", "correct horse", elsewhere)).toMatch(/too many/);
     expect(await login("bert", "correct horse", home)).toMatch(/too many/);
     expect(await login("anna", "correct horse", home)).toBe("in");
-    for (let i = 0; i < bounds.loginFailuresMax; i += 1) {
+    for (let i = 0; i < operationBounds.loginFailuresMax; i += 1) {
       expect(await login("anna", `guess ${i}`, home)).toBe(wrong);
     }
     expect(await login("anna", "correct horse", home)).toMatch(/too many/);
@@ -149,7 +150,7 @@ describe("a login", () => {
 
   it("repeated logins with an old password do not lock out the new password", async () => {
     await setPassword("anna", "another horse");
-    for (let i = 0; i < 3 * bounds.loginFailuresMax; i += 1) {
+    for (let i = 0; i < 3 * operationBounds.loginFailuresMax; i += 1) {
       expect(await login("anna", "correct horse")).toBe(wrong);
     }
     expect(await login("anna", "another horse")).toBe("in");
@@ -159,7 +160,7 @@ describe("a login", () => {
   });
 
   it("the login failure limit treats an IPv6 network as one address", async () => {
-    for (let i = 0; i < bounds.loginFailuresMax; i += 1) {
+    for (let i = 0; i < operationBounds.loginFailuresMax; i += 1) {
       expect(await login("anna", `guess ${i}`, `2001:db8::${i + 1}:5000`)).toBe(wrong);
     }
     expect(await login("anna", "correct horse", "2001:db8::ffff:5000")).toMatch(/too many/);
@@ -183,7 +184,7 @@ describe("a login", () => {
     });
     expect(new Set(await Promise.all(many))).toEqual(new Set(["in"]));
     clearImmediate(timer);
-    expect(scrypt).toHaveBeenCalledTimes(bounds.passwordChecksMax);
+    expect(scrypt).toHaveBeenCalledTimes(operationBounds.passwordChecksMax);
     // Other work, such as keepalives, runs between the checks.
     expect(turns).toBeGreaterThan(400);
   });
@@ -200,12 +201,12 @@ describe("a login", () => {
 
   it("an overlong password does not match the empty password", async () => {
     await logins.storePassword(root, "anna", "");
-    expect(await login("anna", "x".repeat(bounds.passwordBytesMax + 1))).toBe(wrong);
+    expect(await login("anna", "x".repeat(operationBounds.passwordBytesMax + 1))).toBe(wrong);
     expect(await login("anna", "")).toBe("in");
   });
 
   it("password checks are queued, and rejected when the queue is full", async () => {
-    const max = bounds.passwordChecksMax + bounds.passwordChecksWaitingMax;
+    const max = operationBounds.passwordChecksMax + operationBounds.passwordChecksWaitingMax;
     const many = Array.from({ length: max + 1 }, () => login("anna", "correct horse"));
     const answers = await Promise.all(many);
     expect(answers.filter((answer) => /too many logins are waiting/.test(answer))).toHaveLength(1);

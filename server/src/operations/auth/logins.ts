@@ -1,6 +1,6 @@
-import { bounds } from "../../bounds.js";
 import { networkOf } from "../../options/addresses.js";
 import { authKey, authValue, type PasswordRecord } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 import { addressOf } from "../limits/limiters.js";
 import { type AuthNode, type AuthStore, deleteOf, exists, hasModRevision, putOf } from "./auth-store.js";
@@ -63,11 +63,11 @@ export class Logins {
     { peer, user: known, isCancelled }: LoginClient,
   ): Promise<{ readonly token: string; readonly ttlMs: number }> {
     const name = checkedName(user, "a user");
-    const ttlMs = requestedMs || bounds.loginTtlMs;
-    if (ttlMs > bounds.loginTtlMaxMs) {
+    const ttlMs = requestedMs || operationBounds.loginTtlMs;
+    if (ttlMs > operationBounds.loginTtlMaxMs) {
       throw new RequestError(
         "INVALID_ARGUMENT",
-        `a login token's lifetime is limited to ${bounds.loginTtlMaxMs} ms`,
+        `a login token's lifetime is limited to ${operationBounds.loginTtlMaxMs} ms`,
       );
     }
     // A partitioned node falls back to its local state, as it does when verifying tokens.
@@ -76,7 +76,7 @@ export class Logins {
     const address = known === name ? undefined : networkOf(addressOf(peer));
     const kept = this.#node.machine.auth.password(name);
     // An overlong password is checked against the dummy record, so that rejecting it takes the usual time.
-    const isTooLong = Buffer.byteLength(password) > bounds.passwordBytesMax;
+    const isTooLong = Buffer.byteLength(password) > operationBounds.passwordBytesMax;
     const record = await this.#checked(
       { user: name, address, password: isTooLong ? "" : password, salt: isTooLong ? undefined : kept?.salt },
       isTooLong ? undefined : kept,
@@ -126,7 +126,7 @@ export class Logins {
     }
     const name = checkedName(user, "a user");
     if (password !== "")
-      checkNewPassword(password, Math.max(bounds.passwordBytesMin, this.#passwordBytesMin));
+      checkNewPassword(password, Math.max(operationBounds.passwordBytesMin, this.#passwordBytesMin));
     await this.#store.catchUp();
     const found = this.#store.find("user", name);
     if (found === undefined) throw noUser(name);

@@ -1,6 +1,6 @@
 import { createHmac, randomBytes, scrypt, timingSafeEqual } from "node:crypto";
-import { bounds } from "../../bounds.js";
 import type { PasswordRecord } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 
 type Parameters = Pick<PasswordRecord, "cost" | "blockSize" | "parallelization">;
@@ -19,10 +19,10 @@ const dummyRecord = { ...parameters, salt: "00".repeat(SALT_BYTES), hash: "00".r
 /** @throws RequestError for a password that is too short or too long to be set. */
 export function checkNewPassword(password: string, bytesMin: number): void {
   const bytes = Buffer.byteLength(password);
-  if (bytes >= bytesMin && bytes <= bounds.passwordBytesMax) return;
+  if (bytes >= bytesMin && bytes <= operationBounds.passwordBytesMax) return;
   throw new RequestError(
     "INVALID_ARGUMENT",
-    `a password must be ${bytesMin} to ${bounds.passwordBytesMax} bytes long`,
+    `a password must be ${bytesMin} to ${operationBounds.passwordBytesMax} bytes long`,
   );
 }
 
@@ -64,7 +64,8 @@ export class PasswordChecks {
       if (!isSame || kept === undefined) return false;
       this.#verified.add(digest);
       const [oldest] = this.#verified;
-      if (this.#verified.size > bounds.authNamesMax && oldest !== undefined) this.#verified.delete(oldest);
+      if (this.#verified.size > operationBounds.authNamesMax && oldest !== undefined)
+        this.#verified.delete(oldest);
       return true;
     });
   }
@@ -83,11 +84,11 @@ export class PasswordChecks {
 
   /** Waits for a free slot. A finished check passes its slot to the next waiter. */
   async #acquireSlot(): Promise<void> {
-    if (this.#running < bounds.passwordChecksMax) {
+    if (this.#running < operationBounds.passwordChecksMax) {
       this.#running += 1;
       return;
     }
-    if (this.#waiting.length >= bounds.passwordChecksWaitingMax) {
+    if (this.#waiting.length >= operationBounds.passwordChecksWaitingMax) {
       throw new RequestError(
         "OVERLOADED",
         "too many logins are waiting for a password check: retry after a delay",

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import { authKey, authOnKey, authValue } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { operationBounds } from "../bounds.js";
 import { type Caller, Callers, nobody } from "./callers.js";
 import { newLoginToken } from "./login-tokens.js";
 
@@ -30,7 +30,7 @@ beforeEach(() => {
 afterEach(() => vi.useRealTimers());
 
 const login = (isRenewable: boolean): string =>
-  newLoginToken(user, Date.now() + bounds.loginTtlMs, password, isRenewable);
+  newLoginToken(user, Date.now() + operationBounds.loginTtlMs, password, isRenewable);
 const callerOf = (token: string): Promise<Caller> =>
   callers.recognize({ token, certificateName: () => undefined });
 
@@ -39,9 +39,9 @@ it("keeps a renewable token valid while it is used, and no longer", async () => 
   for (let minute = 1; minute <= 100; minute += 1) {
     vi.advanceTimersByTime(MINUTE_MS);
     expect((await callerOf(renewable)).user).toBe(user);
-    expect((await callerOf(fixed)).user).toBe(minute * MINUTE_MS < bounds.loginTtlMs ? user : "");
+    expect((await callerOf(fixed)).user).toBe(minute * MINUTE_MS < operationBounds.loginTtlMs ? user : "");
   }
-  vi.advanceTimersByTime(bounds.loginTtlMs);
+  vi.advanceTimersByTime(operationBounds.loginTtlMs);
   expect(await callerOf(renewable)).toBe(nobody);
   expect(await callerOf(renewable)).toBe(nobody);
 });
@@ -50,7 +50,7 @@ it("counts an open stream as use of its token", async () => {
   const token = login(true);
   const caller = await callerOf(token);
   const close = callers.whileOpen(() => callers.problemOf(caller));
-  vi.advanceTimersByTime(2 * bounds.loginTtlMs);
+  vi.advanceTimersByTime(2 * operationBounds.loginTtlMs);
   close();
   expect((await callerOf(token)).user).toBe(user);
 });

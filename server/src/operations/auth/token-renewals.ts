@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 import type { LoginToken } from "./login-tokens.js";
 
 /**
@@ -8,7 +8,7 @@ import type { LoginToken } from "./login-tokens.js";
 const STEP_MS = 10_000;
 
 /**
- * The expiry of login tokens. A renewable token expires `bounds.loginTtlMs` after its last use at this node.
+ * The expiry of login tokens. A renewable token expires `operationBounds.loginTtlMs` after its last use at this node.
  * As in etcd, each node tracks that in its own memory, so a request writes nothing to the log.
  */
 export class TokenRenewals {
@@ -20,12 +20,15 @@ export class TokenRenewals {
     const nowMs = Date.now();
     const currentMs = this.#expiries.get(signature) ?? expiresMs;
     if (currentMs <= nowMs) return false;
-    const renewedMs = nowMs + bounds.loginTtlMs;
+    const renewedMs = nowMs + operationBounds.loginTtlMs;
     if (!isRenewable || renewedMs - currentMs < STEP_MS) return true;
     this.#expiries.delete(signature);
     this.#expiries.set(signature, renewedMs);
     const [earliest] = this.#expiries;
-    if (earliest !== undefined && (earliest[1] <= nowMs || this.#expiries.size > bounds.renewedTokensMax)) {
+    if (
+      earliest !== undefined &&
+      (earliest[1] <= nowMs || this.#expiries.size > operationBounds.renewedTokensMax)
+    ) {
       this.#expiries.delete(earliest[0]);
     }
     return true;

@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from "node:crypto";
-import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 
 /** An attempt to log in with a password. */
 export interface Attempt {
@@ -28,7 +28,8 @@ export class WrongPasswords {
   add(attempt: Attempt): void {
     this.#known.add(this.#digestOf(attempt));
     const [oldest] = this.#known;
-    if (this.#known.size > bounds.loginFailuresKept && oldest !== undefined) this.#known.delete(oldest);
+    if (this.#known.size > operationBounds.loginFailuresKept && oldest !== undefined)
+      this.#known.delete(oldest);
   }
 
   #digestOf({ user, address, password, salt }: Attempt): string {

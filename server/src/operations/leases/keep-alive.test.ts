@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 import { isProblem } from "../errors.js";
 import { unlimited } from "../limits/limiters.js";
 import { RequestClient } from "../origin.js";
@@ -28,7 +28,7 @@ async function renewed(ids: readonly number[]) {
   return { parts, answer };
 }
 
-const { keepAlivePartMax: partMax, keepAliveLeasesMax: allMax } = bounds;
+const { keepAlivePartMax: partMax, keepAliveLeasesMax: allMax } = operationBounds;
 
 it("a keepalive of the maximum size is renewed in chunks, one per event-loop iteration", async () => {
   const ids = Array.from({ length: allMax }, (_, at) => 2 * at + 2);

@@ -1,6 +1,6 @@
-import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import type { LeaseId } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { type Problem, RequestError } from "../errors.js";
 import type { Origin } from "../origin.js";
 import { checkSecret, noSecret, whenKnown } from "../session-secret.js";
@@ -37,14 +37,14 @@ export function keepAlive(
   origin: Origin,
   done: (outcome: KeptAlive | Problem) => void,
 ): void {
-  if (ids.length > bounds.keepAliveLeasesMax) {
+  if (ids.length > operationBounds.keepAliveLeasesMax) {
     throw new RequestError(
       "TOO_LARGE",
-      `too many leases in one keepalive call: ${ids.length} (limit ${bounds.keepAliveLeasesMax})`,
+      `too many leases in one keepalive call: ${ids.length} (limit ${operationBounds.keepAliveLeasesMax})`,
     );
   }
   const renewFrom = (begin: number, before: Renewal): void => {
-    const end = begin + bounds.keepAlivePartMax;
+    const end = begin + operationBounds.keepAlivePartMax;
     renew(node, ids.slice(begin, end), origin, done, (part) => {
       const ttlsMs = before.ttlsMs.concat(part.ttlsMs);
       const denial = before.denial ?? part.denial;

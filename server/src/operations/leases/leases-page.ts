@@ -1,7 +1,7 @@
-import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import type { LeaseId, LeaseInfo } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import type { Client } from "../origin.js";
 import type { ReadPace } from "../reads/read-pace.js";
 
@@ -27,11 +27,11 @@ export function findLeases(
   const found: LeaseInfo[] = [];
   const lookAfter = (id: LeaseId): void => {
     const { machine } = node;
-    const part = machine.leasesAfter(id, bounds.searchedLeasesMax);
+    const part = machine.leasesAfter(id, operationBounds.searchedLeasesMax);
     for (const lease of part) {
       if (machine.auth.checkLease(client.user, lease.id, "list") === undefined) found.push(lease);
     }
-    const last = part[bounds.searchedLeasesMax - 1];
+    const last = part[operationBounds.searchedLeasesMax - 1];
     if (last === undefined || found.length > limit) {
       done({ kind: "leases", leases: found.slice(0, limit), more: found.length > limit });
     } else pace.runLater(() => lookAfter(last.id), done, client);

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import { asWrite, type Import } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 import { checked, checkedGrant } from "./mutation-bounds.js";
 import type { RequestLimits } from "./mutation-limits.js";
@@ -9,7 +9,7 @@ import type { RequestLimits } from "./mutation-limits.js";
  * @throws RequestError if it is invalid or too large.
  */
 export function checkedImport(batch: Import, agreed: RequestLimits): Import {
-  const { importItemsMax } = bounds;
+  const { importItemsMax } = operationBounds;
   if (Math.max(batch.changes.length, batch.leases.length) > importItemsMax) {
     throw new RequestError(
       "TOO_LARGE",
@@ -17,7 +17,7 @@ export function checkedImport(batch: Import, agreed: RequestLimits): Import {
     );
   }
   const writes = { kind: "txn", compares: [], then: batch.changes.map(asWrite), otherwise: [] } as const;
-  checked(writes, { ...bounds, txnOperationsMax: importItemsMax }, agreed);
+  checked(writes, { leaseTtlMaxMs: operationBounds.leaseTtlMaxMs, txnOperationsMax: importItemsMax }, agreed);
   const leases = batch.leases.map(({ id, ttlMs, remainingMs }) => {
     const restored = { remainingMs, owner: "" };
     const grant = checkedGrant({ kind: "grant", ttlMs, lease: id, session: false, restored });

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { authKey, authOnKey, authValue } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { operationBounds } from "../bounds.js";
 import { addressOf, type Limiter, type LimiterBounds, Limiters } from "./limiters.js";
 
 let state: TestMachine;
@@ -39,7 +40,7 @@ describe("the limiter of a user", () => {
     for (const memory of hang()) memory.release();
     hang();
     expect(anna.hasMemory("healthy:1", 1e6)).toBe(false);
-    vi.advanceTimersByTime(bounds.unreadSettledMs);
+    vi.advanceTimersByTime(operationBounds.unreadSettledMs);
     expect(anna.hasMemory("healthy:1", 1e6)).toBe(true);
   });
 

@@ -2,6 +2,7 @@ import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { networkOf } from "../../options/addresses.js";
+import { operationBounds } from "../bounds.js";
 import type { Lane, Reservation, ResponseMemory } from "./response-memory.js";
 import { UnreadResponses } from "./unread-responses.js";
 import type { UnsentBytes } from "./unsent-bytes.js";
@@ -18,7 +19,7 @@ export type LimitedBy = "rate" | "in flight" | "answers";
 
 /** A connection's small responses have their own lane, so that they wait only for each other. */
 function laneOf(address: string, bytes: number): Lane {
-  const assuredBytes = bounds.streamUnsentBytesMin;
+  const assuredBytes = operationBounds.streamUnsentBytesMin;
   return bytes > assuredBytes
     ? { name: address, assuredBytes: 0 }
     : { name: `${address} small`, assuredBytes };
@@ -164,9 +165,12 @@ export class Limiter {
   takeMemory(address: string, bytes: number): Reservation {
     const { paged } = this.#unread;
     const { resize, release } = this.#budgetFor(address, bytes).take(this, bytes, laneOf(address, bytes));
-    const weight = Math.max(bounds.unreadSettledWeight, paged.bytesMax / bounds.unreadBytesMax);
-    if (bytes <= bounds.streamUnsentBytesMin || weight >= 1) return { resize, release };
-    const settling = setTimeout(() => resize(Math.ceil(weight * bytes)), bounds.unreadSettledMs).unref();
+    const weight = Math.max(operationBounds.unreadSettledWeight, paged.bytesMax / bounds.unreadBytesMax);
+    if (bytes <= operationBounds.streamUnsentBytesMin || weight >= 1) return { resize, release };
+    const settling = setTimeout(
+      () => resize(Math.ceil(weight * bytes)),
+      operationBounds.unreadSettledMs,
+    ).unref();
     return {
       resize,
       release: () => {
@@ -184,7 +188,8 @@ export class Limiter {
 
   #budgetFor(address: string, bytes: number): ResponseMemory {
     const { paged, spare } = this.#unread;
-    const isMedium = bytes > bounds.streamUnsentBytesMin && bytes <= bounds.unreadMediumBytes;
+    const isMedium =
+      bytes > operationBounds.streamUnsentBytesMin && bytes <= operationBounds.unreadMediumBytes;
     return isMedium && !paged.fits(this, bytes, laneOf(address, bytes)) ? spare : paged;
   }
 

@@ -8,6 +8,7 @@ import {
   type TxnOperation,
 } from "../../state-machine/index.js";
 import { checkedName } from "../auth/names.js";
+import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 import type { Mutation } from "../operation-request.js";
 import { keyOf, shortPathOf } from "../path.js";
@@ -54,7 +55,7 @@ function checkPut({ key, value, sequential }: Put, valueBytesMax: number): void 
  * lock's path.
  */
 function checkSequential(path: string): void {
-  const { pathBytesMax } = bounds;
+  const { pathBytesMax } = operationBounds;
   if (Buffer.byteLength(path) + 1 + SEQUENTIAL_DIGITS > pathBytesMax) {
     const taken = `${SEQUENTIAL_DIGITS + 1} are reserved for the suffix of a sequential key, which locks and queues also use`;
     throw new RequestError(
@@ -66,7 +67,7 @@ function checkSequential(path: string): void {
 }
 
 /** @throws RequestError if the TTL is missing or too long. */
-export function checkedGrant(grant: Grant, limits: MutationLimits = bounds): Grant {
+export function checkedGrant(grant: Grant, limits: MutationLimits = operationBounds): Grant {
   const { ttlMs, restored } = grant;
   const leaseTtlMaxMs = restored === undefined ? limits.leaseTtlMaxMs : bounds.etcdLeaseTtlMaxMs;
   if (restored !== undefined && restored.owner !== "") checkedName(restored.owner, "a user");
@@ -76,7 +77,7 @@ export function checkedGrant(grant: Grant, limits: MutationLimits = bounds): Gra
       `a TTL must be between 1 and ${leaseTtlMaxMs} ms; got ${ttlMs}`,
     );
   }
-  return ttlMs < bounds.leaseTtlMinMs ? { ...grant, ttlMs: bounds.leaseTtlMinMs } : grant;
+  return ttlMs < operationBounds.leaseTtlMinMs ? { ...grant, ttlMs: operationBounds.leaseTtlMinMs } : grant;
 }
 
 function checkTxnLimits(txn: Txn, operationsMax: number, agreed: RequestLimits): void {

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 import { type RequestKind, RequestScheduler } from "./request-scheduler.js";
 
 let scheduler: RequestScheduler;
@@ -27,9 +28,9 @@ function offer(kind: RequestKind, name: string, { bytes = 0, isGone = false } = 
 }
 
 it("the scheduler starts a bounded number of requests per event-loop iteration", async () => {
-  for (let i = 0; i < 3 * bounds.requestsPerTurnMax; i++) offer("read", "a");
+  for (let i = 0; i < 3 * operationBounds.requestsPerTurnMax; i++) offer("read", "a");
   for (const turns of [1, 2, 3]) {
-    expect(outcomes).toHaveLength(turns * bounds.requestsPerTurnMax);
+    expect(outcomes).toHaveLength(turns * operationBounds.requestsPerTurnMax);
     await turn();
   }
 });
@@ -49,7 +50,7 @@ it("holds writes, but not reads, while the log is full, and then serves connecti
 it("rejects a request that has been queued too long, and immediately rejects new requests on its connection", async () => {
   scheduler.proposed(bounds.proposedCostMax);
   offer("write", "a1");
-  vi.advanceTimersByTime(bounds.queuedMsMax);
+  vi.advanceTimersByTime(operationBounds.queuedMsMax);
   offer("write", "a2");
   offer("write", "b1");
   expect(outcomes.splice(0)).toEqual(["OVERLOADED"]);
@@ -63,7 +64,7 @@ it("rejects a request that has been queued too long, and immediately rejects new
 it("limits the bytes of queued requests", async () => {
   for (const _ of [1, 2]) {
     scheduler.connectionAccepted();
-    offer("write", "a", { bytes: bounds.queuedBytesMax });
+    offer("write", "a", { bytes: operationBounds.queuedBytesMax });
     offer("write", "b");
     await turn();
     expect(outcomes.splice(0)).toEqual(["OVERLOADED", "a"]);
@@ -83,7 +84,7 @@ it.each([
   ["but not for as long as a flood of connections lasts", 1_000, 10],
 ])("new connections pause queued requests %s", async (_, connections, expectedTurns) => {
   scheduler.connectionAccepted();
-  for (let i = 0; i < 10 * bounds.requestsPerConnection; i++) offer("read", "a");
+  for (let i = 0; i < 10 * operationBounds.requestsPerConnection; i++) offer("read", "a");
   let turns = 0;
   while (outcomes.length === 0) {
     await turn();
@@ -105,7 +106,7 @@ it.each([
       );
     scheduler.proposed(bounds.proposedCostMax);
     write("first");
-    vi.advanceTimersByTime(bounds.queuedMsMax);
+    vi.advanceTimersByTime(operationBounds.queuedMsMax);
     write("second");
     scheduler.settled(1);
     await turn();
@@ -115,8 +116,8 @@ it.each([
 );
 
 it.each([
-  [bounds.queuedBehindValuesMsMax - 1, "a"],
-  [bounds.queuedBehindValuesMsMax + 1, "OVERLOADED"],
+  [operationBounds.queuedBehindValuesMsMax - 1, "a"],
+  [operationBounds.queuedBehindValuesMsMax + 1, "OVERLOADED"],
 ])("a write that waits %i ms behind one that reads many stored values ends as %s", async (ms, outcome) => {
   scheduler.proposed(bounds.proposedCostMax, true);
   offer("write", "a");

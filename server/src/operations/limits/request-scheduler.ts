@@ -1,5 +1,6 @@
 import { bounds } from "../../bounds.js";
 import { type Failure, readCancelled, stopping } from "../../node/failure.js";
+import { operationBounds } from "../bounds.js";
 import type { Client, WriteBacklog } from "../origin.js";
 import { FairQueue } from "./fair-queue.js";
 
@@ -45,7 +46,7 @@ export class RequestScheduler {
   readonly #queues = { read: new FairQueue<Queued>(), write: new FairQueue<Queued>() };
   #queuedBytes = 0;
   /** The number of requests that may still start in this event-loop iteration. */
-  #allowance: number = bounds.requestsPerTurnMax;
+  #allowance: number = operationBounds.requestsPerTurnMax;
   #proposedCost = 0;
   /** The cost of those proposed writes that mostly read stored values. */
   #storedCost = 0;
@@ -80,8 +81,8 @@ export class RequestScheduler {
   queue(kind: RequestKind, client: QueuedClient, bytes: number, start: Start): void {
     const nowMs = this.#queueTimeMs();
     const waitedMs = nowMs - (this.#queues[kind].oldestOf(client.address)?.sinceMs ?? nowMs);
-    const isLate = waitedMs >= bounds.queuedMsMax / 2 && backlogOf(kind, client) === undefined;
-    if (isLate || this.#queuedBytes >= bounds.queuedBytesMax) {
+    const isLate = waitedMs >= operationBounds.queuedMsMax / 2 && backlogOf(kind, client) === undefined;
+    if (isLate || this.#queuedBytes >= operationBounds.queuedBytesMax) {
       this.#schedule();
       this.#shed += 1;
       start(shedding);
@@ -100,11 +101,11 @@ export class RequestScheduler {
     sinceMs = this.#queueTimeMs(),
   ): void {
     this.#schedule();
-    const held = bytes + bounds.queuedOverheadBytes;
+    const held = bytes + operationBounds.queuedOverheadBytes;
     this.#queuedBytes += held;
     const backlog = backlogOf(kind, client);
     this.#queues[kind].add(client.address, { client, bytes: held, sinceMs, backlog, start });
-    backlog?.added(held, this.#queuedBytes >= bounds.queuedBytesMax * BACKPRESSURE_SHARE);
+    backlog?.added(held, this.#queuedBytes >= operationBounds.queuedBytesMax * BACKPRESSURE_SHARE);
   }
 
   /** Records that a write was proposed. The caller must call `settled` when it completes. */
@@ -147,7 +148,8 @@ export class RequestScheduler {
     const nowMs = performance.now();
     const isSlow = this.#storedCost >= bounds.proposedCostMax / 2;
     this.#clock.queueMs +=
-      (nowMs - this.#clock.readAtMs) * (isSlow ? bounds.queuedMsMax / bounds.queuedBehindValuesMsMax : 1);
+      (nowMs - this.#clock.readAtMs) *
+      (isSlow ? operationBounds.queuedMsMax / operationBounds.queuedBehindValuesMsMax : 1);
     this.#clock.readAtMs = nowMs;
     return this.#clock.queueMs;
   }
@@ -168,15 +170,15 @@ export class RequestScheduler {
   #turn(): void {
     // Requests pause while connections are accepted. They resume after a number of connections that is
     // proportional to the waiting requests, so a flood of connections cannot starve them.
-    const due = Math.min(this.queued, bounds.requestsPerTurnMax);
-    const keepsPausing = this.#isAccepting && this.#accepted * bounds.requestsPerConnection < due;
+    const due = Math.min(this.queued, operationBounds.requestsPerTurnMax);
+    const keepsPausing = this.#isAccepting && this.#accepted * operationBounds.requestsPerConnection < due;
     this.#isAccepting = false;
     if (keepsPausing) {
       this.#schedule();
       return;
     }
     this.#accepted = 0;
-    this.#allowance = bounds.requestsPerTurnMax;
+    this.#allowance = operationBounds.requestsPerTurnMax;
     const nowMs = this.#queueTimeMs();
     for (let hasServed = true; hasServed; ) {
       const hasWritten = this.#serve("write", nowMs);
@@ -191,7 +193,7 @@ export class RequestScheduler {
     const { next } = queue;
     if (next === undefined || this.#allowance <= 0) return false;
     const canShed = next.backlog === undefined || next.client.isGone;
-    const isLate = canShed && nowMs - next.sinceMs >= bounds.queuedMsMax;
+    const isLate = canShed && nowMs - next.sinceMs >= operationBounds.queuedMsMax;
     if (!isLate && !this.#canStart(kind)) return false;
     this.#allowance -= isLate ? REJECTION_COST : 1;
     if (isLate) this.#shed += 1;

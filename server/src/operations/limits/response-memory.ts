@@ -1,4 +1,5 @@
 import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 
 /** The memory of one response, until it is sent or its client is gone. */
 export interface Reservation {
@@ -44,7 +45,7 @@ const CHECK_MS = 250;
  * so a user who does not read responses cannot starve the others. With lanes, half of the budget is kept for
  * those that hold nothing, so a few slow clients cannot starve any other, whoever owns them.
  *
- * A read is reported as stalled after `bounds.unreadStalledMs`, unless the queue advances, slow clients keep
+ * A read is reported as stalled after `operationBounds.unreadStalledMs`, unless the queue advances, slow clients keep
  * reading, or its own lane has a response unread. It is never rejected: a congested link looks the same.
  */
 export class ResponseMemory {
@@ -172,10 +173,10 @@ export class ResponseMemory {
   #reportStalled(): void {
     const isMoving = this.#hasAdvanced || this.#areSlowClientsReading();
     for (const claim of this.#waiting.keys()) {
-      if (claim.stalledMs >= bounds.unreadStalledMs) continue;
+      if (claim.stalledMs >= operationBounds.unreadStalledMs) continue;
       const isStalled = !isMoving && this.#hasEmptyLane(claim);
       claim.stalledMs = isStalled ? claim.stalledMs + CHECK_MS : 0;
-      if (claim.stalledMs >= bounds.unreadStalledMs) claim.waiter?.stalled();
+      if (claim.stalledMs >= operationBounds.unreadStalledMs) claim.waiter?.stalled();
     }
     this.#hasAdvanced = false;
   }

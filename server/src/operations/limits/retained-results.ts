@@ -7,6 +7,7 @@ import {
   type StateMachine,
   type StoredCost,
 } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 
 /**
  * The fraction of free memory that retained results may use. Each result is also copied for its response and
@@ -45,7 +46,7 @@ export function checkRetainedBytes(node: RetainingNode, write: RetainedWrite): E
   const { machine } = node;
   const { user, sessionId, body, returnedBytes } = write;
   const ownBytes = machine.leaseWithoutKeys(sessionId)?.session?.resultBytes ?? 0;
-  const isSmall = returnedBytes <= bounds.smallResultBytesMax && ownBytes < SESSION_RESERVED_BYTES;
+  const isSmall = returnedBytes <= operationBounds.smallResultBytesMax && ownBytes < SESSION_RESERVED_BYTES;
   if (isSmall || body.kind === "revoke") return undefined;
   const bytes = machine.roughResultBytes;
   if (returnedBytes === 0 || bytes <= retainedBytesMax(node)) return machine.auth.checkResultShare(user);

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import { overloaded } from "../../node/failure.js";
+import { operationBounds } from "../bounds.js";
 import { type Problem, RequestError } from "../errors.js";
 
 /**
@@ -12,14 +12,14 @@ export class TxnScanBudget {
 
   /** Returns the reason for rejecting a transaction that scans `keys` keys, if there is one. */
   check(keys: number): Problem | undefined {
-    if (keys > bounds.txnKeysMax) {
+    if (keys > operationBounds.txnKeysMax) {
       return new RequestError(
         "TOO_LARGE",
-        `the transaction's compares and lists scan more than ${bounds.txnKeysMax} keys: use smaller ranges`,
+        `the transaction's compares and lists scan more than ${operationBounds.txnKeysMax} keys: use smaller ranges`,
       );
     }
-    if (keys > bounds.txnKeysFree && this.#keys + keys > bounds.txnKeysMax) {
-      return overloaded("keys scanned by this node's in-flight transactions", bounds.txnKeysMax);
+    if (keys > operationBounds.txnKeysFree && this.#keys + keys > operationBounds.txnKeysMax) {
+      return overloaded("keys scanned by this node's in-flight transactions", operationBounds.txnKeysMax);
     }
     return undefined;
   }

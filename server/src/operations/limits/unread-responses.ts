@@ -1,5 +1,6 @@
 import { getHeapStatistics } from "node:v8";
 import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 import { ResponseMemory } from "./response-memory.js";
 import { UnsentBytes } from "./unsent-bytes.js";
 
@@ -9,12 +10,12 @@ export class UnreadResponses {
   readonly paged = new ResponseMemory(
     Math.min(bounds.unreadBytesMax, Math.floor(bounds.unreadHeapShare * getHeapStatistics().heap_size_limit)),
   );
-  /** Responses of up to `bounds.unreadMediumBytes` that do not fit in `paged`. */
-  readonly spare = new ResponseMemory(Math.floor(bounds.unreadSpareShare * this.paged.bytesMax));
+  /** Responses of up to `operationBounds.unreadMediumBytes` that do not fit in `paged`. */
+  readonly spare = new ResponseMemory(Math.floor(operationBounds.unreadSpareShare * this.paged.bytesMax));
   /** Separate accounting for large responses. */
   readonly large = new ResponseMemory();
   /** Memory for building small responses. It is never held while a client reads. */
-  readonly small = new ResponseMemory(bounds.smallResponsesBytesMax);
+  readonly small = new ResponseMemory(operationBounds.smallResponsesBytesMax);
   /** Separate accounting for the replies of streams. */
   readonly streams = new UnsentBytes();
   #stalled = 0;
@@ -25,7 +26,7 @@ export class UnreadResponses {
     return this.#stalled;
   }
 
-  /** The number of such reads since `bounds.unreadReportedMs` last passed without one. */
+  /** The number of such reads since `operationBounds.unreadReportedMs` last passed without one. */
   get recentlyStalled(): number {
     return performance.now() < this.#recent.untilMs ? this.#recent.count : 0;
   }
@@ -38,6 +39,9 @@ export class UnreadResponses {
   /** Counts a read that waits for memory that nobody frees. */
   countStall(): void {
     this.#stalled += 1;
-    this.#recent = { count: this.recentlyStalled + 1, untilMs: performance.now() + bounds.unreadReportedMs };
+    this.#recent = {
+      count: this.recentlyStalled + 1,
+      untilMs: performance.now() + operationBounds.unreadReportedMs,
+    };
   }
 }

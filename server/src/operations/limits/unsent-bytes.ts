@@ -1,4 +1,5 @@
 import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 
 /**
  * The replies that a node's streams have queued for their clients. While the total is too large, each stream
@@ -9,14 +10,14 @@ export class UnsentBytes {
 
   /** The bytes of unsent replies at which a stream is blocked now. */
   get streamMax(): number {
-    return this.#total < bounds.streamsUnsentBytesMax
+    return this.#total < operationBounds.streamsUnsentBytesMax
       ? bounds.streamUnsentBytesMax
-      : bounds.streamUnsentBytesMin;
+      : operationBounds.streamUnsentBytesMin;
   }
 
   /** The bytes from which a reply must not have its own copy of its events now. */
   get sharedMin(): number {
-    return this.#total < bounds.streamsUnsentBytesMax
+    return this.#total < operationBounds.streamsUnsentBytesMax
       ? bounds.sharedReplyBytesMin
       : bounds.sharedReplyBusyBytesMin;
   }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 import type { Call } from "../calls.js";
 import { RequestError } from "../errors.js";
 import { Audit, type AuditRecord } from "./audit.js";
@@ -44,21 +44,24 @@ it("audits joins that register a member's data directory, and read-only calls on
 
 it("truncates overlong names in audit records", () => {
   logIn("x".repeat(5_000_000));
-  expect(JSON.stringify(records).length).toBeLessThan(2 * bounds.pathBytesMax);
+  expect(JSON.stringify(records).length).toBeLessThan(2 * operationBounds.pathBytesMax);
 });
 
 it("rate-limits audit records of anonymous rejections, but not those of known users", () => {
-  for (let i = 0; i < 10 * bounds.auditAnonymousMax; i += 1) {
+  for (let i = 0; i < 10 * operationBounds.auditAnonymousMax; i += 1) {
     logIn("anna");
     audit.denied("/quorate.v1.KVService/Get", "", "10.0.0.1:5000", refusal);
   }
-  expect(records).toHaveLength(bounds.auditAnonymousMax);
+  expect(records).toHaveLength(operationBounds.auditAnonymousMax);
   logIn("anna", "", null);
   logIn("anna", "bert");
   audit.denied("/quorate.v1.KVService/Get", "bert", "10.0.0.1:5000", refusal);
-  expect(records).toHaveLength(bounds.auditAnonymousMax + 3);
+  expect(records).toHaveLength(operationBounds.auditAnonymousMax + 3);
   vi.advanceTimersByTime(60_000);
   logIn("anna");
   logIn("anna");
-  expect(records.slice(-2).map(({ leftOut }) => leftOut)).toEqual([19 * bounds.auditAnonymousMax, undefined]);
+  expect(records.slice(-2).map(({ leftOut }) => leftOut)).toEqual([
+    19 * operationBounds.auditAnonymousMax,
+    undefined,
+  ]);
 });

@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
 import type { Call } from "../calls.js";
 import { isProblem, type Problem } from "../errors.js";
 import {
@@ -147,7 +147,7 @@ export class Audit {
       this.#minuteBeganMs = nowMs;
       this.#anonymousRecords = 0;
     }
-    if (this.#anonymousRecords >= bounds.auditAnonymousMax) {
+    if (this.#anonymousRecords >= operationBounds.auditAnonymousMax) {
       this.#leftOut += 1;
       return;
     }
@@ -158,7 +158,7 @@ export class Audit {
 
   #record(record: Omit<AuditRecord, "time" | "node">): void {
     // Truncate the names, because a rejected request may not have been validated.
-    const subjects = record.subjects.map((subject) => subject.slice(0, bounds.pathBytesMax));
+    const subjects = record.subjects.map((subject) => subject.slice(0, operationBounds.pathBytesMax));
     this.#sink.append({ time: new Date().toISOString(), node: this.#node(), ...record, subjects });
   }
 }
@@ -174,7 +174,7 @@ function extentOf(
   const { subtree, end } = request;
   return {
     ...(subtree ? { recursive: true } : {}),
-    ...(end === undefined ? {} : { end: end && shortPathOf(end).slice(0, bounds.pathBytesMax) }),
+    ...(end === undefined ? {} : { end: end && shortPathOf(end).slice(0, operationBounds.pathBytesMax) }),
     ...("deleted" in outcome && typeof outcome.deleted === "number" ? { deleted: outcome.deleted } : {}),
   };
 }

@@ -1,8 +1,8 @@
 import type { TraceContext } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { Span, Tracer } from "../../node/traces/tracer.js";
 import { put } from "../../state-machine/machine.test-support.js";
+import { operationBounds } from "../bounds.js";
 import { operationCalls } from "../calls.js";
 import { RequestError } from "../errors.js";
 import { InFlightOperation } from "../in-flight-operation.js";
@@ -34,7 +34,7 @@ const observers = { meter: new OperationMeter(), audit: undefined, requestLog: u
 it("a span names the method and path, and omits an overlong path", () => {
   const { tracer, context, notes } = recordingTracer();
   traceOf(tracer, operationCalls.put, put("/a"), context);
-  traceOf(tracer, operationCalls.put, put(`/${"a".repeat(bounds.pathBytesMax)}`), undefined);
+  traceOf(tracer, operationCalls.put, put(`/${"a".repeat(operationBounds.pathBytesMax)}`), undefined);
   expect(notes).toEqual([
     ["quorate.v1.KVService/Put", "/a", "p"],
     ["quorate.v1.KVService/Put", undefined, undefined],

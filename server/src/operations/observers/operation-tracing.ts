@@ -1,6 +1,6 @@
-import { bounds } from "../../bounds.js";
 import { OperationTrace } from "../../node/traces/operation-trace.js";
 import type { TraceParent, Tracer } from "../../node/traces/tracer.js";
+import { operationBounds } from "../bounds.js";
 import { type OperationCall, operationCalls } from "../calls.js";
 import { type OperationRequest, pathIn } from "../operation-request.js";
 
@@ -15,7 +15,7 @@ export function traceOf(
   if (call === operationCalls.keepAlive && parent === undefined) return undefined;
   const path = pathIn(request);
   // The path is not validated yet, and an overlong one could be as large as thousands of spans.
-  const shown = path === "" || (path ?? "").length > bounds.pathBytesMax ? undefined : path;
+  const shown = path === "" || (path ?? "").length > operationBounds.pathBytesMax ? undefined : path;
   const span = tracer.serve(call.method, shown, parent);
   return span === undefined ? undefined : new OperationTrace(span);
 }

@@ -1,8 +1,8 @@
 import { pino } from "pino";
 import { beforeEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { SettledBatch } from "../../node/requests/proposals.js";
 import { put, range } from "../../state-machine/machine.test-support.js";
+import { operationBounds } from "../bounds.js";
 import { operationCalls } from "../calls.js";
 import { unlimited } from "../limits/limiters.js";
 import type { RequestInfo } from "../operation-request.js";
@@ -90,10 +90,10 @@ it("logs a limited number of requests per second, and counts the suppressed ones
   const beganMs = performance.now();
   const put = { ...aPut, origin: originFor("") };
   vi.advanceTimersByTime(200);
-  for (let i = 0; i < bounds.requestsLoggedMax + 5; i += 1) {
+  for (let i = 0; i < operationBounds.requestsLoggedMax + 5; i += 1) {
     slow.ended(put, refused, beganMs, performance.now());
   }
-  expect(lines).toHaveLength(bounds.requestsLoggedMax);
+  expect(lines).toHaveLength(operationBounds.requestsLoggedMax);
   vi.advanceTimersByTime(1_000);
   slow.ended(put, refused, beganMs, performance.now());
   expect(lines.at(-2)).toEqual({
@@ -101,5 +101,5 @@ it("logs a limited number of requests per second, and counts the suppressed ones
     count: 5,
     msg: "more requests were slow or failed with an internal error",
   });
-  expect(lines).toHaveLength(bounds.requestsLoggedMax + 2);
+  expect(lines).toHaveLength(operationBounds.requestsLoggedMax + 2);
 });

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import type { SettledBatch } from "../../node/requests/proposals.js";
+import { operationBounds } from "../bounds.js";
 import { pathIn, type RequestInfo } from "../operation-request.js";
 import type { Origin } from "../origin.js";
 
@@ -66,14 +66,14 @@ export class RequestLog {
   #mayLog(): boolean {
     const nowMs = performance.now();
     if (nowMs - this.#secondBeganMs >= 1_000) {
-      const left = this.#requestsThisSecond - bounds.requestsLoggedMax;
+      const left = this.#requestsThisSecond - operationBounds.requestsLoggedMax;
       if (left > 0)
         this.#logger.warn({ count: left }, "more requests were slow or failed with an internal error");
       this.#secondBeganMs = nowMs;
       this.#requestsThisSecond = 0;
     }
     this.#requestsThisSecond += 1;
-    return this.#requestsThisSecond <= bounds.requestsLoggedMax;
+    return this.#requestsThisSecond <= operationBounds.requestsLoggedMax;
   }
 
   /**
@@ -100,7 +100,7 @@ function factsOf({ call, request, origin: { parent } }: RequestInfo, code: strin
   return {
     operation: call.name,
     // Truncate the path, because it may not have been validated.
-    ...(path === undefined ? {} : { path: path.slice(0, bounds.pathBytesMax) }),
+    ...(path === undefined ? {} : { path: path.slice(0, operationBounds.pathBytesMax) }),
     ...(parent === undefined ? {} : { trace: parent.traceparent.split("-")[1] }),
     ...(code === undefined ? {} : { code }),
   };

@@ -1,4 +1,3 @@
-import { bounds } from "../../bounds.js";
 import {
   type ErrorResult,
   finish,
@@ -10,6 +9,7 @@ import {
   type Steps,
   valueLength,
 } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import type { Problem } from "../errors.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
 import { ENTRY_OVERHEAD_BYTES } from "./response-budget.js";
@@ -57,7 +57,7 @@ export function* readWithRestart<Result extends RangeResult | Problem>(
   for (let attempt = 1; ; attempt += 1) {
     const result = yield* read();
     const isOvertaken = result.kind === "error" && result.code === "COMPACTED" && range.revision === 0;
-    if (!isOvertaken || attempt === bounds.statAttemptsMax) return result;
+    if (!isOvertaken || attempt === operationBounds.statAttemptsMax) return result;
   }
 }
 

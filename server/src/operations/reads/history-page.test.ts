@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { operationBounds } from "../bounds.js";
 import { historyPage } from "./history-page.js";
 
 function pages(t: TestMachine, limit: number): number[][] {
@@ -35,6 +36,6 @@ it("a history page respects the byte limit, but has at least one version", () =>
 
 it("a history page respects the limit on versions", () => {
   const t = new TestMachine();
-  for (let n = 0; n < bounds.historyVersionsMax + 1; n += 1) t.run(put("/a", ""));
-  expect(pages(t, 1_000_000).map(({ length }) => length)).toEqual([bounds.historyVersionsMax, 1]);
+  for (let n = 0; n < operationBounds.historyVersionsMax + 1; n += 1) t.run(put("/a", ""));
+  expect(pages(t, 1_000_000).map(({ length }) => length)).toEqual([operationBounds.historyVersionsMax, 1]);
 });

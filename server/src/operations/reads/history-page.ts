@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import type { Change, ErrorResult, HistoryRange, StateMachine } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { ENTRY_OVERHEAD_BYTES, ResponseBudget } from "./response-budget.js";
 
 /** Changes of a key, the oldest first. */
@@ -22,7 +22,8 @@ export function historyPage(
 ): HistoryPage | ErrorResult {
   const found = machine.history(range);
   if ("kind" in found) return found;
-  const max = limit === 0 ? bounds.historyVersionsMax : Math.min(limit, bounds.historyVersionsMax);
+  const max =
+    limit === 0 ? operationBounds.historyVersionsMax : Math.min(limit, operationBounds.historyVersionsMax);
   const byteBudget = new ResponseBudget();
   const changes: Change[] = [];
   let more = false;

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import type { Range, RangeResult, StateMachine } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { bytesOf } from "./bounded-read.js";
 
 /** Fixed memory overhead of a cached list, in bytes, excluding its cache key and entries. */
@@ -37,7 +37,7 @@ export class ListCache {
    */
   #machine: WeakRef<StateMachine> | undefined;
 
-  constructor(bytesMax: number = bounds.listCacheBytesMax) {
+  constructor(bytesMax: number = operationBounds.listCacheBytesMax) {
     this.#bytesMax = bytesMax;
   }
 
@@ -99,7 +99,7 @@ export class ListCache {
  * many megabytes. The bounds of a directory or a page are at most a few bytes longer than a path.
  */
 function isCacheable({ revision, key, end = "" }: Range): boolean {
-  return revision === 0 && Math.max(key.length, end.length) <= 2 * bounds.pathBytesMax;
+  return revision === 0 && Math.max(key.length, end.length) <= 2 * operationBounds.pathBytesMax;
 }
 
 function cacheKeyOf(range: Range, responseBytesMax: number): string {

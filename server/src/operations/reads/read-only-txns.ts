@@ -1,6 +1,6 @@
-import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import type { Fence, Result, Steps, Txn, TxnResult } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { type Problem, RequestError } from "../errors.js";
 import type { Origin } from "../origin.js";
 import { expired } from "../session-secret.js";
@@ -32,7 +32,7 @@ export function readTxn(
   const { client, sessionId = 0, limits } = origin;
   const isUnpaged = limits?.isUnpaged === true;
   function* begin(bytesMax: number): Steps<TxnResult | Problem> {
-    for (let attempt = 0; attempt < bounds.statAttemptsMax; attempt += 1) {
+    for (let attempt = 0; attempt < operationBounds.statAttemptsMax; attempt += 1) {
       const outcome =
         checkSessionAccess(node, client.user, sessionId) ??
         node.machine.auth.check(client.user, txn, fence) ??

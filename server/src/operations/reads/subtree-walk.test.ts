@@ -1,6 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { operationBounds } from "../bounds.js";
 import { ReadPace } from "./read-pace.js";
 import { type SubtreeStat, statSubtree } from "./subtree-walk.js";
 
@@ -29,7 +30,7 @@ function walk(t: TestMachine, between: (pause: number) => void): unknown {
 }
 
 it("counts a subtree in steps, at one revision despite concurrent writes", () => {
-  const count = 2 * bounds.statKeysMax + 10;
+  const count = 2 * operationBounds.statKeysMax + 10;
   const t = filled(count);
   const { revision } = t.machine;
   let pauses = 0;
@@ -44,7 +45,7 @@ it("counts a subtree in steps, at one revision despite concurrent writes", () =>
 });
 
 it("a subtree count restarts after a compaction, a limited number of times", () => {
-  const t = filled(bounds.statKeysMax + 1);
+  const t = filled(operationBounds.statKeysMax + 1);
   const overtake = (): void => {
     t.run(put("/other"));
     t.run({ kind: "compact", revision: t.machine.revision });
@@ -55,7 +56,7 @@ it("a subtree count restarts after a compaction, a limited number of times", () 
     overtake();
   });
   const { revision } = t.machine;
-  const keys = bounds.statKeysMax + 3;
+  const keys = operationBounds.statKeysMax + 3;
   expect(stat).toEqual({ kind: "subtree", revision, keys, bytes: keys * 10 - 2 } satisfies SubtreeStat);
   let pauses = 0;
   const overtaken = walk(t, (pause) => {
@@ -63,14 +64,17 @@ it("a subtree count restarts after a compaction, a limited number of times", () 
     overtake();
   });
   expect(overtaken).toMatchObject({ code: "COMPACTED" });
-  expect(pauses).toBe(bounds.statAttemptsMax);
+  expect(pauses).toBe(operationBounds.statAttemptsMax);
 });
 
 it("a subtree count uses the quota's counters if there is a quota", () => {
-  const t = filled(bounds.statKeysMax + 1);
+  const t = filled(operationBounds.statKeysMax + 1);
   t.run({ kind: "quota", key: "/a", keysMax: 1_000_000, bytesMax: 0 });
   const stat = walk(t, () => expect.unreachable("nothing to walk"));
-  expect(stat).toMatchObject({ keys: bounds.statKeysMax + 1, bytes: (bounds.statKeysMax + 1) * 10 });
+  expect(stat).toMatchObject({
+    keys: operationBounds.statKeysMax + 1,
+    bytes: (operationBounds.statKeysMax + 1) * 10,
+  });
 });
 
 it("concurrent subtree counts yield to the event loop", async () => {

@@ -1,5 +1,5 @@
-import { bounds } from "../../bounds.js";
 import { type Key, type StateMachine, subtreeStart, type Usage } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { isProblem, type Problem } from "../errors.js";
 import type { Client } from "../origin.js";
 import type { ReadPace } from "./read-pace.js";
@@ -34,7 +34,8 @@ export function statSubtree(
       machine,
       key,
       (outcome) => {
-        const again = isProblem(outcome) && outcome.code === "COMPACTED" && attempt < bounds.statAttemptsMax;
+        const again =
+          isProblem(outcome) && outcome.code === "COMPACTED" && attempt < operationBounds.statAttemptsMax;
         if (again) begin(attempt + 1);
         else done(outcome);
       },
@@ -62,7 +63,7 @@ function countOnce(
   let keys = 0;
   let bytes = 0;
   const walk = (from: Key | undefined): void => {
-    const part = machine().measure(key, revision, from, bounds.statKeysMax);
+    const part = machine().measure(key, revision, from, operationBounds.statKeysMax);
     if ("kind" in part) {
       done(part);
       return;

@@ -18,6 +18,7 @@ import {
   type Txn,
   type TxnResult,
 } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { isProblem, type Problem, RequestError } from "../errors.js";
 import { readBoundedInSteps } from "./bounded-read.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
@@ -141,7 +142,7 @@ class TxnRead {
     if (this.#isUnpaged) return yield* readUnpagedInSteps(this.#machine, range, leftBytes);
     return yield* readBoundedInSteps(
       this.#machine,
-      { ...range, limit: range.limit || bounds.responseItemsMax },
+      { ...range, limit: range.limit || operationBounds.responseItemsMax },
       leftBytes,
     );
   }

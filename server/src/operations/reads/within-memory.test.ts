@@ -4,6 +4,7 @@ import { eventually } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
 import { put, range, TestMachine, txn } from "../../state-machine/machine.test-support.js";
+import { operationBounds } from "../bounds.js";
 import { Limiters } from "../limits/limiters.js";
 import { partialNode } from "../node.test-support.js";
 import { Operations } from "../operations.js";
@@ -12,7 +13,7 @@ import { type Origin, RequestClient } from "../origin.js";
 const VALUE_BYTES = 300_000;
 /** The number of values that the node's memory holds. */
 const ROOM = 20;
-const STALLED_MS = bounds.unreadStalledMs;
+const STALLED_MS = operationBounds.unreadStalledMs;
 
 type Read = (origin: Origin, done: (outcome: unknown) => void) => void;
 
@@ -22,7 +23,7 @@ let limiters: Limiters;
 
 beforeEach(() => {
   // Only the tests of stalls, which control the clock, let a read wait long enough.
-  vi.spyOn(bounds, "unreadStalledMs", "get").mockReturnValue(Infinity);
+  vi.spyOn(operationBounds, "unreadStalledMs", "get").mockReturnValue(Infinity);
   vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(ROOM * VALUE_BYTES);
   state = new TestMachine();
   state.run({ kind: "grant", ttlMs: 1_000, lease: 7, session: false });
@@ -110,7 +111,7 @@ it("small responses wait only for the unread small responses of their own connec
   await unread(calls(100, (at) => call(getSmall, 1, `user ${at}`)));
   const small = calls(10, () => call(getSmall, 0, "user 0"));
   const served = await unread(small);
-  expect(served).toHaveLength(Math.ceil(bounds.streamUnsentBytesMin / 30_000));
+  expect(served).toHaveLength(Math.ceil(operationBounds.streamUnsentBytesMin / 30_000));
   for (const each of served) each.end();
   expect(await unread(small)).toHaveLength(served.length);
 });
@@ -157,7 +158,7 @@ describe("when unread responses fill the budget", () => {
   const getDocument: Read = (origin, done) => operations.read(origin, range("/document"), done);
 
   beforeEach(() => {
-    vi.spyOn(bounds, "unreadStalledMs", "get").mockReturnValue(STALLED_MS);
+    vi.spyOn(operationBounds, "unreadStalledMs", "get").mockReturnValue(STALLED_MS);
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
     state.run(put("/document", new Uint8Array(100_000)));
   });
@@ -173,7 +174,9 @@ describe("when unread responses fill the budget", () => {
 
   it("unread documents are bounded too", async () => {
     const served = await unread(calls(200, (at) => call(getDocument, at, `user ${at}`)));
-    expect(served.length * 100_000).toBeLessThanOrEqual((1 + bounds.unreadSpareShare) * ROOM * VALUE_BYTES);
+    expect(served.length * 100_000).toBeLessThanOrEqual(
+      (1 + operationBounds.unreadSpareShare) * ROOM * VALUE_BYTES,
+    );
   });
 
   it("a read keeps waiting and is reported if nobody makes room, although smaller reads complete", async () => {
@@ -191,7 +194,7 @@ describe("when unread responses fill the budget", () => {
     await unread(fleet);
     for (const { outcome } of fleet) expect(outcome).toMatchObject({ kind: "range" });
     for (const each of fleet) each.end();
-    vi.advanceTimersByTime(bounds.unreadReportedMs);
+    vi.advanceTimersByTime(operationBounds.unreadReportedMs);
     const { recentlyStalled, stalled, paged } = limiters.unread;
     expect([recentlyStalled, stalled, paged.usedShare]).toEqual([0, ROOM - hung.length, 0]);
   });

@@ -1,7 +1,7 @@
 import { levelOf } from "@quorate/common/feature-levels";
-import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import { acknowledgement } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import type { SessionWrites } from "../session-writes.js";
 
 /**
@@ -18,7 +18,7 @@ export function acknowledgeResults(
 ): void {
   if (writes.has(sessionId)) return;
   const session = node.machine.leaseWithoutKeys(sessionId)?.session;
-  if (session === undefined || session.resultBytes <= bounds.idleResultBytesMax) return;
+  if (session === undefined || session.resultBytes <= operationBounds.idleResultBytesMax) return;
   const sequence = Math.min(lowestPending, session.highestExecuted + 1);
   if (sequence <= session.lowestPending || !node.memberList.understands(levelOf("acknowledgements"))) return;
   writes.begin(sessionId);

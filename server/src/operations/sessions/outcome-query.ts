@@ -1,7 +1,7 @@
-import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import type { Done } from "../../node/requests/proposals.js";
 import { withdrawal } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { type Problem, RequestError } from "../errors.js";
 import { checkQuerySecret, checkSession, type PresentedSecret } from "../session-secret.js";
 
@@ -51,7 +51,7 @@ function problemOfDistance(
   sequence: number,
 ): Problem | undefined {
   const lowest = machine.leaseWithoutKeys(sessionId)?.session?.lowestPending ?? 1;
-  if (sequence <= lowest + bounds.outcomeAheadMax) return undefined;
+  if (sequence <= lowest + operationBounds.outcomeAheadMax) return undefined;
   return new RequestError(
     "INVALID_ARGUMENT",
     `sequence ${sequence} is too far ahead of session ${sessionId}, whose lowest pending sequence is ${lowest}`,

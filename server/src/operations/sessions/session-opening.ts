@@ -1,8 +1,8 @@
-import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { sessionless } from "../../node/requests/proposals.js";
 import type { ClientInfo } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { isProblem, type Problem, RequestError } from "../errors.js";
 import { checkedGrant } from "../limits/mutation-bounds.js";
 import type { Audit } from "../observers/audit.js";
@@ -62,7 +62,7 @@ export class SessionOpening {
     const { hash: secretHash } = this.#parts.secret;
     const granted = checkedGrant({
       kind: "grant",
-      ttlMs: ttlMs === 0n ? bounds.sessionTtlDefaultMs : Number(ttlMs),
+      ttlMs: ttlMs === 0n ? operationBounds.sessionTtlDefaultMs : Number(ttlMs),
       lease: 0,
       session: true,
     });
@@ -142,19 +142,19 @@ export class SessionOpening {
   #resumeLater(id: number, failure: Failure): void {
     const { isWanted, failed, holdMs, held } = this.#parts;
     const nowMs = performance.now();
-    this.#reportAtMs ??= nowMs + bounds.sessionLeaderWaitMs;
+    this.#reportAtMs ??= nowMs + operationBounds.sessionLeaderWaitMs;
     const isReportDue = nowMs >= this.#reportAtMs;
-    const mayHold = nowMs - this.#beganAtMs < Math.min(holdMs, bounds.quorumHoldMaxMs);
+    const mayHold = nowMs - this.#beganAtMs < Math.min(holdMs, operationBounds.quorumHoldMaxMs);
     if (failure.code !== "NO_QUORUM" || (isReportDue && !mayHold)) {
       failed(failure);
       return;
     }
     if (isReportDue && isWanted()) {
       this.#isHeld = true;
-      this.#reportAtMs = nowMs + bounds.sessionLeaderWaitMs;
-      held(bounds.sessionLeaderWaitMs);
+      this.#reportAtMs = nowMs + operationBounds.sessionLeaderWaitMs;
+      held(operationBounds.sessionLeaderWaitMs);
     }
-    const retryMs = this.#isHeld ? bounds.quorumHoldRetryMs : bounds.sessionLeaderRetryMs;
+    const retryMs = this.#isHeld ? operationBounds.quorumHoldRetryMs : operationBounds.sessionLeaderRetryMs;
     setTimeout(() => {
       if (isWanted()) this.#resume(id);
     }, retryMs);
@@ -163,7 +163,7 @@ export class SessionOpening {
 
 /** Truncates the strings and replaces control characters, because they are printed to terminals. */
 function sanitizeClientInfo({ host, pid, application }: ClientInfo): ClientInfo {
-  const { clientInfoCharactersMax: max } = bounds;
+  const { clientInfoCharactersMax: max } = operationBounds;
   const printable = (text: string): string =>
     Array.from(text.slice(0, 2 * max))
       .slice(0, max)

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
+import { operationBounds } from "../bounds.js";
 import { ClientWatches, type ClientWatchesParts, type WatchRequest } from "./client-watches.js";
 
 afterEach(() => {
@@ -40,11 +40,11 @@ it("a watch from a revision begins without a leader", () => {
 
 it("a watch without a start revision waits for a leader, and starts after all acknowledged writes", () => {
   const { machine, cluster, sink, begunAt } = watchWithoutLeader(0);
-  vi.advanceTimersByTime(10 * bounds.watchStartRetryMs);
+  vi.advanceTimersByTime(10 * operationBounds.watchStartRetryMs);
   expect(begunAt()).toEqual([]);
   machine.revision = 9;
   delete cluster.failure;
-  vi.advanceTimersByTime(10 * bounds.watchStartRetryMs);
+  vi.advanceTimersByTime(10 * operationBounds.watchStartRetryMs);
   expect(begunAt()).toEqual([10]);
   expect(sink.ended).not.toHaveBeenCalled();
 });

@@ -3,6 +3,7 @@ import { stopping } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import type { Watch, WatchEndCode, WatchSink, WatchSpec } from "../../node/watches/watch.js";
 import type { Change, Entry, Key } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { type Problem, RequestError } from "../errors.js";
 import type { ReadPace } from "../reads/read-pace.js";
 import { initialPage } from "./initial-page.js";
@@ -152,7 +153,8 @@ export class ClientWatches {
       if (!this.#watches.has(watch)) return;
       if (failure !== undefined && failure.code !== "UNAVAILABLE" && this.outlivesLeader) {
         if (request.startRevision !== 0) this.#beginLocally(watch, request);
-        else setTimeout(() => this.#beginAfterRead(watch, request), bounds.watchStartRetryMs).unref();
+        else
+          setTimeout(() => this.#beginAfterRead(watch, request), operationBounds.watchStartRetryMs).unref();
         return;
       }
       const problem = failure ?? request.problem?.();

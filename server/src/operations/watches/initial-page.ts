@@ -1,6 +1,7 @@
 import { bounds } from "../../bounds.js";
 import type { WatchSpec } from "../../node/watches/watch.js";
 import type { Entry, ErrorResult, Key, Range, StateMachine } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 import { keyRange } from "../ranges.js";
 import { readBounded } from "../reads/bounded-read.js";
 
@@ -30,7 +31,7 @@ export function initialPage(
 }
 
 function rangeOf(spec: WatchSpec, at: number, from: Key): Range {
-  return { ...keyRange(from, at), end: endOf(spec), limit: bounds.watchInitialPageEntriesMax };
+  return { ...keyRange(from, at), end: endOf(spec), limit: operationBounds.watchInitialPageEntriesMax };
 }
 
 /** The end of the watched range, encoded as in `Range.end`: "" means unbounded. */

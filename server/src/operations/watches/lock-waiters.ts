@@ -1,7 +1,7 @@
-import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import type { Watch, WatchSpec } from "../../node/watches/watch.js";
 import type { Key } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 
 /**
  * Called at most once: with a revision at which the entry held its lock, or with 0 if this node cannot
@@ -55,7 +55,7 @@ export class LockWaiters {
   }
 
   #open(lock: Key): Waiting | undefined {
-    if (this.#locks.size >= bounds.awaitedLocksMax) return undefined;
+    if (this.#locks.size >= operationBounds.awaitedLocksMax) return undefined;
     const { watches, machine } = this.#node;
     const watch = watches.add(queueSpec(lock), machine.revision + 1, {
       blocked: false,

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { bounds } from "../../bounds.js";
 import type { HardState, LogEntry, LogPosition, LogStorage } from "../../raft/index.js";
+import { storageBounds } from "../bounds.js";
 import type { DirectoryLock } from "../directory-lock.js";
 import { syncDirectory } from "../durable-file.js";
 import { CorruptData } from "../errors.js";
@@ -52,7 +52,7 @@ export class LogStore implements LogStorage {
    * @throws CorruptData if the log is corrupt.
    */
   constructor(path: string, options: LogStoreOptions = {}) {
-    const { segmentBytes = bounds.logSegmentBytes, lock } = options;
+    const { segmentBytes = storageBounds.logSegmentBytes, lock } = options;
     mkdirSync(path, { recursive: true, mode: 0o700 });
     syncDirectory(dirname(path));
     this.#folder = new SegmentFolder(path);

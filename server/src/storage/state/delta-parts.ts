@@ -1,8 +1,8 @@
-import { bounds } from "../../bounds.js";
 import type { Change } from "../../state-machine/keys/entry.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import { resultBytes } from "../../state-machine/results/result-bytes.js";
 import type { LeaseImage, StateDelta } from "../../state-machine/state-image.js";
+import { storageBounds } from "../bounds.js";
 import { packChanges } from "./packed-changes.js";
 import { encodeLease, encodeMember } from "./state-records.js";
 import type { DeltaPart } from "./state-writer.js";
@@ -16,7 +16,7 @@ const ROWS_PER_LEASE = 4;
 
 /**
  * Encodes a delta for the writer, in parts that are cheap to pass to another thread. Yields undefined where a
- * step should end: after about `bounds.stateStepRowsMax` rows.
+ * step should end: after about `storageBounds.stateStepRowsMax` rows.
  */
 export function* encodeParts(delta: StateDelta): Generator<DeltaPart | undefined, void> {
   const hasUsers = yield* searchForUser(delta.changes);
@@ -54,7 +54,7 @@ function* encodeSlices<Item>(
   for (const item of items) {
     end += 1;
     rows += rowsOf(item);
-    if (rows < bounds.stateStepRowsMax) continue;
+    if (rows < storageBounds.stateStepRowsMax) continue;
     yield pack(items.slice(start, end));
     yield undefined;
     [start, rows] = [end, 0];

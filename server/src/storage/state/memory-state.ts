@@ -1,4 +1,3 @@
-import { bounds } from "../../bounds.js";
 import type { SetMember } from "../../state-machine/command.js";
 import type { Change } from "../../state-machine/keys/entry.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
@@ -12,6 +11,7 @@ import {
 import type { StateStorage } from "../../state-machine/state-storage.js";
 import { StepBudget } from "../../state-machine/step-budget.js";
 import type { Steps } from "../../state-machine/steps.js";
+import { storageBounds } from "../bounds.js";
 
 /**
  * Non-persistent state storage for in-process test servers. It has no file, so it cannot send or receive
@@ -44,7 +44,7 @@ export class MemoryState implements StateStorage {
   }
 
   *writeInSteps(delta: StateDelta): Steps<Promise<void>> {
-    const budget = new StepBudget(bounds.stateStepRowsMax);
+    const budget = new StepBudget(storageBounds.stateStepRowsMax);
     for (const change of delta.changes) {
       if (budget.yieldsBefore(1)) yield;
       // The state machine finds the previous version itself, as it does for changes from disk.

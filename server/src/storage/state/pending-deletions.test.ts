@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { bounds } from "../../bounds.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { storageBounds } from "../bounds.js";
 import { connect } from "../sqlite.js";
 import { encodeParts } from "./delta-parts.js";
 import {
@@ -26,8 +26,8 @@ const LOG_BYTES_MAX = 600_000;
  * page.
  */
 function compacted() {
-  vi.spyOn(bounds, "deletedChangesMax", "get").mockReturnValue(8);
-  vi.spyOn(bounds, "stateCheckpointBytes", "get").mockReturnValue(LOG_BYTES_MAX / 2);
+  vi.spyOn(storageBounds, "deletedChangesMax", "get").mockReturnValue(8);
+  vi.spyOn(storageBounds, "stateCheckpointBytes", "get").mockReturnValue(LOG_BYTES_MAX / 2);
   const { stateFile: file, outgoingFile: copy } = temporaryDirectory();
   const t = new TestMachine();
   for (let key = 0; key < KEYS; key += 1) t.run(put(`/${key % 2}/${key}`, new Uint8Array(3_000)));
@@ -75,7 +75,7 @@ it("leaves compacted changes out of a copy", () => {
 });
 
 it("a scrub does not report compacted changes as missing if they are deleted while it runs", () => {
-  vi.spyOn(bounds, "scrubRoundBytes", "get").mockReturnValue(1_000_000);
+  vi.spyOn(storageBounds, "scrubRoundBytes", "get").mockReturnValue(1_000_000);
   const { file, db, writer } = compacted();
   const pass = new StateVerification(db, file);
   writer.onDeleted = (seqs) => pass.deleted(seqs);

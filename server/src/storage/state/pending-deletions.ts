@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
-import { bounds } from "../../bounds.js";
+import { storageBounds } from "../bounds.js";
 import { CorruptData } from "../errors.js";
 import { hasTable } from "../sqlite.js";
 import { markDeleting } from "./state-tables.js";
@@ -36,8 +36,8 @@ export class PendingDeletions {
     markDeleting(this.#db, true);
     const insert = this.#db.prepare("INSERT INTO pending_deletion VALUES (NULL, ?, ?)");
     const sorted = Float64Array.from(seqs).sort();
-    for (let start = 0; start < sorted.length; start += bounds.deletedChangesMax) {
-      const batch = sorted.subarray(start, start + bounds.deletedChangesMax);
+    for (let start = 0; start < sorted.length; start += storageBounds.deletedChangesMax) {
+      const batch = sorted.subarray(start, start + storageBounds.deletedChangesMax);
       const gaps = batch.map((seq, at) => seq - (batch[at - 1] ?? 0)).join();
       insert.run(gaps, crc32(gaps));
     }

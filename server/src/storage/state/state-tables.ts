@@ -1,5 +1,6 @@
 import type { Database } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
+import { storageBounds } from "../bounds.js";
 import { UnusableDataDirectory } from "../errors.js";
 import { connect, damageOf, openDatabase } from "../sqlite.js";
 
@@ -39,7 +40,7 @@ const DELETING = 1_024;
  * operating system caches the file, so SQLite's own cache is small.
  */
 const SETTINGS = `PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0;
-  PRAGMA journal_size_limit = ${bounds.stateLogBytesKept}; PRAGMA cache_size = ${-bounds.sqliteCacheBytes / 1_024}`;
+  PRAGMA journal_size_limit = ${bounds.stateLogBytesKept}; PRAGMA cache_size = ${-storageBounds.sqliteCacheBytes / 1_024}`;
 
 /**
  * Opens the state in `file`, creating an empty one when there is none.

@@ -3,6 +3,7 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { authKey, leaseIdOf } from "../../state-machine/index.js";
 import { del, put } from "../../state-machine/machine.test-support.js";
+import { storageBounds } from "../bounds.js";
 import { CorruptData } from "../errors.js";
 import {
   contentIn,
@@ -23,7 +24,7 @@ let file: string;
 beforeEach(() => {
   file = temporaryDirectory().stateFile;
   // Limit each scrub round to five values.
-  vi.spyOn(bounds, "scrubRoundBytes", "get").mockReturnValue(50_000);
+  vi.spyOn(storageBounds, "scrubRoundBytes", "get").mockReturnValue(50_000);
 });
 
 function open() {
@@ -53,8 +54,8 @@ describe("the scrub", () => {
     const { upkeep } = open();
     upkeep.round(0);
     sql(file, "UPDATE change SET value = zeroblob(10000) WHERE seq = 1");
-    upkeep.round(bounds.scrubIntervalMs - 1);
-    expect(() => upkeep.round(bounds.scrubIntervalMs)).toThrow(CorruptData);
+    upkeep.round(storageBounds.scrubIntervalMs - 1);
+    expect(() => upkeep.round(storageBounds.scrubIntervalMs)).toThrow(CorruptData);
   });
 });
 
@@ -103,8 +104,8 @@ it("the vacuum frees the space of compacted values in bounded rounds, unless the
   const { upkeep } = open();
   upkeep.round(0);
   expect(statSync(file).size).toBe(size);
-  vi.spyOn(bounds, "stateFreeBytesKept", "get").mockReturnValue(65_536);
-  vi.spyOn(bounds, "vacuumRoundBytes", "get").mockReturnValue(524_288);
+  vi.spyOn(storageBounds, "stateFreeBytesKept", "get").mockReturnValue(65_536);
+  vi.spyOn(storageBounds, "vacuumRoundBytes", "get").mockReturnValue(524_288);
   upkeep.round(0);
   expect(statSync(file).size).toBe(size - 524_288);
   for (let round = 0; round < 5; round += 1) upkeep.round(0);

@@ -1,5 +1,5 @@
 import type { Database } from "better-sqlite3";
-import { bounds } from "../../bounds.js";
+import { storageBounds } from "../bounds.js";
 import { StateVerification, withDamageDetection } from "./state-verification.js";
 import type { StateWriter } from "./state-writer.js";
 
@@ -64,7 +64,7 @@ export class StateUpkeep {
     });
     if (this.#pass?.isDone) {
       this.#pass = undefined;
-      this.#nextPassMs = nowMs + bounds.scrubIntervalMs;
+      this.#nextPassMs = nowMs + storageBounds.scrubIntervalMs;
     }
     if (misplaced.length === 0 || !changes.separatesValues) return false;
     this.#db.transaction(() => {
@@ -77,9 +77,13 @@ export class StateUpkeep {
   /** Returns whether it wrote anything. Some free pages stay, because new changes soon need them. */
   #vacuum(): boolean {
     const { usedBytes, freeBytes, pageBytes } = sizeOf(this.#db);
-    const keptBytes = Math.max(bounds.stateFreeBytesKept, usedBytes * bounds.stateFreeShareKept);
+    const keptBytes = Math.max(
+      storageBounds.stateFreeBytesKept,
+      usedBytes * storageBounds.stateFreeShareKept,
+    );
     this.#isShrinking = freeBytes > (this.#isShrinking ? keptBytes / 2 : keptBytes) && canShrink(this.#db);
-    if (this.#isShrinking) this.#db.exec(`PRAGMA incremental_vacuum(${bounds.vacuumRoundBytes / pageBytes})`);
+    if (this.#isShrinking)
+      this.#db.exec(`PRAGMA incremental_vacuum(${storageBounds.vacuumRoundBytes / pageBytes})`);
     return this.#isShrinking;
   }
 }

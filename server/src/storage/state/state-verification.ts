@@ -1,6 +1,6 @@
 import type { Database } from "better-sqlite3";
-import { bounds } from "../../bounds.js";
 import { hashOfSettings } from "../../state-machine/settings-hash.js";
+import { storageBounds } from "../bounds.js";
 import { CorruptData, NotEnoughSpace } from "../errors.js";
 import { findOsError } from "../os-error.js";
 import { damageOf } from "../sqlite.js";
@@ -85,7 +85,7 @@ export class StateVerification {
       this.#countedChanges += 1;
       this.#nextSeq = row.seq + 1;
       bytes += ROW_COST_BYTES + ((row.put === LARGE_PUT ? load(row) : row.value)?.length ?? 0);
-      if (bytes >= bounds.scrubRoundBytes) return large;
+      if (bytes >= storageBounds.scrubRoundBytes) return large;
     }
     this.#nextSeq = undefined;
     this.#checkCount("changes", this.#countedChanges, this.#expectedChanges);
@@ -95,7 +95,7 @@ export class StateVerification {
   #verifyLeases(from: bigint): bigint | undefined {
     let bytes = 0;
     for (const { id, record } of readLeaseRows(this.#db, this.#file, from)) {
-      if (bytes >= bounds.scrubRoundBytes) return BigInt(id);
+      if (bytes >= storageBounds.scrubRoundBytes) return BigInt(id);
       bytes += ROW_COST_BYTES + record.length;
     }
     return undefined;

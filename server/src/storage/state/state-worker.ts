@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Database } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
+import { storageBounds } from "../bounds.js";
 import { checkFreeSpace } from "../free-space.js";
 import { damageOf } from "../sqlite.js";
 import { isSqliteError, useSqliteIn } from "../sqlite-driver.js";
@@ -83,7 +84,7 @@ const calls: {
       checkWanted();
       if (performance.now() < nextCheckMs) return;
       checkFreeSpace(dirname(to), "a copy of the state", 0, reserveBytes);
-      nextCheckMs = performance.now() + bounds.copySpaceIntervalMs;
+      nextCheckMs = performance.now() + storageBounds.copySpaceIntervalMs;
     });
   },
   close: () => {

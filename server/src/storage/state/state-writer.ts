@@ -1,8 +1,8 @@
 import type { Database, Statement } from "better-sqlite3";
-import { bounds } from "../../bounds.js";
 import { keyToBytes } from "../../codec/bytes.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import type { StateDelta } from "../../state-machine/state-image.js";
+import { storageBounds } from "../bounds.js";
 import { checksumOf } from "../checksum.js";
 import { CorruptData, UnusableDataDirectory } from "../errors.js";
 import { ChangeTable } from "./change-table.js";
@@ -121,14 +121,14 @@ export class StateWriter {
   limitLog(): boolean {
     const pages = this.#db.prepare<[], { log: number }>("PRAGMA wal_checkpoint(NOOP)").get()?.log ?? 0;
     const bytes = pages * Number(this.#db.pragma("page_size", { simple: true }));
-    return bytes < bounds.stateCheckpointBytes || this.sync();
+    return bytes < storageBounds.stateCheckpointBytes || this.sync();
   }
 
   /**
    * Deletes compacted changes in bounded transactions, between two deltas, until the time is up or a reader
    * prevents a checkpoint. Returns whether none are left.
    */
-  deletePending(durationMs: number = bounds.deletionRoundMs): boolean {
+  deletePending(durationMs: number = storageBounds.deletionRoundMs): boolean {
     const endMs = performance.now() + durationMs;
     while (!this.#pending.isEmpty) {
       if (performance.now() >= endMs || !this.limitLog()) return false;
@@ -155,7 +155,7 @@ export class StateWriter {
       case "changes":
         return this.#changes.append(unpackChanges(part));
       case "forgotten":
-        return part.seqs.length > bounds.deletedChangesMax
+        return part.seqs.length > storageBounds.deletedChangesMax
           ? this.#pending.add(part.seqs)
           : this.#delete(part.seqs);
       case "leasesRemoved":

@@ -4,6 +4,7 @@ import { Metadata } from "@grpc/grpc-js";
 import { codecOf, ExchangeRequestSchema } from "@quorate/proto";
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
+import { transportBounds } from "../bounds.js";
 import type { Exchange, IncomingExchange } from "../incoming-exchange.js";
 import { ACK, FrameReader, PREFACE } from "./frames.js";
 
@@ -34,7 +35,7 @@ export class FramedService {
     let hasPreface = false;
     let exchange: Exchange | undefined;
     // Incoming data does not reset this timeout until the call is accepted.
-    const silence = setTimeout(() => socket.destroy(), 3 * bounds.peerPingMs);
+    const silence = setTimeout(() => socket.destroy(), 3 * transportBounds.peerPingMs);
     let ackedAtMs = Number.NEGATIVE_INFINITY;
     const sendAck = (): void => {
       ackedAtMs = performance.now();
@@ -57,7 +58,7 @@ export class FramedService {
       if (preface === undefined) return undefined;
       if (!preface.equals(PREFACE)) throw new Error("it uses neither gRPC nor Quorate's frame protocol");
       hasPreface = true;
-      const frame = reader.next(bounds.peerHelloBytesMax);
+      const frame = reader.next(transportBounds.peerHelloBytesMax);
       return frame && metadataOf(frame);
     };
     const request = () => {

@@ -2,6 +2,7 @@ import { EventEmitter } from "node:events";
 import { status as grpcStatus, Metadata } from "@grpc/grpc-js";
 import { EncodedMessage } from "../../../../server/src/api/grpc/encoded-message.js";
 import { bounds } from "../../../../server/src/bounds.js";
+import { transportBounds } from "../../../../server/src/transport/bounds.js";
 import { spend } from "../../world/cpu.js";
 import type { Process } from "../../world/process.js";
 import { type Cancellable, currentProcess, currentWorld } from "../../world/world.js";
@@ -87,8 +88,8 @@ export class Server {
       process: this.#process,
       // The client ports send their own pings (transport/dead-connections.ts).
       keepalive: {
-        everyMs: this.#options["grpc.keepalive_time_ms"] ?? bounds.clientPingMs,
-        timeoutMs: this.#options["grpc.keepalive_timeout_ms"] ?? bounds.clientPingMs,
+        everyMs: this.#options["grpc.keepalive_time_ms"] ?? transportBounds.clientPingMs,
+        timeoutMs: this.#options["grpc.keepalive_timeout_ms"] ?? transportBounds.clientPingMs,
       },
       accept: (connection) => this.#accept(connection),
     };

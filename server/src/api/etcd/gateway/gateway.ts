@@ -1,7 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { Http2ServerRequest } from "node:http2";
 import { status } from "@grpc/grpc-js";
-import { bounds } from "../../../bounds.js";
 import { type Caller, nobody } from "../../../operations/auth/callers.js";
 import { bearerToken, type Credentials } from "../../../operations/auth/credentials.js";
 import type { Guard } from "../../../operations/auth/guard.js";
@@ -9,6 +8,7 @@ import { outcomeOf } from "../../../operations/errors.js";
 import { RequestClient } from "../../../operations/origin.js";
 import type { StateReader } from "../../../operations/state-reader.js";
 import { tolerateStall } from "../../../transport/stall-timeout.js";
+import { apiBounds } from "../../bounds.js";
 import { EncodedMessage } from "../../grpc/encoded-message.js";
 import { EtcdError, etcdError, unimplemented } from "../errors.js";
 import type { StreamMethod, UnaryMethod } from "../method.js";
@@ -64,7 +64,7 @@ export function createGateway(
     else serveStream(method, authorizer, request, response);
   });
   server.headersTimeout = HEAD_MAX_MS;
-  server.keepAliveTimeout = bounds.gatewayIdleMs;
+  server.keepAliveTimeout = apiBounds.gatewayIdleMs;
   // A watch's request body may stay open for the lifetime of the watch.
   server.requestTimeout = 0;
   return server;

@@ -3,6 +3,7 @@ import { RangeRequestSchema } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
 import { eventuallyPasses } from "../../../../../test/eventually.js";
 import { bounds } from "../../../bounds.js";
+import { operationBounds } from "../../../operations/bounds.js";
 import { UnsentBytes } from "../../../operations/limits/unsent-bytes.js";
 import type { Operations } from "../../../operations/operations.js";
 import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
@@ -12,7 +13,7 @@ import { rangeStreamMethod } from "./range-stream.js";
 
 it("a RangeStream with an unread chunk is reset only while the node has too many unsent bytes", async () => {
   const test = new TestMachine();
-  test.run(put("/a", "x".repeat(bounds.streamUnsentBytesMin)));
+  test.run(put("/a", "x".repeat(operationBounds.streamUnsentBytesMin)));
   const { machine } = test;
   const read: Operations["read"] = (_, range, done) => done(machine.read(range));
   const operations = { read, state: machine } as unknown as Operations;
@@ -25,7 +26,7 @@ it("a RangeStream with an unread chunk is reset only while the node has too many
   await eventuallyPasses(() => expect(stream.write).toHaveBeenCalledOnce());
   const holdsLittle = stream.tolerateStall.mock.calls[0]?.[0];
   expect(holdsLittle()).toBe(true);
-  unsentBytes.add(bounds.streamsUnsentBytesMax - 1);
+  unsentBytes.add(operationBounds.streamsUnsentBytesMax - 1);
   expect(holdsLittle()).toBe(false);
   handler.closed();
   expect(unsentBytes.streamMax).toBe(bounds.streamUnsentBytesMax);

@@ -1,10 +1,10 @@
 import type { Written } from "@quorate/proto";
 import { KV, type RangeRequest, type RangeResponse, type RangeStreamResponse } from "@quorate/proto/etcd";
-import { bounds } from "../../../bounds.js";
 import { operationCalls } from "../../../operations/calls.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { Range, RangeResult } from "../../../state-machine/index.js";
+import { apiBounds } from "../../bounds.js";
 import { Outflow } from "../../grpc/outflow.js";
 import { unimplemented } from "../errors.js";
 import type { Headers } from "../header.js";
@@ -68,7 +68,7 @@ class RangeChunks implements StreamHandler<RangeRequest> {
     const last = { header: this.#headers.at(revision), count, more: !range.countOnly && total < count };
     if (total === 0) await this.#write({ kvs: [], ...last });
     for (let left = total, key = range.key; left > 0 && !this.#isOver; ) {
-      const limit = Math.min(left, bounds.rangeChunkKeysMax);
+      const limit = Math.min(left, apiBounds.rangeChunkKeysMax);
       const page = { ...range, key, limit, revision: range.revision || revision, uncounted: true } as const;
       const { entries, more } = await outcomeOf<RangeResult>((done) =>
         this.#operations.read({ client }, page, done, 0),

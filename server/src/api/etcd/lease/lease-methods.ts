@@ -26,6 +26,7 @@ import {
   leaseIdField,
   leaseIdOf,
 } from "../../../state-machine/index.js";
+import { apiBounds } from "../../bounds.js";
 import { Outflow } from "../../grpc/outflow.js";
 import { type EtcdError, etcdError } from "../errors.js";
 import type { Headers } from "../header.js";
@@ -130,7 +131,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
         const ids: LeaseId[] = [];
         for (let more = true; more; ) {
           const page = await outcomeOf<LeasesPage>((done) =>
-            operations.leases({ client }, ids.at(-1) ?? 0, bounds.listLeasesMax, done),
+            operations.leases({ client }, ids.at(-1) ?? 0, apiBounds.listLeasesMax, done),
           );
           for (const { id } of page.leases) ids.push(id);
           more = page.more;

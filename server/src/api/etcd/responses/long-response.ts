@@ -1,6 +1,6 @@
 import type { DescMessage, Message } from "@bufbuild/protobuf";
 import type { Written } from "@quorate/proto";
-import { bounds } from "../../../bounds.js";
+import { apiBounds } from "../../bounds.js";
 
 // etcd's responses have no size limit: a range may have a million keys. A response that would block the event
 // loop is built and encoded in slices, one per iteration.
@@ -35,7 +35,7 @@ export class StreamedResponse extends LongResponse {
 
 /** A large response is encoded while it is sent, so that its values are in memory only once. */
 export function streamedIfLarge<Response>(response: Response, bytes: number): Response | StreamedResponse {
-  const isLarge = response instanceof LongResponse && bytes >= bounds.streamedResponseBytesMin;
+  const isLarge = response instanceof LongResponse && bytes >= apiBounds.streamedResponseBytesMin;
   return isLarge ? new StreamedResponse(response) : response;
 }
 

@@ -1,9 +1,9 @@
-import { bounds } from "../../../bounds.js";
+import { apiBounds } from "../../bounds.js";
 import { responseTooLarge } from "../errors.js";
 
 /** @throws EtcdError if a message of `length` bytes is too large for any gRPC client. */
 export function checkMessageLength(length: number): void {
-  if (length <= bounds.grpcResponseBytesMax) return;
-  const message = `the response exceeds gRPC's limit of ${bounds.grpcResponseBytesMax} bytes: use a limit, or RangeStream`;
+  if (length <= apiBounds.grpcResponseBytesMax) return;
+  const message = `the response exceeds gRPC's limit of ${apiBounds.grpcResponseBytesMax} bytes: use a limit, or RangeStream`;
   throw responseTooLarge({ message });
 }

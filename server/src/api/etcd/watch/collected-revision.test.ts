@@ -1,11 +1,12 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../../bounds.js";
+import { nodeBounds } from "../../../node/bounds.js";
 import { nextTurn } from "../../../node/next-turn.js";
 import { del, put } from "../../../state-machine/machine.test-support.js";
 import { watchedStore } from "./watch-stream.test-support.js";
 
 /** More changes than one part of a revision has. */
-const KEYS = bounds.watchReplyChangesMax + 10;
+const KEYS = nodeBounds.watchReplyChangesMax + 10;
 
 async function turns(): Promise<void> {
   for (let turn = 0; turn < 50; turn++) await nextTurn();

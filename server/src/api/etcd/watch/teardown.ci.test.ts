@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { bounds } from "../../../bounds.js";
 import { SWEPT_WATCHES_MAX } from "../../../node/watches/sweeps.js";
 import { put } from "../../../state-machine/machine.test-support.js";
+import { apiBounds } from "../../bounds.js";
 import { watchedStore } from "./watch-stream.test-support.js";
 
 const endings = {
@@ -12,7 +13,7 @@ const endings = {
 } satisfies Record<string, (client: ReturnType<ReturnType<typeof watchedStore>["open"]>) => void>;
 
 it.each([
-  [1, bounds.etcdWatchesPerStreamMax, "close"],
+  [1, apiBounds.etcdWatchesPerStreamMax, "close"],
   [1, bounds.watchesPerStreamMax, "lose their permission"],
   [1, bounds.watchesPerStreamMax, "lose their token"],
   [10_000, 3, "close"],

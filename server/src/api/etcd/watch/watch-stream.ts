@@ -13,6 +13,7 @@ import type {
 } from "../../../operations/watches/client-watches.js";
 import type { WatchAccess } from "../../../operations/watches/watch-access.js";
 import type { Change } from "../../../state-machine/index.js";
+import { apiBounds } from "../../bounds.js";
 import type { EncodedMessage } from "../../grpc/encoded-message.js";
 import { Outflow, type ReplyMemory } from "../../grpc/outflow.js";
 import { bytesOfChange, type SharedEncodings, SharedList } from "../../grpc/shared-encodings.js";
@@ -63,7 +64,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
    * As in etcd, watches stay open without a leader. `LeaderLoss` ends the streams whose clients require one.
    */
   readonly outlivesLeader = true;
-  readonly watchesMax = bounds.etcdWatchesPerStreamMax;
+  readonly watchesMax = apiBounds.etcdWatchesPerStreamMax;
   readonly #stream: EtcdStream<Written<WatchResponse>>;
   readonly #parts: WatchStreamParts;
   readonly #outflow: Outflow<Reply>;

@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { type InspectRequest, type InspectResponse, InspectResponseSchema } from "@quorate/proto";
-import { bounds } from "../../../bounds.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
 import type { StateReader } from "../../../operations/state-reader.js";
+import { apiBounds } from "../../bounds.js";
 import type { OpenSessions } from "../open-sessions.js";
 import { type ClusterIdentity, statusOf } from "./cluster-service.js";
 import { reportOf } from "./report-call.js";
@@ -24,7 +24,7 @@ export function inspection(
         status: statusOf(node, identity, view, detailed ? view.hash : ""),
         ...(reported === undefined ? {} : { report: reportOf(reported, view) }),
         sessionAddresses: sessionIds
-          .slice(0, bounds.listLeasesMax)
+          .slice(0, apiBounds.listLeasesMax)
           .map((id) => sessions.addressOf(Number(id))),
       });
     });

@@ -10,6 +10,7 @@ import { pathOf } from "../../../operations/path.js";
 import type { StateReader, StateView } from "../../../operations/state-reader.js";
 import type { ServerOptions } from "../../../options/server-options.js";
 import { leaseBounds } from "../../../state-machine/index.js";
+import { apiBounds } from "../../bounds.js";
 import type { Method } from "../method.js";
 import { busySubtrees } from "./busy-subtrees.js";
 
@@ -71,10 +72,10 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
   const { node, timing, operations, sessions, streamWatches, certificateExpiries, turns, backups } = reported;
   const { disk, memory, linkProblems } = node;
   const { user, system } = process.cpuUsage();
-  const recent = view.changeLog.since(view.lastSeq - bounds.reportedChangesMax + 1);
+  const recent = view.changeLog.since(view.lastSeq - apiBounds.reportedChangesMax + 1);
   const subtrees = busySubtrees(
     recent.map(({ key }) => key),
-    bounds.reportedSubtreesMax,
+    apiBounds.reportedSubtreesMax,
   );
   const { heapShare } = memory;
   const { unread, logOutput } = reported;

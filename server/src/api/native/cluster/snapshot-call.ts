@@ -1,8 +1,8 @@
 import { Metadata, type ServerWritableStream } from "@grpc/grpc-js";
 import type { SaveSnapshotRequest, SaveSnapshotResponse } from "@quorate/proto";
 import type { BackupReceiver, PhysicalBackups } from "../../../backup/physical-backups.js";
-import { bounds } from "../../../bounds.js";
 import { cancelled, problemOf, type RequestError } from "../../../operations/errors.js";
+import { apiBounds } from "../../bounds.js";
 import { callerOf } from "../../grpc/guarded-server.js";
 import { toGrpcError } from "../errors.js";
 import { expectedBy, HISTORY_HEADER, type History, problemOfHistory } from "../history-binding.js";
@@ -51,7 +51,7 @@ class StreamReceiver implements BackupReceiver {
       if (!call.cancelled && call.writableLength === 0) call.write(EMPTY);
     };
     beat();
-    this.#heartbeat = setInterval(beat, bounds.physicalBackupHeartbeatMs).unref();
+    this.#heartbeat = setInterval(beat, apiBounds.physicalBackupHeartbeatMs).unref();
   }
 
   async write(data: Uint8Array, totalBytes: number): Promise<void> {

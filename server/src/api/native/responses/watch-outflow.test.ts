@@ -1,7 +1,7 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import { WatchReplySchema } from "@quorate/proto";
 import { expect, it, vi } from "vitest";
-import { bounds } from "../../../bounds.js";
+import { operationBounds } from "../../../operations/bounds.js";
 import { UnsentBytes } from "../../../operations/limits/unsent-bytes.js";
 import { keyRange } from "../../../operations/ranges.js";
 import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
@@ -22,7 +22,7 @@ it("watches share a page of many initial entries only on a busy node, and in a f
   const outflow = new WatchOutflow(new Outflow(stream, unsent, vi.fn()), state.machine, encodings);
   outflow.writeInitial(3n, entries, 1_000, false);
   expect(encodings.size).toBe(0);
-  unsent.add(bounds.streamsUnsentBytesMax);
+  unsent.add(operationBounds.streamsUnsentBytesMax);
   for (const watchId of [1n, 2n]) outflow.writeInitial(watchId, entries, 1_000, false);
   expect(encodings.size).toBe(16);
   const { reply } = fromBinary(WatchReplySchema, Buffer.concat(stream.write.mock.lastCall?.[0].buffers));

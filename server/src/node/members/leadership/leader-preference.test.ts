@@ -1,11 +1,11 @@
 import { pino } from "pino";
 import { beforeEach, describe, expect, it } from "vitest";
-import { bounds } from "../../../bounds.js";
 import type { FollowerStatus } from "../../../raft/index.js";
+import { nodeBounds } from "../../bounds.js";
 import { LeaderPreference } from "./leader-preference.js";
 
 const SELF = 1;
-const FIT_MS = bounds.steadyMs;
+const FIT_MS = nodeBounds.steadyMs;
 const TICK_MS = 1_000;
 
 /** A fake leader with priority 50. Tests override the status of its followers. */
@@ -102,7 +102,7 @@ describe("leader priority", () => {
 
   it("doubles the delay between priority transfers, up to a limit, when leadership returns quickly", () => {
     const handedOverMs: number[] = [];
-    for (let ms = 0; ms <= 2 * bounds.preferenceRememberedMs; ms += TICK_MS) {
+    for (let ms = 0; ms <= 2 * nodeBounds.preferenceRememberedMs; ms += TICK_MS) {
       if (leader.until(ms).length === handedOverMs.length) continue;
       handedOverMs.push(ms);
       // The new leader fails immediately.
@@ -111,7 +111,7 @@ describe("leader priority", () => {
     const waitedMs = handedOverMs.map((ms, at) => ms - (handedOverMs[at - 1] ?? -TICK_MS) - TICK_MS);
     expect(waitedMs.slice(0, 4)).toEqual([FIT_MS, 2 * FIT_MS, 4 * FIT_MS, 8 * FIT_MS]);
     expect(handedOverMs.length).toBeLessThan(20);
-    expect(handedOverMs.at(-1)).toBeGreaterThan(bounds.preferenceRememberedMs);
+    expect(handedOverMs.at(-1)).toBeGreaterThan(nodeBounds.preferenceRememberedMs);
   });
 
   it("starts no priority transfer while the leader is not up to date or is already transferring", () => {

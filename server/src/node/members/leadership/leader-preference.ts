@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
-import { bounds } from "../../../bounds.js";
 import type { Raft } from "../../../raft/index.js";
+import { nodeBounds } from "../../bounds.js";
 import type { Part } from "../../part.js";
 import type { MemberList } from "../member-list.js";
 import { SteadyMembers } from "../steady-members.js";
@@ -57,8 +57,8 @@ export class LeaderPreference implements Part {
     );
     if (successor === undefined) return;
     const fitForMs = this.#fit.forMs(successor);
-    this.#latelyMs = this.#latelyMs.filter((atMs) => nowMs - atMs < bounds.preferenceRememberedMs);
-    if (fitForMs < bounds.steadyMs * 2 ** this.#latelyMs.length) return;
+    this.#latelyMs = this.#latelyMs.filter((atMs) => nowMs - atMs < nodeBounds.preferenceRememberedMs);
+    if (fitForMs < nodeBounds.steadyMs * 2 ** this.#latelyMs.length) return;
     if (!raft.transferLeadership(successor).accepted) return;
     // If the transfer fails, the voter's waiting period starts over.
     this.#fit.clear();

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
-import { bounds } from "../../../bounds.js";
 import type { Raft } from "../../../raft/index.js";
+import { nodeBounds } from "../../bounds.js";
 import type { Part } from "../../part.js";
 import type { MemberList } from "../member-list.js";
 import { successorOf } from "./successor.js";
@@ -47,7 +47,7 @@ export class LowSpaceHandOver implements Part {
       ({ id, state }) => state === "replicate" && hasSpace(id),
     );
     if (successor === undefined || !raft.transferLeadership(successor).accepted) return;
-    this.#nextMs = nowMs + bounds.diskSpaceHandOverMs;
+    this.#nextMs = nowMs + nodeBounds.diskSpaceHandOverMs;
     logger.warn(
       { peer: successor },
       capacity.hasLostFiles

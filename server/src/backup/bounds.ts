@@ -1,0 +1,27 @@
+const values = {
+  /**
+   * Interval between checks for a due backup, and the delay before retrying a failed one, in milliseconds.
+   */
+  backupPollMs: 1_000,
+  backupRetryMs: 60_000,
+  /**
+   * Number of keys that a backup reads per page. Low enough to fit in memory even if all values are large and
+   * read from disk.
+   */
+  backupPageKeys: 32,
+  /** Number of leases that a backup reads per page, which takes about a millisecond. */
+  backupPageLeases: 1_024,
+  /**
+   * The number of characters of a backup generated before yielding to the event loop (about a millisecond).
+   */
+  backupPieceLength: 65_536,
+  /** The number of backup chunks (a few MB) written between checks of free disk space. */
+  backupSpaceCheckPieces: 64,
+  /** Chunk size of a physical backup, in bytes. Reading, hashing and sending a chunk takes 1 to 2 ms. */
+  physicalBackupPieceBytes: 1_048_576,
+  /** The retry delay suggested to a client while another physical backup is in progress, in milliseconds. */
+  physicalBackupRetryMs: 1_000,
+};
+
+/** The fixed limits on backups. */
+export const backupBounds: Readonly<typeof values> = values;
