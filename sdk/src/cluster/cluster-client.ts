@@ -37,7 +37,8 @@ export class ClusterClient implements Cluster {
    * that node.
    */
   served(endpoint: string): void {
-    if (this.#pool.learns) this.#refresh.served(endpoint, performance.now(), this.#pool.patience.factor);
+    if (this.#pool.learnsEndpoints)
+      this.#refresh.served(endpoint, performance.now(), this.#pool.patience.factor);
   }
 
   async status(endpoint: string | undefined, options: CallOptions): Promise<NodeStatus> {

@@ -37,7 +37,7 @@ export class AddressRanking {
   }
 
   judge(address: string, isWorking: boolean): void {
-    const latest = this.#addresses.get(address);
-    if (latest !== undefined) latest.isWorking = isWorking;
+    const record = this.#addresses.get(address);
+    if (record !== undefined) record.isWorking = isWorking;
   }
 }

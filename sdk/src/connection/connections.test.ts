@@ -16,9 +16,9 @@ beforeEach(() => {
 });
 afterEach(() => void vi.clearAllTimers().useRealTimers());
 
-function owner(given = MEMBERS, learns = true) {
+function owner(given = MEMBERS, learnsEndpoints = true) {
   const network = new ScriptedNetwork();
-  const pool = new EndpointPool(given, () => 0, learns);
+  const pool = new EndpointPool(given, () => 0, learnsEndpoints);
   pool.learnMembers(MEMBERS);
   const connections = new Connections(pool);
   const get = (endpoint, user = traffic.smallCalls) => connections.get(endpoint, user);
@@ -93,21 +93,21 @@ describe("dials", () => {
 
   it("does not renew a lease behind a pending call, whose response may be large", async () => {
     const { get } = owner();
-    const ofCall = get(NODE, traffic.smallCalls);
+    const callConnection = get(NODE, traffic.smallCalls);
     await run(1_000);
-    ofCall.served(true);
-    expect(get(NODE, traffic.renewals) === ofCall).toBe(true);
-    ofCall.hold(traffic.smallCalls);
-    expect(get(NODE, traffic.renewals) === ofCall).toBe(false);
+    callConnection.served(true);
+    expect(get(NODE, traffic.renewals) === callConnection).toBe(true);
+    callConnection.hold(traffic.smallCalls);
+    expect(get(NODE, traffic.renewals) === callConnection).toBe(false);
   });
 
   it("sends a call behind a pending renewal, without a dial", async () => {
     const { get } = owner();
-    const ofRenewal = get(NODE, traffic.renewals);
+    const renewalConnection = get(NODE, traffic.renewals);
     await run(1_000);
-    ofRenewal.served(true);
-    ofRenewal.hold(traffic.renewals);
-    expect(get(NODE, traffic.smallCalls) === ofRenewal).toBe(true);
+    renewalConnection.served(true);
+    renewalConnection.hold(traffic.renewals);
+    expect(get(NODE, traffic.smallCalls) === renewalConnection).toBe(true);
   });
 
   it.each([
@@ -115,14 +115,14 @@ describe("dials", () => {
     ["hangs", () => new Promise(() => undefined)],
   ])("renews a lease behind a pending call if a new connection %s", async (_, handshake) => {
     const { get } = owner();
-    const ofCall = get(NODE, traffic.smallCalls);
+    const callConnection = get(NODE, traffic.smallCalls);
     await run(1_000);
-    ofCall.served(true);
-    ofCall.hold(traffic.smallCalls);
+    callConnection.served(true);
+    callConnection.hold(traffic.smallCalls);
     vi.spyOn(channels, "channelReady").mockImplementation(handshake);
     get(NODE, traffic.renewals);
     await run(1_000);
-    expect(get(NODE, traffic.renewals) === ofCall).toBe(true);
+    expect(get(NODE, traffic.renewals) === callConnection).toBe(true);
   });
 
   it("dials a healthy node while the handshakes of another keep failing", async () => {

@@ -42,8 +42,10 @@ describe("an endpoint pool", () => {
       return state / 2_147_483_647;
     };
     const pools = Array.from({ length: 200 }, () => new EndpointPool(["a:1", "b:1", "c:1", "d:1"], random));
-    const ofFirstNode = pools.filter((pool) => pool.candidates(0)[0] === "a:1");
-    expect(new Set(ofFirstNode.map((pool) => pool.candidates(0)[0]))).toEqual(new Set(["b:1", "c:1", "d:1"]));
+    const poolsOnFirstNode = pools.filter((pool) => pool.candidates(0)[0] === "a:1");
+    expect(new Set(poolsOnFirstNode.map((pool) => pool.candidates(0)[0]))).toEqual(
+      new Set(["b:1", "c:1", "d:1"]),
+    );
   });
 
   it("puts the preferred endpoint first and the avoided one last", () => {

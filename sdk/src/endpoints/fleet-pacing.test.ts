@@ -5,7 +5,7 @@ import { Patience } from "./patience.js";
 function suspicionMs(sessions: number, place: number): number {
   const pacing = new FleetPacing();
   pacing.joined({ nodeSessions: sessions, clusterSessions: sessions }, 10_000, place);
-  return pacing.turnMs;
+  return pacing.staggerMs;
 }
 
 it("delays a session by at most 2 ms for each session of its node, whatever its TTL", () => {

@@ -39,7 +39,7 @@ export class HistoryBinding {
   }
 
   /** Records a revision from a response of this history. */
-  saw(revision: bigint): void {
+  recordRevision(revision: bigint): void {
     if (revision > this.#seenRevision) this.#seenRevision = revision;
   }
 

@@ -78,9 +78,9 @@ export class Patience {
     return this.#factorAt(performance.now()) ?? 1;
   }
 
-  /** The milliseconds within which a response is due. They include the client's turn among the sessions. */
+  /** The milliseconds within which a response is due. They include the client's stagger among the sessions. */
   get responseMs(): number {
-    return this.factor * bounds.silenceTimeoutMs + this.#pacing.turnMs;
+    return this.factor * bounds.silenceTimeoutMs + this.#pacing.staggerMs;
   }
 
   /** How long a dial or a request runs alone before the next node is tried too, in milliseconds. */

@@ -176,7 +176,7 @@ describe("a session stays on its node", () => {
     expect(second.link.connections).toBe(0);
   });
 
-  it("through a longer pause if the node has many sessions and its own turn has not come", async () => {
+  it("through a longer pause if the node has many sessions and its own stagger has not passed", async () => {
     vi.spyOn(Math, "random").mockReturnValue(0.49);
     const { first, second, client } = await twoSites();
     first.node.announceSessions(2_000n);

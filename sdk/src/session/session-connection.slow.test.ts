@@ -133,7 +133,7 @@ it("reconnects after a random sequence of node faults ends", async () => {
     network.dials.length = 0;
     await run(setup.ttlMs);
     expect(session.state).toBe("connected");
-    // In a large fleet, the client's turn to open its spare may come this late.
+    // In a large fleet, the client's stagger may delay its spare this long.
     expect(network.dials.length).toBeLessThanOrEqual(setup.sessions > 300 ? 1 : 0);
   });
   await fc.assert(property, RUNS);

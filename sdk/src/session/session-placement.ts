@@ -45,7 +45,7 @@ export class SessionPlacement {
   }
 
   /** Returns the leader or a much nearer node, if the session should move there. */
-  betterThan(current: string): string[] {
+  endpointsBetterThan(current: string): string[] {
     const { proximity } = this.#pool;
     const leader = this.#wantedLeader;
     if (leader !== undefined) return leader === current ? [] : [leader];

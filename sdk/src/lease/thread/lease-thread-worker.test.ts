@@ -28,7 +28,7 @@ it("the lease thread sends its slow first keepalive early, regardless of its clo
     ttlMs,
     busyForMs: ttlMs,
     given: [node.endpoint],
-    learns: true,
+    learnsEndpoints: true,
     members: [],
     history: "",
     tls: undefined,

@@ -27,7 +27,7 @@ let { token, tls = {} } = data;
 const lease = new SharedLease(data);
 const security = channelSecurity(data.tls && new TlsSource(() => tls), { token: () => token ?? "" });
 const history = new HistoryBinding(data.history);
-const pool = new EndpointPool(data.given, Math.random, data.learns, history, security);
+const pool = new EndpointPool(data.given, Math.random, data.learnsEndpoints, history, security);
 pool.learnMembers(data.members);
 const keepAlives = new KeepAlives(new Connections(pool), resolveOptions({}).backoff, secret);
 let renewing = false;

@@ -27,7 +27,7 @@ export interface LeaseThreadData extends LeaseThreadUpdate, ClockReading {
   readonly memory: SharedArrayBuffer;
   /** The endpoints that the application configured, and whether the client also uses the members'. */
   readonly given: readonly string[];
-  readonly learns: boolean;
+  readonly learnsEndpoints: boolean;
   /** The id of the session. */
   readonly leaseId: number;
   readonly secret: string;
@@ -78,7 +78,7 @@ export class LeaseThread {
    */
   async start(leaseId: number, secret: string): Promise<void> {
     const { busyForMs } = this.#options;
-    const { given, learns, members, history } = this.#pool;
+    const { given, learnsEndpoints, members, history } = this.#pool;
     const workerData: LeaseThreadData = {
       memory: this.lease.memory,
       leaseId,
@@ -86,7 +86,7 @@ export class LeaseThread {
       ttlMs: this.#ttlMs,
       busyForMs,
       given,
-      learns,
+      learnsEndpoints,
       members,
       history: history.id,
       tls: await this.#tls(),
