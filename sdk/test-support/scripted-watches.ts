@@ -37,8 +37,8 @@ export class ScriptedWatches {
   opened = 0;
   /** The total number of events sent, counted once for each watch. */
   eventsSent = 0;
-  /** Whether lock waiters are told of their turn: normally, never despite a promise, or as by an older version. */
-  turns: "sent" | "withheld" | "unsupported" = "sent";
+  /** Whether lock waiters are told of their grant: normally, never despite a promise, or as by an older version. */
+  grants: "sent" | "withheld" | "unsupported" = "sent";
   /** Drops all events, as if they were still on their way. */
   withholdsEvents = false;
   /** Fails every new stream at once with this code. */
@@ -138,7 +138,7 @@ export class ScriptedWatches {
       return;
     }
     const historyId = this.#node.upstream.translate(create.historyId);
-    const value = { ...create, historyId, ...(this.turns === "unsupported" && { notifyTurn: false }) };
+    const value = { ...create, historyId, ...(this.grants === "unsupported" && { notifyTurn: false }) };
     relay.upstream.write({ $typeName: "quorate.v1.WatchRequest", request: { case: "create", value } });
   }
 
@@ -157,7 +157,7 @@ export class ScriptedWatches {
         if (!this.withholdsEvents) this.#sendEvents(relay, ids, reply.value);
         return;
       case "turn":
-        if (this.turns === "sent") this.#send(relay, ids, reply);
+        if (this.grants === "sent") this.#send(relay, ids, reply);
         return;
       case "ended":
         relay.open.delete(watchId);

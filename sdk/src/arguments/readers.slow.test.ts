@@ -119,10 +119,10 @@ describe("argument validation", () => {
     expect(() => {
       for (let level = 0; level < 30; level += 1) wide = op.txn({ then: [wide, wide] });
     }).toThrow(expect.objectContaining({ code: "TOO_LARGE" }));
-    function* endless(): Generator<string> {
+    function* yieldForever(): Generator<string> {
       for (;;) yield "/a".repeat(1_000);
     }
-    const options = { onCompacted: "relist", fromRevision: 1, knownPaths: endless() };
+    const options = { onCompacted: "relist", fromRevision: 1, knownPaths: yieldForever() };
     expect(() => watch("/a", options)).toThrow(expect.objectContaining({ code: "TOO_LARGE" }));
   });
 

@@ -22,7 +22,7 @@ import type { ClientSessions } from "../rebuilt-cluster/registration-sessions.js
 import type { ConditionClient } from "../recipes/barriers/until.js";
 import type { ContenderReader, QueueClient, SessionClient } from "../recipes/ownership/queue-client.js";
 import type { TransactionClient } from "../recipes/stm/transaction.js";
-import { Turns } from "../recipes/stm/turns.js";
+import { TransactionQueues } from "../recipes/stm/transaction-queues.js";
 import type { Session } from "../session/session.js";
 import type { SessionSuccession } from "../session/session-succession.js";
 import { BoundClient } from "./bound-client.js";
@@ -67,8 +67,8 @@ type Start<Target, Options, Result> = (target: Target, remaining: Options) => Pr
  * `action` is the name of a call. It appears only in error messages.
  */
 export class CallRoutes implements ClientSessions, TransactionClient {
-  /** Lets this client's conflicting `transact` calls take turns. */
-  readonly turns = new Turns();
+  /** Runs this client's conflicting `transact` calls one after another. */
+  readonly transactionQueues = new TransactionQueues();
   /**
    * Limits how long the release of a lock or a registration waits. It must know whether the session works.
    */

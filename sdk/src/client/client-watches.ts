@@ -40,7 +40,7 @@ export class ClientWatches {
   watch(path: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress> {
     const { streams } = this.#parts;
     // A contender handles the errors of the watch on its own entry. They are not those of a call.
-    if (options.isOfLock) return streams.watch(path, options);
+    if (options.watchesOwnEntry) return streams.watch(path, options);
     const observed = this.#withObserver(options);
     if (options.onCompacted === "relist") return new RelistingWatch(this.#relistedClient(), path, observed);
     return streams.watch(path, observed);

@@ -174,7 +174,7 @@ function sense(name: string, parameters: readonly Argument<unknown>[]): unknown[
 }
 
 /** Releases or closes whatever a call returned. */
-async function letGo(returned: unknown): Promise<void> {
+async function dispose(returned: unknown): Promise<void> {
   if (isMethod(returned)) returned();
   if (typeof returned !== "object" || returned === null) return;
   for (const end of ["release", "resign", "return", "close", "revoke", "leave"]) {
@@ -214,7 +214,7 @@ async function attempt(call: PublicCall, place: Place, value: unknown): Promise<
   const before = asked();
   try {
     const returned = call.method(...given);
-    await letGo(await returned);
+    await dispose(await returned);
     expect(refused, `${call.name} takes ${place.name}`).toBe(false);
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error;
@@ -342,7 +342,7 @@ describe("argument validation of public calls", () => {
   it("every public call accepts valid arguments", async () => {
     for (const { name, parameters, method } of calls) {
       const given = sense(name, parameters);
-      const returned = Promise.resolve(method(...given)).then(letGo, (error) => error);
+      const returned = Promise.resolve(method(...given)).then(dispose, (error) => error);
       const error = await returned;
       if (error instanceof QuorateError) expect(error.code, error.message).not.toBe("INVALID_ARGUMENT");
     }
@@ -373,7 +373,7 @@ describe("argument validation of public calls", () => {
       const given = [...sense(name, parameters), { fence: lock, recursive: true }];
       const before = asked();
       const made = Promise.resolve().then(() => method(...given));
-      await expect(made.then(letGo), name).rejects.toMatchObject({
+      await expect(made.then(dispose), name).rejects.toMatchObject({
         code: "INVALID_ARGUMENT",
         message: expect.stringMatching(
           new RegExp(`: argument ${parameters.length + 1}: .* an object with fence, recursive$`),
@@ -381,7 +381,7 @@ describe("argument validation of public calls", () => {
       });
       expect(asked(), `${name} was sent`).toBe(before);
       // A wrapper may pass undefined for surplus parameters.
-      await Promise.resolve(method(...sense(name, parameters), undefined)).then(letGo, (error) => {
+      await Promise.resolve(method(...sense(name, parameters), undefined)).then(dispose, (error) => {
         if (!(error instanceof QuorateError) || error.code === "INVALID_ARGUMENT") throw error;
       });
     }

@@ -5,7 +5,7 @@ import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { DeadlineExceeded } from "../errors/quorate-error.js";
-import { abortOf } from "../process/abort-listeners.js";
+import { untilAborted } from "../process/abort-listeners.js";
 import { IdleWatch } from "../recipes/partitions/idle-watch.js";
 
 steadyClock();
@@ -42,7 +42,7 @@ describe("a recipe blocked by a quota", () => {
     const begun = new Set<string>();
     const work = (name: string) => (told: AbortSignal) => {
       begun.add(name);
-      return abortOf(told);
+      return untilAborted(told);
     };
     await client.queue("/queue").send("1");
     await client.register("/service", "a:80", { id: "a" });
@@ -99,7 +99,9 @@ describe("a recipe blocked by a quota", () => {
       const node = await startNode();
       const client = await open(node);
       const look = vi.spyOn(IdleWatch.prototype, "update");
-      const worker = await client.partitions("/work", 3, abortOf, { settleMs: step === "taken" ? 1 : 500 });
+      const worker = await client.partitions("/work", 3, untilAborted, {
+        settleMs: step === "taken" ? 1 : 500,
+      });
       if (step === "taken") await eventually(() => worker.owned.length === 3);
       const warned = useUpQuota(node);
       for (const { path } of worker.owned) await client.delete(path);
@@ -116,7 +118,10 @@ describe("a recipe that begins in an outage", () => {
     const client = await open(node);
     node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
     const soon = { timeoutMs: 1_000 };
-    const ends = [client.register("/service", "a:80", soon), client.partitions("/work", 1, abortOf, soon)];
+    const ends = [
+      client.register("/service", "a:80", soon),
+      client.partitions("/work", 1, untilAborted, soon),
+    ];
     for (const error of await Promise.all(ends.map((end) => end.catch((thrown: unknown) => thrown)))) {
       expect(error).toBeInstanceOf(DeadlineExceeded);
       expect(error).toMatchObject({ message: expect.stringContaining("; last: ") });

@@ -27,7 +27,7 @@ it("an error's stack shows the failed call, regardless of when the error was cre
   async function settings(): Promise<void> {
     await client.get("/a");
   }
-  async function turn(): Promise<void> {
+  async function locking(): Promise<void> {
     await client.lock("/l", { timeoutMs: 50 });
   }
   async function people(): Promise<void> {
@@ -39,7 +39,7 @@ it("an error's stack shows the failed call, regardless of when the error was cre
   async function opening(): Promise<void> {
     await connect("127.0.0.1:1", { connectTimeoutMs: 50 });
   }
-  for (const call of [settings, turn, opening]) expect((await toldOf(call))[0]).toBe(call.name);
+  for (const call of [settings, locking, opening]) expect((await toldOf(call))[0]).toBe(call.name);
   expect((await toldOf(people))[0]).toBe("people");
 });
 

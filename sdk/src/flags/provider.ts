@@ -16,7 +16,7 @@ import type { Quorate } from "../client/quorate.js";
 import { isFinal } from "../errors/classification.js";
 import { matchAcrossCopies } from "../errors/error-class.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
-import { abortOf } from "../process/abort-listeners.js";
+import { untilAborted } from "../process/abort-listeners.js";
 import { immediately } from "../process/immediate.js";
 import { RejectionBackoff } from "../process/retry.js";
 import { fallback } from "../recipes/cache/arguments.js";
@@ -168,7 +168,7 @@ export class QuorateProvider implements Provider {
     pollTimer.unref();
     // Deferred, because OpenFeature marks the provider as ready when `initialize` resolves.
     immediately(poll);
-    await abortOf(config.signal);
+    await untilAborted(config.signal);
     clearInterval(pollTimer);
     throw config.signal.reason;
   }

@@ -82,9 +82,9 @@ function channelTo(target: string, serviceConfig?: object): Client {
 /** Sends requests until consecutive responses come from exactly these servers. */
 async function untilServedBy(client: Client, names: readonly string[]): Promise<void> {
   await eventually(async () => {
-    const turns: (string | undefined)[] = [];
-    for (let n = 0; n < 2 * names.length; n += 1) turns.push(await ask(client).catch(() => "failed"));
-    return [...new Set(turns)].sort().join() === names.join();
+    const responders: (string | undefined)[] = [];
+    for (let n = 0; n < 2 * names.length; n += 1) responders.push(await ask(client).catch(() => "failed"));
+    return [...new Set(responders)].sort().join() === names.join();
   });
 }
 

@@ -34,10 +34,10 @@ export function readHistory(
   path: string,
   options: HistoryOptions,
 ): AsyncGenerator<Version, void, undefined> {
-  return interruptible((signal) => versions(unary, path, { ...options, signal }), options.signal);
+  return interruptible((signal) => readVersions(unary, path, { ...options, signal }), options.signal);
 }
 
-async function* versions(
+async function* readVersions(
   unary: UnaryCalls,
   path: string,
   options: HistoryOptions,

@@ -76,11 +76,11 @@ class TxnReading {
       case "delete":
         return { kind: chosen, path: read("path", text), options: read("options", deleteFields) };
       case "txn":
-        return { kind: chosen, spec: read("spec", (spec) => this.#deeper(spec)) };
+        return { kind: chosen, spec: read("spec", (spec) => this.#readNested(spec)) };
     }
   }
 
-  #deeper(spec: unknown): TxnBranches {
+  #readNested(spec: unknown): TxnBranches {
     this.#depth += 1;
     if (this.#depth > bounds.txnDepthMax) {
       throw new BadArgument(`transactions are nested more than ${bounds.txnDepthMax} levels deep`);

@@ -9,14 +9,14 @@ import type { BackoffOptions } from "../process/backoff.js";
 import { BatchTimer } from "./batch-timer.js";
 import { KeepAliveCalls, LEASES_MAX } from "./keep-alive-calls.js";
 import { leaseId } from "./lease-calls.js";
+import { PendingRenewal, type StreamRenewal } from "./pending-renewal.js";
 import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
-import { Renewing, type StreamRenewal } from "./renewing.js";
 
 /** The result of a keepalive: the TTLs in order, with 0 for a lease that does not exist, or the failure. */
 export type StreamKeepAliveResult = readonly number[] | CallFailure;
 
 /** The session's stream, as keepalives use it. */
-export interface RenewingStream {
+export interface RenewalStream {
   isConnected(): boolean;
   /**
    * Sends a keepalive, or returns undefined if other data would delay it. Never rejects; without a response,
@@ -44,21 +44,21 @@ export class KeepAlives implements Renewer {
   readonly #pool: EndpointPool;
   readonly #sessionSearch: SessionSearch;
   readonly #backoff: BackoffOptions;
-  readonly #stream: RenewingStream | undefined;
+  readonly #stream: RenewalStream | undefined;
   readonly #calls: KeepAliveCalls;
   /** The keepalives that are about to be sent on the stream. */
   readonly #waiting: Waiting[] = [];
   readonly #batchTimer = new BatchTimer(() => {
     while (this.#waiting.length > 0) void this.#sendOnStream(this.#waiting.splice(0, LEASES_MAX));
   });
-  readonly #underWay = new Set<Renewing>();
+  readonly #pendingRenewals = new Set<PendingRenewal>();
   #isClosed = false;
 
   constructor(
     connections: Connections,
     backoff: BackoffOptions,
     sessionSecret?: string,
-    stream?: RenewingStream,
+    stream?: RenewalStream,
   ) {
     this.#pool = connections.pool;
     this.#sessionSearch = connections.sessionSearch;
@@ -71,34 +71,34 @@ export class KeepAlives implements Renewer {
     if (this.#isClosed) return Promise.reject(new Closed("the client is closed"));
     return new Promise((resolve, reject) => {
       const id = leaseId(lease);
-      const renewing = new Renewing(options, {
+      const pending = new PendingRenewal(options, {
         pacing: this.#pool.pacing,
         backoff: this.#backoff,
         sessionSearch: this.#sessionSearch,
         onStream: this.#stream && (() => this.#renewOnStream(id)),
         byCall: (renewal) => this.#calls.renew(id, renewal),
         settled: (result) => {
-          this.#underWay.delete(renewing);
+          this.#pendingRenewals.delete(pending);
           if (result instanceof Error) reject(result);
           else {
-            if (this.#underWay.size === 0) prefetchNames(this.#pool.endpoints);
+            if (this.#pendingRenewals.size === 0) prefetchNames(this.#pool.endpoints);
             resolve(result);
           }
         },
       });
-      this.#underWay.add(renewing);
-      renewing.begin();
+      this.#pendingRenewals.add(pending);
+      pending.begin();
     });
   }
 
   /** Sends the pending keepalives to the node to which the session has just connected. */
   resume(): void {
-    for (const renewing of this.#underWay) renewing.resume();
+    for (const pending of this.#pendingRenewals) pending.resume();
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const renewing of [...this.#underWay]) renewing.settle(new Closed("the client is closed"));
+    for (const pending of [...this.#pendingRenewals]) pending.settle(new Closed("the client is closed"));
   }
 
   #renewOnStream(id: bigint): Promise<StreamRenewal> {

@@ -21,11 +21,14 @@ export function allLeases(
   unary: UnaryCalls,
   options: CallOptions,
 ): AsyncGenerator<LeaseInfo, void, undefined> {
-  return interruptible((signal) => leases(unary, { ...options, signal }), options.signal);
+  return interruptible((signal) => listLeases(unary, { ...options, signal }), options.signal);
 }
 
-async function* leases(unary: UnaryCalls, options: CallOptions): AsyncGenerator<LeaseInfo, void, undefined> {
-  for await (const { leaseId: id, leaseAlias, grantedTtlMs, session, keyCount, client } of listed(
+async function* listLeases(
+  unary: UnaryCalls,
+  options: CallOptions,
+): AsyncGenerator<LeaseInfo, void, undefined> {
+  for await (const { leaseId: id, leaseAlias, grantedTtlMs, session, keyCount, client } of readLeasePages(
     unary,
     false,
     options,
@@ -54,7 +57,7 @@ function idFields(id: bigint, alias: bigint | undefined): Pick<LeaseInfo, "id" |
 /** Returns all leases except sessions, with their remaining TTLs. */
 export async function saveLeases(unary: UnaryCalls, options: CallOptions): Promise<SavedLease[]> {
   const saved: SavedLease[] = [];
-  for await (const { leaseId: id, grantedTtlMs, remainingMs, session, user, shared } of listed(
+  for await (const { leaseId: id, grantedTtlMs, remainingMs, session, user, shared } of readLeasePages(
     unary,
     true,
     options,
@@ -70,7 +73,7 @@ export async function saveLeases(unary: UnaryCalls, options: CallOptions): Promi
   return saved;
 }
 
-async function* listed(
+async function* readLeasePages(
   unary: UnaryCalls,
   remaining: boolean,
   options: CallOptions,
@@ -115,10 +118,10 @@ export function leaseKeys(
   id: LeaseId,
   options: CallOptions,
 ): AsyncGenerator<string, void, undefined> {
-  return interruptible((signal) => keysOf(runner, id, { ...options, signal }), options.signal);
+  return interruptible((signal) => listLeaseKeys(runner, id, { ...options, signal }), options.signal);
 }
 
-async function* keysOf(
+async function* listLeaseKeys(
   runner: OperationRunner,
   id: LeaseId,
   options: CallOptions,

@@ -37,7 +37,7 @@ export function onceAborted(signal: AbortSignal, listener: () => void): () => vo
 }
 
 /** Resolves when the signal is aborted, at once if it is already. */
-export function abortOf(signal: AbortSignal): Promise<void> {
+export function untilAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => onceAborted(signal, resolve));
 }
 

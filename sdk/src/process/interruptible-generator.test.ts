@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { interruptible } from "./interruptible-generator.js";
 
 /** Yields 1, then waits for ever. */
-async function* oneThenSilence(
+async function* yieldOnceAndWait(
   signal: AbortSignal,
   ended: () => void,
 ): AsyncGenerator<number, void, undefined> {
@@ -20,7 +20,7 @@ async function* oneThenSilence(
 it("return() interrupts a waiting generator and runs its cleanup", async () => {
   let ended = 0;
   const numbers = interruptible((signal) =>
-    oneThenSilence(signal, () => {
+    yieldOnceAndWait(signal, () => {
       ended += 1;
     }),
   );
@@ -34,7 +34,7 @@ it("return() interrupts a waiting generator and runs its cleanup", async () => {
 
 it("the generator throws the abort reason and unsubscribes from the signal", async () => {
   const { signal, abort } = abortable();
-  const numbers = interruptible((stop) => oneThenSilence(stop, () => undefined), signal);
+  const numbers = interruptible((stop) => yieldOnceAndWait(stop, () => undefined), signal);
   expect(getEventListeners(signal, "abort")).toHaveLength(0);
   await numbers.next();
   const waiting = numbers.next();
@@ -45,7 +45,7 @@ it("the generator throws the abort reason and unsubscribes from the signal", asy
 
 it("the generator unsubscribes from the caller's signal when the loop exits", async () => {
   const { signal } = abortable();
-  for await (const _ of interruptible((stop) => oneThenSilence(stop, () => undefined), signal)) break;
+  for await (const _ of interruptible((stop) => yieldOnceAndWait(stop, () => undefined), signal)) break;
   expect(getEventListeners(signal, "abort")).toHaveLength(0);
 });
 

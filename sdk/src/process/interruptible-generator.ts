@@ -17,7 +17,7 @@ class InterruptibleGenerator<T> implements AsyncGenerator<T, void, undefined> {
   readonly #values: AsyncGenerator<T, void, undefined>;
   readonly #signal: AbortSignal | undefined;
   #forget: (() => void) | undefined;
-  #left = false;
+  #hasLeft = false;
 
   constructor(run: (signal: AbortSignal) => AsyncGenerator<T, void, undefined>, signal?: AbortSignal) {
     this.#values = run(this.#stop.signal);
@@ -25,7 +25,7 @@ class InterruptibleGenerator<T> implements AsyncGenerator<T, void, undefined> {
   }
 
   async next(): Promise<IteratorResult<T, void>> {
-    if (this.#left) return { done: true, value: undefined };
+    if (this.#hasLeft) return { done: true, value: undefined };
     this.#listen();
     try {
       const result = await this.#values.next();
@@ -34,7 +34,7 @@ class InterruptibleGenerator<T> implements AsyncGenerator<T, void, undefined> {
     } catch (error) {
       this.#forget?.();
       // After `return()`, ignore the error that the interruption caused.
-      if (this.#left) return { done: true, value: undefined };
+      if (this.#hasLeft) return { done: true, value: undefined };
       throw error;
     }
   }
@@ -60,7 +60,7 @@ class InterruptibleGenerator<T> implements AsyncGenerator<T, void, undefined> {
   }
 
   #leave(): void {
-    this.#left = true;
+    this.#hasLeft = true;
     this.#forget?.();
     this.#stop.abort();
   }

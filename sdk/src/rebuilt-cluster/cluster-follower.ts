@@ -87,7 +87,7 @@ export class ClusterFollower implements CacheSource {
     this.registrations = new RegistrationSessions({
       follower: this,
       ownSessions: parts.routes,
-      latestSessions: () => this.latest.#sessionsForRegistrations(),
+      latestSessions: () => this.latestSource.#sessionsForRegistrations(),
       boundary: parts.boundary,
       // A registration that moves needs a new session, which `reopenSession: false` forbids.
       mayMove: parts.options.reopenSession && !parts.isPinned,
@@ -105,8 +105,8 @@ export class ClusterFollower implements CacheSource {
   }
 
   /** The follower that readers and registrations use: the last successor's, or else this one. */
-  get latest(): ClusterFollower {
-    return this.#succession.successor?.follower.latest ?? this;
+  get latestSource(): ClusterFollower {
+    return this.#succession.successor?.follower.latestSource ?? this;
   }
 
   /**

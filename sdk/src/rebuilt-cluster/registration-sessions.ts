@@ -25,7 +25,7 @@ export interface ClientSessions extends SessionSource {
 interface RegistrationParts {
   readonly follower: CacheSource;
   readonly ownSessions: ClientSessions;
-  /** Returns the sessions of `follower.latest`, and opens one if that client has none. */
+  /** Returns the sessions of `follower.latestSource`, and opens one if that client has none. */
   readonly latestSessions: () => Promise<ClientSessions>;
   readonly boundary: CallBoundary;
   /** Whether a registration that meets another history may start a move. */
@@ -69,7 +69,7 @@ export class RegistrationSessions implements SessionSource {
 
   get #hasMoved(): boolean {
     const { follower } = this.#parts;
-    return follower.latest !== follower;
+    return follower.latestSource !== follower;
   }
 
   async #findSession(action: string, options: CallOptions): Promise<SessionClient> {
@@ -78,23 +78,23 @@ export class RegistrationSessions implements SessionSource {
     for (;;) {
       options.signal?.throwIfAborted();
       if (this.#hasMoved && boundary.failure !== undefined) throw boundary.failure;
-      const { latest } = follower;
+      const { latestSource } = follower;
       try {
         const sessions = await latestSessions();
         this.#sessions = sessions;
         this.#lastError = undefined;
         // The session may have lapsed already, or be replaced during the wait.
-        this.#supervise(latest, sessions);
+        this.#supervise(latestSource, sessions);
         return await sessions
           .onSessionUnobserved(action, options)
-          .finally(() => this.#supervise(latest, sessions));
+          .finally(() => this.#supervise(latestSource, sessions));
       } catch (error) {
         this.closed.throwIfAborted();
-        const hasMovedMeanwhile = latest !== follower.latest;
+        const hasMovedMeanwhile = latestSource !== follower.latestSource;
         if (hasMovedMeanwhile) continue;
         if (error instanceof QuorateError) this.#lastError = error;
         const isFirstSession = this.#sessions === undefined;
-        if (error instanceof HistoryChanged && mayMove) await latest.considerMove(error);
+        if (error instanceof HistoryChanged && mayMove) await latestSource.considerMove(error);
         else if (isFinal(error, isFirstSession) || error instanceof SessionExpired) throw error;
         await backoff.wait(error);
       }
@@ -118,7 +118,7 @@ export class RegistrationSessions implements SessionSource {
       const error = session.lastError;
       if (error instanceof HistoryChanged) {
         await follower.considerMove(error);
-        if (follower.latest !== follower && session.isInDoubt) return session.abandon(error);
+        if (follower.latestSource !== follower && session.isInDoubt) return session.abandon(error);
       }
       await pauseUnlessAborted(LAPSED_POLL_MS, this.closed);
     }

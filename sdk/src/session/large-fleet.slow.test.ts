@@ -91,7 +91,7 @@ it.each([
   const [first, second] = await largeFleetNodes();
   for (const node of [first, second]) {
     node.clusterSessions = sessions;
-    node.watches.turns = "withheld";
+    node.watches.grants = "withheld";
   }
   const holder = await open(first, { followLeader: false });
   const waiter = await open(first);

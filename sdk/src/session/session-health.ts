@@ -73,7 +73,7 @@ export class SessionHealth extends ConnectionHealth {
   }
 
   /** Called before the operations are written. */
-  sending(operations: readonly Operation[]): void {
+  recordSend(operations: readonly Operation[]): void {
     if (this.#inFlight === 0 && !this.#isRejected) this.#waitingSinceMs = performance.now();
     for (const { sequence, operation } of operations) {
       if (isSerializable(operation)) this.#serializable.add(sequence);

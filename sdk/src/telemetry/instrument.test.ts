@@ -16,7 +16,7 @@ import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
-import { abortOf } from "../process/abort-listeners.js";
+import { untilAborted } from "../process/abort-listeners.js";
 import { instrument } from "./instrument.js";
 
 const { startNode } = scriptedCluster();
@@ -101,7 +101,7 @@ it("records how long locks are held, the age of the oldest, and each loss", asyn
   const broken = await client.lock("/b");
   expect(await read("oldest.age")).toMatchObject([{ value: expect.toSatisfy((seconds) => seconds > 0) }]);
   await client.delete(broken.path);
-  await abortOf(broken.signal);
+  await untilAborted(broken.signal);
   const attributes = { "error.type": "FENCED" };
   expect(await read("oldest.age")).toMatchObject([{ value: 0 }]);
   expect(await read("lost")).toMatchObject([{ attributes, value: 1 }]);

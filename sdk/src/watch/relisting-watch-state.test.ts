@@ -47,10 +47,10 @@ class Versions implements RelistedClient {
   }
 
   plainWatch(path: string, options: WatcherOptions): Watch<Delivered> {
-    return new PlainWatch(this.#events(path, options.fromRevision ?? this.revision + 1), options);
+    return new PlainWatch(this.#streamEvents(path, options.fromRevision ?? this.revision + 1), options);
   }
 
-  async *#events(path: string, from: number): AsyncGenerator<WatchEvent, void, undefined> {
+  async *#streamEvents(path: string, from: number): AsyncGenerator<WatchEvent, void, undefined> {
     if (from < this.compactedRevision) throw new Compacted(`revision ${from}`, this.compactedRevision);
     for (const [i, change] of this.#changes.entries()) {
       const revision = i + 1;

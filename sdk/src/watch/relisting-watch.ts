@@ -37,7 +37,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
    * Whether the watch tracks existing keys, which is needed to detect compacted deletes. A put-only watch
    * tracks them only during a relist.
    */
-  readonly #remembers: boolean;
+  readonly #tracksKnownKeys: boolean;
   readonly #started: Promise<boolean>;
   readonly #deliveries: AsyncGenerator<Delivered, void, undefined>;
   readonly #stop = new AbortController();
@@ -47,14 +47,14 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   #position: number | undefined;
   #inner: Watch<Delivered> | undefined;
   #history: string | undefined;
-  #left = false;
+  #hasLeft = false;
 
   constructor(client: RelistedClient, path: string, options: WatcherOptions) {
     super();
     this.#client = client;
     this.#path = path;
     this.#options = options;
-    this.#remembers = options.events?.includes("delete") ?? true;
+    this.#tracksKnownKeys = options.events?.includes("delete") ?? true;
     this.#known = new KnownKeys(path);
     const { signal } = options;
     if (signal !== undefined) this.#forget = onceAborted(signal, () => this.#stop.abort(signal.reason));
@@ -82,13 +82,13 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
       return await this.#deliveries.next();
     } catch (error) {
       // After `return()`, ignore the error that the interruption caused.
-      if (this.#left) return { done: true, value: undefined };
+      if (this.#hasLeft) return { done: true, value: undefined };
       throw error;
     }
   }
 
   async return(): Promise<IteratorResult<Delivered>> {
-    this.#left = true;
+    this.#hasLeft = true;
     this.#forget?.();
     this.#stop.abort();
     await this.#inner?.return();
@@ -133,7 +133,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     if (initial === true) return true;
     // The keys need not be read if the known paths were given, the watch starts at the first revision, or it
     // delivers only puts.
-    if (knownPaths !== undefined || this.#position === 0 || !this.#remembers) {
+    if (knownPaths !== undefined || this.#position === 0 || !this.#tracksKnownKeys) {
       this.#position ??= await this.#untilServed(() => this.#currentRevision());
       return true;
     }
@@ -178,7 +178,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     const watch = this.#client.plainWatch(this.#path, {
       ...this.#options,
       ...(position === undefined ? {} : { initial: false, fromRevision: position + 1 }),
-      events: this.#remembers ? undefined : ["put"],
+      events: this.#tracksKnownKeys ? undefined : ["put"],
     });
     this.#inner = watch;
     try {
@@ -202,7 +202,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     const position = this.#position ?? 0;
     // Track delivered keys even for a put-only watch, so that a retry after an interrupted relist does not
     // repeat them.
-    const known = this.#remembers ? this.#known : new KnownKeys(this.#path);
+    const known = this.#tracksKnownKeys ? this.#known : new KnownKeys(this.#path);
     for (let attempt = 1; ; attempt += 1) {
       const present = new KnownKeys(this.#path);
       let state: State | undefined;
@@ -210,9 +210,9 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
         state = await this.#untilServed(() => this.#read({ revision: undefined }));
         for await (const entry of state.entries) {
           const { path, modRevision } = entry;
-          if (this.#remembers) present.put(path, modRevision);
+          if (this.#tracksKnownKeys) present.put(path, modRevision);
           const isNew = modRevision > position && known.get(path) !== modRevision;
-          if (isNew || this.#remembers) known.put(path, modRevision);
+          if (isNew || this.#tracksKnownKeys) known.put(path, modRevision);
           if (isNew && this.#wants("put")) yield synthesized(path, entry, state.revision);
         }
       } catch (error) {
@@ -234,7 +234,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   }
 
   #remember(path: string, modRevision: number): void {
-    if (this.#remembers) this.#known.put(path, modRevision);
+    if (this.#tracksKnownKeys) this.#known.put(path, modRevision);
   }
 
   #wants(kind: WatchEvent["kind"]): boolean {
@@ -250,7 +250,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
       const walk = walkSubtree(this.#client, this.#path, read);
       // Read the first page to learn the revision. Its entries are delivered too.
       const first = await walk.next();
-      return { revision: walk.revision ?? 0, entries: resumed(first, walk) };
+      return { revision: walk.revision ?? 0, entries: prependFirst(first, walk) };
     }
     return await this.#readOne(read);
   }
@@ -280,7 +280,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     const listing = await this.#client.list(this.#path, { ...read, limit: 1, keysOnly: true });
     const revision = read.revision ?? listing.revision;
     const entry = revision === 0 ? undefined : await this.#client.get(this.#path, { ...read, revision });
-    return { revision, entries: only(entry) };
+    return { revision, entries: yieldIfPresent(entry) };
   }
 
   async #untilServed<T>(read: () => Promise<T>): Promise<T> {
@@ -302,7 +302,7 @@ function synthesized(path: string, entry: Entry | undefined, revision: number): 
   return entry === undefined ? { kind: "delete", entry, ...change } : { kind: "put", entry, ...change };
 }
 
-async function* resumed(
+async function* prependFirst(
   first: IteratorResult<Entry, unknown>,
   rest: AsyncIterable<Entry>,
 ): AsyncGenerator<Entry, void, undefined> {
@@ -311,6 +311,6 @@ async function* resumed(
   yield* rest;
 }
 
-async function* only(entry: Entry | undefined): AsyncGenerator<Entry, void, undefined> {
+async function* yieldIfPresent(entry: Entry | undefined): AsyncGenerator<Entry, void, undefined> {
   if (entry !== undefined) yield entry;
 }

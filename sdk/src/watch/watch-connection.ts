@@ -24,7 +24,7 @@ const RESTART_MS = 50;
  */
 export class WatchConnection implements WatchFeed, StreamUser {
   /** Whether it carries the application's watches, rather than those of locks. */
-  readonly mayFlood: boolean;
+  readonly isForApplication: boolean;
   readonly #parts: WatchParts;
   readonly #stream: WatchStream;
   /** Active watches by their id on the stream; a watch gets a new id each time it is started. */
@@ -46,10 +46,10 @@ export class WatchConnection implements WatchFeed, StreamUser {
   #closed = false;
   #nextId = 1n;
 
-  constructor(parts: WatchParts, mayFlood: boolean) {
-    this.mayFlood = mayFlood;
+  constructor(parts: WatchParts, isForApplication: boolean) {
+    this.isForApplication = isForApplication;
     this.#parts = parts;
-    this.#stream = new WatchStream(parts, mayFlood, this);
+    this.#stream = new WatchStream(parts, isForApplication, this);
   }
 
   /** The number of open watches, including paused ones. */
@@ -67,13 +67,13 @@ export class WatchConnection implements WatchFeed, StreamUser {
   }
 
   get prefersLeader(): boolean {
-    let awaitsTurn = false;
+    let awaitsGrant = false;
     for (const watcher of this.#wanted) {
       // Other watches gain nothing at the leader, and a move would interrupt them.
-      if (!watcher.isOfLock) return false;
-      awaitsTurn ||= watcher.awaitsTurn;
+      if (!watcher.watchesOwnEntry) return false;
+      awaitsGrant ||= watcher.awaitsGrant;
     }
-    return awaitsTurn;
+    return awaitsGrant;
   }
 
   watch(path: string, options: WatcherOptions): Watcher {
@@ -123,7 +123,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     if (this.#wanted.size === 0) this.#lastError = undefined;
     this.#wanted.add(watcher);
     watcher.unserved(this.#lastError ?? this.#parts.connections.sessionSearch.lastError);
-    if (watcher.awaitsTurn) this.#stream.followLeader();
+    if (watcher.awaitsGrant) this.#stream.followLeader();
     if (this.#stream.isOpen) this.#start(watcher);
     else this.#stream.update();
   }
@@ -209,15 +209,15 @@ export class WatchConnection implements WatchFeed, StreamUser {
       }
       watcher.setHistory(historyId);
     }
-    if (reply.case !== "ended") this.#stream.serves();
+    if (reply.case !== "ended") this.#stream.markServed();
     if (watcher === undefined) return;
     switch (reply.case) {
       case "created":
         watcher.created(Number(reply.value.revision), this.#streamId);
-        if (!reply.value.notifiesTurn) watcher.turn(0);
+        if (!reply.value.notifiesTurn) watcher.reportGrant(0);
         return;
       case "turn":
-        watcher.turn(Number(reply.value.revision));
+        watcher.reportGrant(Number(reply.value.revision));
         return;
       case "initial":
         watcher.initial(reply.value);

@@ -20,8 +20,8 @@ export class WatchConnections {
   }
 
   watch(path: string, options: WatcherOptions): Watcher {
-    const mayFlood = options.isOfLock !== true && options.isOfQueue !== true;
-    return this.#withCapacity(mayFlood).watch(path, options);
+    const isForApplication = options.watchesOwnEntry !== true && options.watchesQueue !== true;
+    return this.#withCapacity(isForApplication).watch(path, options);
   }
 
   /** Ends every watch with `reason`. */
@@ -30,12 +30,12 @@ export class WatchConnections {
     for (const connection of this.#connections) connection.close(reason);
   }
 
-  #withCapacity(mayFlood: boolean): WatchConnection {
+  #withCapacity(isForApplication: boolean): WatchConnection {
     const found = this.#connections.find(
-      (each) => each.mayFlood === mayFlood && each.size < bounds.connectionWatchesMax,
+      (each) => each.isForApplication === isForApplication && each.size < bounds.connectionWatchesMax,
     );
     if (found !== undefined) return found;
-    const opened = new WatchConnection(this.#parts, mayFlood);
+    const opened = new WatchConnection(this.#parts, isForApplication);
     if (this.#closed !== undefined) opened.close(this.#closed);
     this.#connections.push(opened);
     return opened;

@@ -118,11 +118,11 @@ export interface RecipeWatchOptions extends WatchOptions {
    * For a watch of an entry in the queue of a lock: called with a revision at which the entry held the lock,
    * or with undefined if the server cannot report that.
    */
-  readonly onTurn?: ((revision: number | undefined) => void) | undefined;
+  readonly onGrant?: ((revision: number | undefined) => void) | undefined;
   /** Whether the watch is on a lock contender's own queue entry. */
-  readonly isOfLock?: boolean;
+  readonly watchesOwnEntry?: boolean;
   /** Whether a contender watches other entries of its queue. */
-  readonly isOfQueue?: boolean;
+  readonly watchesQueue?: boolean;
   /** Whether the watch belongs to a reader or a registration, which may move to a new history. */
   readonly mayMove?: boolean;
   /** Called whenever a node starts to serve the watch, with an object that identifies the stream. */

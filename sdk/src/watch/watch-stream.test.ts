@@ -34,7 +34,7 @@ async function holdersWatch(clusterSessions) {
   );
   stream.update();
   await run(10);
-  stream.serves();
+  stream.markServed();
   network.dials.length = 0;
   pool.setSession({ endpoint: MEMBERS[2], isLeader: false });
   return { connections, dials: network.dials, holder, network, pool, stream };
@@ -59,11 +59,11 @@ it.each([
   ["so do the application's", true, true, 700],
 ])(
   "watches report the errors of the session's search, and wait for it: %s",
-  async (_, mayFlood, isAwaited, delayMs) => {
+  async (_, isForApplication, isAwaited, delayMs) => {
     const { dials } = new ScriptedNetwork();
     const connections = new Connections(new EndpointPool(MEMBERS, () => 0));
     const user = { wantsStream: true, isAwaited, opened: () => undefined, unserved: vi.fn() };
-    const stream = new WatchStream({ connections, options: resolveOptions({}) }, mayFlood, user);
+    const stream = new WatchStream({ connections, options: resolveOptions({}) }, isForApplication, user);
     const error = new NoQuorum("no leader");
     connections.sessionSearch.started();
     stream.update();
@@ -82,11 +82,11 @@ it.each([
   ["only after a ping otherwise", false, MEMBERS[0]],
 ])("a holder's watch moves to its session's node %s", async (_, hasShownQuorum, expected) => {
   const { connections, network, pool, stream } = await holdersWatch(3);
-  const ofSession = connections.get(MEMBERS[2], traffic.hellos);
+  const sessionConnection = connections.get(MEMBERS[2], traffic.hellos);
   await run(10);
   pool.suspect(stream.endpoint, performance.now());
   await run(10);
-  ofSession.served(hasShownQuorum);
+  sessionConnection.served(hasShownQuorum);
   // A ping now takes a second.
   network.dialMs = 1_000;
   pool.notify("failover");
@@ -112,7 +112,7 @@ it.each([
   );
   stream.update();
   while (!stream.isOpen) await run(1);
-  if (hasServed) stream.serves();
+  if (hasServed) stream.markServed();
   await run(openMs);
 
   dials.length = 0;

@@ -45,7 +45,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   /** Stops listening to the caller's signal. */
   readonly #forget: (() => void) | undefined;
   readonly #buffer = new DeliveryBuffer();
-  #onTurn: WatcherOptions["onTurn"];
+  #onGrant: WatcherOptions["onGrant"];
   #initialEntries: Entry[] = [];
   #initialBytes = 0;
   /** The events received so far for a revision that is split across several replies. */
@@ -84,7 +84,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     this.#path = path;
     this.#options = options;
     this.#feed = feed;
-    this.#onTurn = options.onTurn;
+    this.#onGrant = options.onGrant;
     if (options.fromRevision !== undefined && options.fromRevision > 0) {
       this.#position = options.fromRevision - 1;
     }
@@ -114,17 +114,17 @@ export class Watcher extends Handle implements Watch<Delivered> {
     return { path: this.#path, revision: this.revision, history: this.history };
   }
 
-  get isOfLock(): boolean {
-    return this.#options.isOfLock === true;
+  get watchesOwnEntry(): boolean {
+    return this.#options.watchesOwnEntry === true;
   }
 
-  get awaitsTurn(): boolean {
-    return this.#onTurn !== undefined;
+  get awaitsGrant(): boolean {
+    return this.#onGrant !== undefined;
   }
 
   /** Whether anybody waits for the events. The holder of a lock does not. */
   get isAwaited(): boolean {
-    return !this.isOfLock || this.awaitsTurn;
+    return !this.watchesOwnEntry || this.awaitsGrant;
   }
 
   get over(): boolean {
@@ -180,7 +180,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
       historyId,
       sharedReplies: true,
       heartbeats: this.isAwaited,
-      ...(this.#onTurn && { notifyTurn: true }),
+      ...(this.#onGrant && { notifyTurn: true }),
     };
   }
 
@@ -188,9 +188,9 @@ export class Watcher extends Handle implements Watch<Delivered> {
    * Called when the server reports that the watched queue entry held its lock at `revision`; 0 if the server
    * does not support this.
    */
-  turn(revision: number): void {
-    this.#onTurn?.(revision === 0 ? undefined : revision);
-    this.#onTurn = undefined;
+  reportGrant(revision: number): void {
+    this.#onGrant?.(revision === 0 ? undefined : revision);
+    this.#onGrant = undefined;
   }
 
   /** Records the history ID that a server reported; "" for none. */

@@ -33,8 +33,8 @@ export const availabilityMutations: readonly Mutation[] = [
   }),
   late("lock-waiter-gets-no-heartbeats", "a lock waiter does not notice that its node is silent", {
     file: "sdk/src/watch/watcher.ts",
-    find: "!this.isOfLock || this.awaitsTurn",
-    replace: "!this.isOfLock",
+    find: "!this.watchesOwnEntry || this.awaitsGrant",
+    replace: "!this.watchesOwnEntry",
   }),
   late("idle-watch-ignores-silence", "a watch does not notice that its node is silent", {
     file: "sdk/src/watch/watch-health.ts",

@@ -19,8 +19,9 @@ export const discoveryMutations: readonly Mutation[] = [
     edits: [
       {
         file: persistentKey,
-        find: "        await this.#keepOn(client);\n",
-        replace: "        await this.#keepOn(client);\n        return this.#end(new Closed(this.path));\n",
+        find: "        await this.#maintainOnSession(client);\n",
+        replace:
+          "        await this.#maintainOnSession(client);\n        return this.#end(new Closed(this.path));\n",
       },
     ],
   },

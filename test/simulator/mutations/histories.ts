@@ -13,7 +13,7 @@ export const historyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/cache/subtree-feed.ts",
-        find: "      source = client.latest;\n",
+        find: "      source = client.latestSource;\n",
         replace: "",
       },
     ],

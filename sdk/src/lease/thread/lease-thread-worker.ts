@@ -48,8 +48,8 @@ function poll(): void {
     .then(
       (renewal) => {
         // A late response must not hide that the lease may have expired in the meantime.
-        const isCovered = performance.now() < lease.validUntilMs;
-        if (isCovered && renewal.ttlMs > 0) lease.extend(renewal.sentAtMs + renewal.ttlMs);
+        const isStillValid = performance.now() < lease.validUntilMs;
+        if (isStillValid && renewal.ttlMs > 0) lease.extend(renewal.sentAtMs + renewal.ttlMs);
       },
       // Ignore the error: the next poll retries.
       () => undefined,

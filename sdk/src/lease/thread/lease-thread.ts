@@ -148,8 +148,8 @@ export class LeaseThread {
   async #sendUpdate(worker: Worker): Promise<void> {
     // Without a new token, the thread goes on with the last one.
     const token = await this.#token().catch(() => undefined);
-    const news: LeaseThreadUpdate = { members: this.#pool.members, token, tls: await this.#tls() };
-    worker.postMessage({ ...news, clockMs: performance.now() });
+    const update: LeaseThreadUpdate = { members: this.#pool.members, token, tls: await this.#tls() };
+    worker.postMessage({ ...update, clockMs: performance.now() });
   }
 
   close(): void {

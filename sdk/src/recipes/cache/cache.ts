@@ -236,13 +236,13 @@ export class Cache extends Handle implements AsyncDisposable {
   #take(step: FeedEvent): void {
     const { revision, history } = step;
     const before = this.history;
-    const isOther = this.#isOther(history);
+    const isOtherHistory = this.#isOtherHistory(history);
     const isFirst = !Number.isFinite(this.#lastContactMs);
     const changes = this.#changes(step);
     this.#position = { revision, history };
     this.#lastContactMs = performance.now();
     for (const index of this.#indexes) index.take(changes);
-    this.#wake(isOther ? before : undefined);
+    this.#wake(isOtherHistory ? before : undefined);
     // If a listener closes the cache, the remaining listeners are skipped, since their reads would throw.
     if (changes.length > 0 || isFirst) notifyAll(this.#listeners, { changes, revision, history });
   }
@@ -252,7 +252,7 @@ export class Cache extends Handle implements AsyncDisposable {
     const entries = this.#entries;
     if (step.kind === "state") {
       this.#entries = step.entries;
-      return difference(entries, step.entries, !this.#isOther(step.history));
+      return difference(entries, step.entries, !this.#isOtherHistory(step.history));
     }
     if (step.kind === "unchanged" || entries === undefined) return [];
     const changes = step.events.map(({ path, entry }) => {
@@ -278,7 +278,7 @@ export class Cache extends Handle implements AsyncDisposable {
   }
 
   /** Whether the history ID has changed. Receiving the first history ID does not count as a change. */
-  #isOther(history: string | undefined): boolean {
+  #isOtherHistory(history: string | undefined): boolean {
     return this.history !== undefined && history !== this.history;
   }
 }

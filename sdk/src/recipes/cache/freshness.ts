@@ -30,7 +30,7 @@ export class Freshness {
   }
 
   /** The history ID that the reader left for `history`, if any. */
-  formerOf(history: string | undefined): string | undefined {
+  historyBefore(history: string | undefined): string | undefined {
     const isHome = this.homeHistory === undefined || this.homeHistory === history;
     return isHome ? this.#formerHistory : this.homeHistory;
   }

@@ -11,7 +11,7 @@ export interface CacheSource {
   watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
   readonly historyId: string | undefined;
   /** The source for the history that readers follow: this one, unless its cluster has been replaced. */
-  readonly latest: CacheSource;
+  readonly latestSource: CacheSource;
   /**
    * Reports that this source has met another history, and resolves once `latest` is decided. `isRejected`
    * is true if the client must not follow that history.
@@ -61,8 +61,8 @@ export async function* feedSubtree(
   let position: Position | undefined;
   const backoff = new RejectionBackoff();
   for (;;) {
-    if (source !== client.latest) {
-      source = client.latest;
+    if (source !== client.latestSource) {
+      source = client.latestSource;
       position = undefined;
     }
     const start =
@@ -71,14 +71,18 @@ export async function* feedSubtree(
         : { fromRevision: position.revision + 1, history: position.history };
     try {
       const options = { unservedTimeoutMs, signal, recursive: true, progress: true, mayMove: true } as const;
-      for await (const update of grouped(source.watch(path, { ...options, ...start }), path, limits)) {
+      for await (const update of groupByRevision(
+        source.watch(path, { ...options, ...start }),
+        path,
+        limits,
+      )) {
         position = update;
         backoff.reset();
         yield update;
       }
       return;
     } catch (error) {
-      if (source !== client.latest) continue;
+      if (source !== client.latestSource) continue;
       if (error instanceof HistoryChanged) {
         const { isRejected } = await source.considerMove(error);
         // A reader with a fallback has no timeout, and opens without the cluster.
@@ -91,7 +95,7 @@ export async function* feedSubtree(
 }
 
 /** Groups events by revision, so that the cache never exposes a partially applied transaction. */
-async function* grouped(
+async function* groupByRevision(
   watch: Watch<WatchEvent | WatchProgress>,
   path: string,
   limits: CacheLimits,

@@ -72,7 +72,12 @@ export class ConfigReader<Of extends Schemas> {
   get snapshot(): ReaderSnapshot {
     // Under the new history's ID, the next start would take a missing document for a deleted one.
     const history = this.#kept.size > 0 ? this.freshness.homeHistory : this.current.history;
-    return { ...this.current, path: this.#path, history, formerHistory: this.freshness.formerOf(history) };
+    return {
+      ...this.current,
+      path: this.#path,
+      history,
+      formerHistory: this.freshness.historyBefore(history),
+    };
   }
 
   get stored(): StoredState {
@@ -178,10 +183,10 @@ export class ConfigReader<Of extends Schemas> {
   /** Warns of each document that a default replaces, although no publication has removed it. */
   #warnOfDeletes({ documents: stored, versions: [last] }: StoredState, documents: Documents<Of>): void {
     for (const name of this.#current?.values.keys() ?? []) {
-      const isIntended = last !== undefined && !Object.hasOwn(last.documents, name);
+      const isDeletionIntended = last !== undefined && !Object.hasOwn(last.documents, name);
       const isMissing = !stored.has(name) && !this.#kept.has(name);
       const hasDefault = documents[name] !== undefined;
-      if (!isMissing || isIntended || !hasDefault) continue;
+      if (!isMissing || isDeletionIntended || !hasDefault) continue;
       warn("QUORATE_DOCUMENT_DELETED", `${this.#path}: the key of ${name} was deleted; its default applies`);
     }
   }

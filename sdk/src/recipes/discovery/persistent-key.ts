@@ -182,10 +182,10 @@ export class PersistentKey {
     const { signal } = this.#leaving;
     const inherited = await before;
     try {
-      if (inherited !== undefined) await this.#keepOn(inherited);
+      if (inherited !== undefined) await this.#maintainOnSession(inherited);
       while (!signal.aborted) {
         const client = await nextSession(this.#sessions, this.#action, signal);
-        await this.#keepOn(client);
+        await this.#maintainOnSession(client);
       }
       this.#end(signal.reason);
     } catch (error) {
@@ -203,7 +203,7 @@ export class PersistentKey {
   }
 
   /** Maintains the key on one session, until the session ends or the key is released. */
-  async #keepOn(client: SessionClient): Promise<void> {
+  async #maintainOnSession(client: SessionClient): Promise<void> {
     this.#session = client;
     this.#sessionIds = [client.sessionId, ...this.#sessionIds].slice(0, SESSIONS_MAX);
     // The session may belong to a new history, whose revisions are lower.

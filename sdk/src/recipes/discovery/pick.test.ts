@@ -43,9 +43,9 @@ describe("instance selection", () => {
 
   it("round-robin picks each instance in turn", () => {
     const picker = new Picker(evenly());
-    const turns = Array.from({ length: 6 }, () => picker.pick(three, { strategy: "round-robin" })?.id);
-    expect(new Set(turns.slice(0, 3)).size).toBe(3);
-    expect(turns.slice(3)).toEqual(turns.slice(0, 3));
+    const picks = Array.from({ length: 6 }, () => picker.pick(three, { strategy: "round-robin" })?.id);
+    expect(new Set(picks.slice(0, 3)).size).toBe(3);
+    expect(picks.slice(3)).toEqual(picks.slice(0, 3));
   });
 
   it("random picks instances in proportion to their weights", () => {

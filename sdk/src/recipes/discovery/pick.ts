@@ -22,13 +22,13 @@ export interface PickOptions {
  */
 export class Picker {
   readonly #random: () => number;
-  #turn: number;
+  #nextIndex: number;
 
   /** `random` returns a number in [0, 1). */
   constructor(random: () => number) {
     this.#random = random;
     // Start at a random position, so that clients that start together do not all pick the same instance.
-    this.#turn = Math.floor(random() * 2 ** 16);
+    this.#nextIndex = Math.floor(random() * 2 ** 16);
   }
 
   pick(
@@ -37,7 +37,7 @@ export class Picker {
   ): ServiceInstance | undefined {
     switch (strategy) {
       case "round-robin":
-        return instances[this.#turn++ % instances.length];
+        return instances[this.#nextIndex++ % instances.length];
       case "random":
         return this.#draw(instances);
       case "least-loaded":

@@ -126,7 +126,7 @@ export class Registration extends Handle implements AsyncDisposable {
       // Revert a rejected update, so that later updates do not include its fields. An update made in the
       // meantime already includes them, and is rejected too.
       const { metadata, weight, load } = this.#accepted;
-      if (isAlike(published, this.#details)) this.#publish({ metadata, weight, load });
+      if (hasSameDetails(published, this.#details)) this.#publish({ metadata, weight, load });
       throw error;
     }
   }
@@ -175,7 +175,7 @@ function draining(value: string): string {
 }
 
 /** Whether two instances are equal in all updatable fields. */
-function isAlike(one: InstanceDetails, other: InstanceDetails): boolean {
+function hasSameDetails(one: InstanceDetails, other: InstanceDetails): boolean {
   return one.metadata === other.metadata && one.weight === other.weight && one.load === other.load;
 }
 

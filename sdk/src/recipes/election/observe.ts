@@ -5,7 +5,7 @@ import type { CallOptions } from "../../process/call-options.js";
 import { interruptible } from "../../process/interruptible-generator.js";
 import { untilServed } from "../../process/retry.js";
 import { oldestFirst } from "../ownership/etcd-contenders.js";
-import { isContender, ownerOf, queuePages } from "../ownership/queue.js";
+import { isContender, ownerOf, readQueuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 
 /** The client methods used to observe an election. They keep working when the session is replaced. */
@@ -48,10 +48,10 @@ export function observeLeader(
   key: string,
   { signal, unservedTimeoutMs }: ObserveOptions,
 ): AsyncGenerator<Leader | undefined, void, undefined> {
-  return interruptible((stop) => leaders(client, key, { signal: stop, unservedTimeoutMs }), signal);
+  return interruptible((stop) => followLeaders(client, key, { signal: stop, unservedTimeoutMs }), signal);
 }
 
-async function* leaders(
+async function* followLeaders(
   client: QueueReader,
   key: string,
   options: ObserveOptions,
@@ -64,7 +64,7 @@ async function* leaders(
         () => readCandidates(client, key, options.signal),
         options,
       );
-      const leader = firstOf(candidates);
+      const leader = firstCandidate(candidates);
       if (first || changed(last, leader)) yield leader;
       first = false;
       last = leader;
@@ -76,7 +76,7 @@ async function* leaders(
         else if (candidates.has(path) || isContender(key, entry)) candidates.set(path, entry);
         // Wait for the whole revision: a candidate that is first only partway through it never led.
         if ((watch.revision ?? 0) < event.revision) continue;
-        const next = firstOf(candidates);
+        const next = firstCandidate(candidates);
         if (!changed(last, next)) continue;
         yield next;
         last = next;
@@ -95,7 +95,7 @@ function changed(before: Leader | undefined, after: Leader | undefined): boolean
 }
 
 /** The map is in queue order: a new candidate comes last, and one that proclaims a value keeps its place. */
-function firstOf(candidates: ReadonlyMap<string, Entry>): Leader | undefined {
+function firstCandidate(candidates: ReadonlyMap<string, Entry>): Leader | undefined {
   const [first] = candidates.values();
   return leaderFrom(first);
 }
@@ -107,7 +107,7 @@ async function readCandidates(
 ): Promise<{ candidates: Map<string, Entry>; revision: number }> {
   const entries: Entry[] = [];
   let revision = 0;
-  for await (const page of queuePages(client, key, { limit: bounds.listPageNodes, signal })) {
+  for await (const page of readQueuePages(client, key, { limit: bounds.listPageNodes, signal })) {
     revision ||= page.revision;
     for (const { entry } of page.nodes) if (isContender(key, entry)) entries.push(entry);
   }

@@ -71,12 +71,12 @@ describe("a lock", () => {
     const tokens = [first.token];
     const waiting: Promise<void>[] = [];
     for (const [index, client] of waiters.entries()) {
-      const turn = client.lock("/l").then(async (lock) => {
+      const acquisition = client.lock("/l").then(async (lock) => {
         order.push(index);
         tokens.push(lock.token);
         await lock.release();
       });
-      waiting.push(turn);
+      waiting.push(acquisition);
       await eventually(() => queue(node).length === index + 2);
     }
     expect(order).toEqual([]);
@@ -90,7 +90,7 @@ describe("a lock", () => {
 
   it("on an older server, waiters watch only their own entry and their predecessor's", async () => {
     const node = await startNode();
-    node.watches.turns = "unsupported";
+    node.watches.grants = "unsupported";
     const [owner, second, third] = await Promise.all([open(node), open(node), open(node)]);
     const lock = await owner.lock("/l");
     const waits = second.lock("/l");
@@ -160,7 +160,7 @@ describe("a lock", () => {
       await Promise.all([queued, ...others.map((path) => node.store.put(path))]);
     }
     const before = queue(node);
-    node.watches.turns = "unsupported";
+    node.watches.grants = "unsupported";
     const stop = new AbortController();
     const waits = expect(client.lock("/l", { signal: stop.signal })).rejects.toThrow("aborted");
     await eventually(() => node.watches.creates.length === 2);
@@ -406,12 +406,12 @@ describe("a lock", () => {
 });
 
 describe.each([
-  ["is told of its turn", "sent", 1],
+  ["is told of its grant", "sent", 1],
   ["watches its predecessor, on an older server", "unsupported", 2],
-])("a waiter that %s", (_, turns, watchesPerWaiter) => {
+])("a waiter that %s", (_, grants, watchesPerWaiter) => {
   it("a waiter does not acquire the lock when its predecessor leaves while others are still ahead", async () => {
     const node = await startNode();
-    node.watches.turns = turns;
+    node.watches.grants = grants;
     const [owner, quitter, patient] = await Promise.all([open(node), open(node), open(node)]);
     const lock = await owner.lock("/l");
     const abort = new AbortController();
@@ -427,7 +427,7 @@ describe.each([
     abort.abort();
     await quits;
     await eventually(() => queue(node).length === 2);
-    if (turns === "unsupported") await eventually(() => node.watches.creates.length === 6);
+    if (grants === "unsupported") await eventually(() => node.watches.creates.length === 6);
     else await sleep(100);
     expect(acquired).toBeUndefined();
     await lock.release();
@@ -439,7 +439,7 @@ describe.each([
   it("a waiter whose session is revoked gets a session error, not a deleted-entry error", async () => {
     expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
-    node.watches.turns = turns;
+    node.watches.grants = grants;
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     await using _ = await owner.lock("/l");
     const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
@@ -451,7 +451,7 @@ describe.each([
   it("a waiter gets SESSION_EXPIRED when the session that it shares with the holder ends", async () => {
     expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
-    node.watches.turns = turns;
+    node.watches.grants = grants;
     const client = await open(node);
     await client.lock("/l");
     const waits = expect(client.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
@@ -462,7 +462,7 @@ describe.each([
 
   it("an entry that was deleted and recreated does not grant the lock", async () => {
     const node = await startNode();
-    node.watches.turns = turns;
+    node.watches.grants = grants;
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     const lock = await owner.lock("/l");
     const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "FENCED" });

@@ -2,7 +2,7 @@ import { holdersOf, waitersOf } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
 import type { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";
-import { isQueued, queuePages, readSince } from "../ownership/queue.js";
+import { isQueued, readQueuePages, readSince } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import type { Entered } from "../ownership/turn.js";
 
@@ -83,7 +83,7 @@ async function queued(
   const entries: Entry[] = [];
   let revision: number | undefined;
   const limit = Math.min(count, bounds.listPageNodes);
-  for await (const page of queuePages(client, queue, { ...options, keysOnly: true, limit })) {
+  for await (const page of readQueuePages(client, queue, { ...options, keysOnly: true, limit })) {
     revision ??= page.revision;
     for (const { entry } of page.nodes) if (isQueued(queue, entry)) entries.push(entry);
     if (entries.length >= count) break;

@@ -88,7 +88,7 @@ async function follow(
   const before = new Set(known);
   const end = client.standBy?.();
   try {
-    const options = { recursive: true, fromRevision: revision + 1, signal, isOfQueue: true };
+    const options = { recursive: true, fromRevision: revision + 1, signal, watchesQueue: true };
     for await (const event of client.watch(key, options)) {
       // A new holder's put precedes the delete of its waiter, so the count is never too low.
       if (event.kind === "delete") before.delete(event.path);

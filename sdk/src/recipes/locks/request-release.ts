@@ -13,7 +13,7 @@ import type { Leases } from "../../lease/leases.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { etcdContenders } from "../ownership/etcd-contenders.js";
 import type { ReleaseRequestOptions } from "../ownership/options.js";
-import { isQueued, ownerOf, queuePages } from "../ownership/queue.js";
+import { isQueued, ownerOf, readQueuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 
 type ReleaseRequestClient = Pick<QueueClient, "list" | "txn"> & Pick<Leases, "leaseStatus">;
@@ -63,7 +63,7 @@ async function ownersOf(client: ReleaseRequestClient, key: string, options: Call
 
 async function queueOf(client: ReleaseRequestClient, key: string, options: CallOptions): Promise<Entry[]> {
   const queue: Entry[] = [];
-  for await (const { nodes } of queuePages(client, key, options)) {
+  for await (const { nodes } of readQueuePages(client, key, options)) {
     queue.push(...nodes.map(({ entry }) => entry).filter((entry) => isQueued(key, entry)));
   }
   return queue;

@@ -108,14 +108,14 @@ describe("a semaphore", () => {
     let most = 0;
     const waiting: Promise<void>[] = [];
     for (const index of [2, 3, 4, 5]) {
-      const turn = at(clients, index)
+      const acquisition = at(clients, index)
         .semaphore("/s", 2)
         .then(async (permit) => {
           served.push(index);
           most = Math.max(most, below(node, "/s/held").length);
           await permit.release();
         });
-      waiting.push(turn);
+      waiting.push(acquisition);
       await eventually(() => below(node, "/s/turn").length === index - 1);
     }
     expect(served).toEqual([]);

@@ -4,7 +4,7 @@ import { expectWarnings } from "../../../../test/warnings.js";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { OutcomeUnknown, OwnershipLost } from "../../errors/quorate-error.js";
-import { abortOf } from "../../process/abort-listeners.js";
+import { untilAborted } from "../../process/abort-listeners.js";
 
 steadyClock();
 const { startNode, open } = scriptedCluster();
@@ -42,7 +42,7 @@ describe("withLock", () => {
     const work = vi.fn(async (signal: AbortSignal) => {
       await node.store.endLease(client.sessionId);
       node.breakSessions();
-      await abortOf(signal);
+      await untilAborted(signal);
       return "charged";
     });
     await expect(client.withLock("/l", work)).rejects.toBeInstanceOf(OwnershipLost);
@@ -62,7 +62,7 @@ describe("withLock", () => {
     const failAfterLoss = (error: Error): Promise<unknown> =>
       client.withLock("/l", async (signal, { path }) => {
         await client.delete(path);
-        await abortOf(signal);
+        await untilAborted(signal);
         throw error;
       });
     const canceled = Object.assign(new Error("canceled"), { code: "ERR_CANCELED" });

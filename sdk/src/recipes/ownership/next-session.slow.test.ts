@@ -5,7 +5,7 @@ import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { bounds } from "../../bounds.js";
 import { Overloaded } from "../../errors/quorate-error.js";
-import { abortOf } from "../../process/abort-listeners.js";
+import { untilAborted } from "../../process/abort-listeners.js";
 import { SessionSuccession } from "../../session/session-succession.js";
 
 steadyClock();
@@ -19,7 +19,7 @@ it("long-running recipes resume after an outage in which too many calls waited f
   const stop = new AbortController();
   const { signal } = stop;
   const ended: unknown[] = [];
-  const leading = client.runWhileLeading("/leader", "me", abortOf, { signal });
+  const leading = client.runWhileLeading("/leader", "me", untilAborted, { signal });
   const cron = client.everyCron("/cron", "0 0 1 1 *", () => undefined, { signal });
   const running = [leading, cron].map((recipe) => recipe.catch((error) => ended.push(error)));
   await using registration = await client.register("/services/api", "127.0.0.1:1");

@@ -41,18 +41,18 @@ export class OwnEntry {
   #releaseRequest: AbortController | undefined;
   /**
    * Resolves with the revision at which the server reported that this entry holds the lock, or with undefined
-   * if the contender must read the queue to find out. The field is set only with `awaitsTurn`.
+   * if the contender must read the queue to find out. The field is set only with `awaitsGrant`.
    */
-  readonly turn: Promise<number | undefined> | undefined;
-  #onTurn: ((revision: number | undefined) => void) | undefined;
+  readonly grant: Promise<number | undefined> | undefined;
+  #onGrant: ((revision: number | undefined) => void) | undefined;
 
-  /** With `awaitsTurn`, the server is asked to report when the entry holds the lock. */
-  constructor(client: QueueClient, entry: QueueEntry, awaitsTurn: boolean) {
+  /** With `awaitsGrant`, the server is asked to report when the entry holds the lock. */
+  constructor(client: QueueClient, entry: QueueEntry, awaitsGrant: boolean) {
     this.#client = client;
     this.#entry = entry;
-    if (awaitsTurn) {
-      this.turn = new Promise((resolve) => {
-        this.#onTurn = resolve;
+    if (awaitsGrant) {
+      this.grant = new Promise((resolve) => {
+        this.#onGrant = resolve;
       });
       void this.#watch();
     } else this.#delay = setTimeout(() => void this.#watch(), bounds.ownWatchDelayMs);
@@ -93,8 +93,8 @@ export class OwnEntry {
           fromRevision,
           recursive: true,
           unservedTimeoutMs,
-          isOfLock: true,
-          onTurn: this.#onTurn,
+          watchesOwnEntry: true,
+          onGrant: this.#onGrant,
         };
         const events = this.#client.watch(path, options);
         this.#events = events[Symbol.asyncIterator]();

@@ -54,10 +54,10 @@ async function survey(client: ContenderReader, key: string, queues: string[], ti
   };
   const fronts = queues.map((queue) => range(queue, queueStart(queue), etcdStart(queue)));
   const [etcd, ...native] = await Promise.all([range(key, etcdStart(key), etcdEnd(key)), ...fronts]);
-  const ofEtcd = etcd.entries.filter((entry) => isEtcdContender(key, entry));
-  const contenders = contendersOf(key, [...ofEtcd, ...native.flatMap(({ entries }) => entries)]);
+  const etcdEntries = etcd.entries.filter((entry) => isEtcdContender(key, entry));
+  const contenders = contendersOf(key, [...etcdEntries, ...native.flatMap(({ entries }) => entries)]);
   // The names of etcd clients' entries are not in queue order.
-  const hidesEtcd = etcd.isCut && ofEtcd.length > 0;
+  const hidesEtcd = etcd.isCut && etcdEntries.length > 0;
   const holder = hidesEtcd ? undefined : contenders.find(({ state }) => state === "holds");
   return { contenders, holder, isPartial: hidesEtcd || native.some(({ isCut }) => isCut) };
 }

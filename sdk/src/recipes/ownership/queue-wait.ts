@@ -32,7 +32,7 @@ export async function waitInQueue(
   const own = new OwnEntry(client, entry, awaitsNotification(entered, turn));
   own.onGone((reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason)));
   try {
-    await wait(client, entered, stop.signal, turn, own.turn);
+    await wait(client, entered, stop.signal, turn, own.grant);
     stop.signal.throwIfAborted();
     return { entry, own };
   } catch (error) {

@@ -236,7 +236,7 @@ export async function ownerOf(
 ): Promise<Entry | undefined> {
   const found: Entry[] = [];
   let asOf: number | undefined;
-  for await (const { nodes, more, revision } of queuePages(client, key, { ...options, limit: 1 })) {
+  for await (const { nodes, more, revision } of readQueuePages(client, key, { ...options, limit: 1 })) {
     asOf ??= revision;
     for (const { entry } of nodes) if (isContender(key, entry) && !isItem(entry)) found.push(entry);
     // Later sequential entries are younger, but the entry of an etcd client may be older.
@@ -250,7 +250,7 @@ export async function ownerOf(
 }
 
 /** Reads the queue with its values, at one revision. `limit` applies only to the first page. */
-export async function* queuePages(
+export async function* readQueuePages(
   client: QueueReader,
   key: string,
   options: ListOptions,

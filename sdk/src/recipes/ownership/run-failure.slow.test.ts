@@ -3,7 +3,7 @@ import { expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
-import { abortOf } from "../../process/abort-listeners.js";
+import { untilAborted } from "../../process/abort-listeners.js";
 import type { Held } from "./held.js";
 import type { RunFailure } from "./options.js";
 
@@ -26,7 +26,7 @@ it.each<[string, unknown, boolean]>([
   const work = async (signal: AbortSignal, { path }: Held): Promise<string> => {
     if (++runs > 1) return "led again";
     await client.delete(path);
-    await abortOf(signal);
+    await untilAborted(signal);
     throw thrown;
   };
   const onFailure = (failure: RunFailure): unknown => failures.push(failure);
@@ -80,11 +80,11 @@ it("a worker survives any error from a partition that moves away, but not from i
   const node = await startNode();
   const failures: RunFailure[] = [];
   const failsOnAbort = (signal: AbortSignal): Promise<never> =>
-    abortOf(signal).then(() => Promise.reject(reset));
+    untilAborted(signal).then(() => Promise.reject(reset));
   const options = { settleMs: 20, onFailure: (failure: RunFailure) => failures.push(failure) };
   const first = await (await open(node)).partitions("/work", 2, failsOnAbort, options);
   await eventually(() => first.owned.length === 2);
-  const second = await (await open(node)).partitions("/work", 2, abortOf, options);
+  const second = await (await open(node)).partitions("/work", 2, untilAborted, options);
   await eventually(() => second.owned.length === 1 && failures.length === 1);
   expect([first.signal.aborted, first.owned.length, failures[0]?.error.cause]).toEqual([false, 1, reset]);
   await expect(first.leave()).rejects.toBe(reset);

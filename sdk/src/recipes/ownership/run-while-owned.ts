@@ -108,8 +108,8 @@ async function runUntilDone<Owned extends Held, Result>(
 /** Reports a failure if there is no `onFailure` listener. Transient errors matter only if they recur. */
 function warnOfFailure(action: string, { error, key, attempt }: RunFailure, isTransient: boolean): void {
   if (isTransient && attempt !== FAILURES_TO_WARN) return;
-  const recurs = isTransient ? `the work on ${key} has failed ${attempt} times in a row: ` : "";
-  warn(error.code, `${action}: ${recurs}${error.message}`);
+  const repetition = isTransient ? `the work on ${key} has failed ${attempt} times in a row: ` : "";
+  warn(error.code, `${action}: ${repetition}${error.message}`);
 }
 
 /**

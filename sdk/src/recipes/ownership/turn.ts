@@ -285,7 +285,7 @@ async function waitForDelete(
   options: WatchOptions,
 ): Promise<number | undefined> {
   try {
-    for await (const event of client.watch(path, { ...options, isOfQueue: true })) {
+    for await (const event of client.watch(path, { ...options, watchesQueue: true })) {
       if (event.kind === "delete") return event.revision;
     }
   } catch (error) {

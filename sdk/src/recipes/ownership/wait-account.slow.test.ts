@@ -47,7 +47,7 @@ it("a lock that is acquired after a wait sends no request for an explanation", a
   await held.release();
   await waiting;
   expect(kinds.filter((kind) => kind !== "list")).toEqual(["txn", "txn"]);
-  // The scripted node does not announce a turn, so the waiter reads the queue before and after the release.
+  // The scripted node does not announce a grant, so the waiter reads the queue before and after the release.
   expect(kinds.filter((kind) => kind === "list").length).toBeLessThanOrEqual(2);
 });
 

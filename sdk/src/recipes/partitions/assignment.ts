@@ -18,14 +18,14 @@ export type Assignment = ReadonlyMap<string, readonly number[]>;
 export function assign(before: Assignment, workers: readonly Share[], count: number): Assignment {
   const taken = new Set<number>();
   const held = new Map<string, number[]>();
-  const able = workers.filter(({ weight }) => weight > 0).sort((a, b) => (a.id < b.id ? -1 : 1));
-  for (const { id } of able) {
+  const eligible = workers.filter(({ weight }) => weight > 0).sort((a, b) => (a.id < b.id ? -1 : 1));
+  for (const { id } of eligible) {
     // The previous assignment may have been written by hand.
     const own = (before.get(id) ?? []).filter((partition) => partition < count && !taken.has(partition));
     for (const partition of own) taken.add(partition);
     held.set(id, [...new Set(own)]);
   }
-  const parts = partsOf(able, held, count);
+  const parts = partsOf(eligible, held, count);
   const free: number[] = [];
   for (const [id, own] of held) free.push(...own.splice(parts.get(id) ?? 0));
   for (let partition = 0; partition < count; partition += 1) if (!taken.has(partition)) free.push(partition);

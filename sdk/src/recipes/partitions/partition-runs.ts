@@ -1,6 +1,6 @@
 import type { GroupPaths } from "#common/recipes/partition-groups";
 import type { QuorateError } from "../../errors/quorate-error.js";
-import { abortOf, onceAborted } from "../../process/abort-listeners.js";
+import { onceAborted, untilAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
 import { RejectionWarning } from "../../process/rejection-warning.js";
 import type { RunListeners } from "../ownership/options.js";
@@ -116,7 +116,7 @@ export class PartitionRuns {
     onChange();
     try {
       const ended = Promise.resolve(work(signal, partition));
-      const stopped = abortOf(signal);
+      const stopped = untilAborted(signal);
       // The worker keeps the partition even if the work function returns early.
       await Promise.all([Promise.race([ended, stopped]), stopped]);
       await atMost(ended, drainMs, sessions.closed);

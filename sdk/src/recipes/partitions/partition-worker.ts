@@ -56,7 +56,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
   readonly #over = new AbortController();
   #group: Group;
   #failure: { readonly reason: unknown } | undefined;
-  #left: Promise<void> | undefined;
+  #departure: Promise<void> | undefined;
   #onEnd: () => void = () => undefined;
 
   private constructor(parts: WorkerParts, work: OwnedWork<Partition, unknown>) {
@@ -71,7 +71,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
       drainMs,
       onFailure: listeners.onFailure,
       work: (signal, partition) => this.#ownWork.run(() => work(signal, partition)),
-      isLeaving: () => this.#left !== undefined,
+      isLeaving: () => this.#departure !== undefined,
       onOver: (reason) => this.#fail(reason),
       onChange: () => this.#changed(),
     });
@@ -161,10 +161,10 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
    */
   leave(...args: []): Promise<void> {
     partitionWorkerCalls.leave(...args);
-    this.#left ??= this.#leave();
-    if (!this.#ownWork.isCalling) return this.#left;
+    this.#departure ??= this.#leave();
+    if (!this.#ownWork.isCalling) return this.#departure;
     // Avoid an unhandled rejection. The error is also available as the reason of `signal`.
-    this.#left.catch(() => undefined);
+    this.#departure.catch(() => undefined);
     return Promise.resolve();
   }
 

@@ -12,8 +12,8 @@ const SETTLE_TIMES_MAX = 5;
  * The stagger between the workers' attempts to write the assignment, in milliseconds, so that usually only
  * one writes it.
  */
-const TURN_MS = 50;
-const TURNS_MAX = 20;
+const STAGGER_MS = 50;
+const STAGGER_STEPS_MAX = 20;
 
 /** Options of {@link Planner}. */
 export interface PlannerOptions {
@@ -56,14 +56,14 @@ export class Planner {
   update(): void {
     const { group, id, settleMs } = this.#options;
     const { next, cause, workers } = group();
-    const turn = workers.findIndex((worker) => worker.id === id);
-    if (next === undefined || turn < 0 || this.#stopped.signal.aborted) return this.#reset();
+    const rank = workers.findIndex((worker) => worker.id === id);
+    if (next === undefined || rank < 0 || this.#stopped.signal.aborted) return this.#reset();
     if (cause === this.#cause) return;
     this.#cause = cause;
     const nowMs = performance.now();
     this.#sinceMs ??= nowMs;
     const leftMs = Math.max(0, this.#sinceMs + SETTLE_TIMES_MAX * settleMs - nowMs);
-    this.#wait(Math.min(settleMs, leftMs) + Math.min(turn, TURNS_MAX) * TURN_MS);
+    this.#wait(Math.min(settleMs, leftMs) + Math.min(rank, STAGGER_STEPS_MAX) * STAGGER_MS);
   }
 
   stop(): void {

@@ -15,7 +15,7 @@ export function transactionControlIn(sql: string): string | undefined {
   let previous = "";
   // The statements in a function's `BEGIN ATOMIC … END` are part of its definition.
   let isInBody = false;
-  for (const token of tokensOf(sql)) {
+  for (const token of tokenize(sql)) {
     if (token === ";" && !isInBody) {
       if (CONTROL.test(head.join(" "))) break;
       head = [];
@@ -28,17 +28,17 @@ export function transactionControlIn(sql: string): string | undefined {
 }
 
 /** Yields the tokens in upper case, without comments. Quoted text yields its opening quote. */
-function* tokensOf(sql: string): Generator<string> {
+function* tokenize(sql: string): Generator<string> {
   const tokens = new RegExp(TOKEN);
   for (let match = tokens.exec(sql); match !== null; match = tokens.exec(sql)) {
     const [token] = match;
-    tokens.lastIndex = endOf(token, sql, tokens.lastIndex);
+    tokens.lastIndex = skipCommentOrQuote(token, sql, tokens.lastIndex);
     if (token !== "/*" && !token.startsWith("--")) yield token.toUpperCase();
   }
 }
 
 /** Returns the end of the comment or quoted text that `token` opens, or `from` if it opens none. */
-function endOf(token: string, sql: string, from: number): number {
+function skipCommentOrQuote(token: string, sql: string, from: number): number {
   if (/^(?:['"]|\$.*\$)$/.test(token)) {
     const closing = sql.indexOf(token, from);
     return closing < 0 ? sql.length : closing + token.length;

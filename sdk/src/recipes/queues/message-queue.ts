@@ -365,8 +365,10 @@ async function processMessage(message: Message, consuming: Consuming): Promise<b
   } finally {
     forget();
     // If the outcome could not be reported, release the message for redelivery.
-    const letGo = (): Promise<void> => message[Symbol.asyncDispose]();
-    await (report === undefined ? letGo() : untilReported(report.finally(letGo), consuming));
+    const releaseMessage = (): Promise<void> => message[Symbol.asyncDispose]();
+    await (report === undefined
+      ? releaseMessage()
+      : untilReported(report.finally(releaseMessage), consuming));
   }
 }
 

@@ -24,7 +24,7 @@ export class CronSchedule {
     const next = this.#cron.nextRun(last) ?? undefined;
     if (next === undefined || next > now) return next;
     // `previousRuns` excludes the given moment, but `now` may be a due time itself.
-    const [latest = next] = this.#cron.previousRuns(1, new Date(now.getTime() + 1));
-    return latest;
+    const [latestRun = next] = this.#cron.previousRuns(1, new Date(now.getTime() + 1));
+    return latestRun;
   }
 }

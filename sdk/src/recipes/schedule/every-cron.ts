@@ -4,7 +4,7 @@ import { Fenced } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import type { Ownership, PutOptions } from "../../kv/options.js";
 import type { PutOutcome } from "../../kv/outcome.js";
-import { abortOf } from "../../process/abort-listeners.js";
+import { untilAborted } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { RejectionWarning } from "../../process/rejection-warning.js";
 import { pause, pauseUnlessAborted, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
@@ -56,10 +56,10 @@ export async function everyCron(
 ): Promise<void> {
   let isFirst = true;
   const warning = new RejectionWarning(`everyCron ${key}: cannot run the job`);
-  const turn = async (stop: AbortSignal, lock: Lock): Promise<void> => {
+  const runSchedule = async (stop: AbortSignal, lock: Lock): Promise<void> => {
     const begin = (at: Date): Promise<void> =>
       recordRun(() => warning.of(record.put(key, at.toISOString(), { fence: lock })), stop, isFirst);
-    let last = await lastOf(record, key, stop);
+    let last = await readLastRun(record, key, stop);
     if (last === undefined) {
       last = new Date(Date.now());
       await begin(last);
@@ -89,10 +89,10 @@ export async function everyCron(
   };
   const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
     warning.of(Lock.acquire(client, key, waiting));
-  await runWhileOwned(sessions, "everyCron", lock, turn, options);
+  await runWhileOwned(sessions, "everyCron", lock, runSchedule, options);
 }
 
-async function lastOf(record: RunRecord, key: string, signal: AbortSignal): Promise<Date | undefined> {
+async function readLastRun(record: RunRecord, key: string, signal: AbortSignal): Promise<Date | undefined> {
   const entry = await retryTemporary(() => record.get(key, { signal }), signal);
   const last = new Date(entry?.text() ?? Number.NaN);
   return Number.isNaN(last.getTime()) ? undefined : last;
@@ -113,7 +113,7 @@ async function recordRun(
       return;
     } catch (error) {
       // The lock's own signal will be aborted soon.
-      if (error instanceof Fenced) await abortOf(signal);
+      if (error instanceof Fenced) await untilAborted(signal);
       else if (isFinal(error, isFirst)) throw error;
     }
     await pause(RETRY_PAUSE_MS);

@@ -8,7 +8,7 @@ let running = 0;
  * nested transactions. Tracking slows every promise in the process, so it is enabled only while such a
  * function runs.
  */
-export async function holdingTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+export async function runAsQueueHead<Result>(work: () => Promise<Result>): Promise<Result> {
   const holder = { isRunning: true };
   running += 1;
   try {
@@ -24,6 +24,6 @@ export async function holdingTurn<Result>(work: () => Promise<Result>): Promise<
  * Whether the caller is nested in a transaction that is first in a key's queue. Queueing behind that
  * transaction would deadlock.
  */
-export function isInsideTurn(): boolean {
+export function isInsideQueueHead(): boolean {
   return holders.getStore()?.isRunning === true;
 }

@@ -3,15 +3,15 @@ import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
 import { QueuePosition } from "./queue-position.js";
 import { TransactionDeadline } from "./transaction-deadline.js";
-import { Turns } from "./turns.js";
+import { TransactionQueues } from "./transaction-queues.js";
 
 const { signal: stop } = new AbortController();
-let turns: Turns;
+let queues: TransactionQueues;
 const patiences: TransactionDeadline[] = [];
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
-  turns = new Turns();
+  queues = new TransactionQueues();
 });
 afterEach(() => {
   for (const txnDeadline of patiences.splice(0)) txnDeadline.end();
@@ -21,7 +21,7 @@ afterEach(() => {
 function place(timeoutMs?: number): QueuePosition {
   const txnDeadline = new TransactionDeadline(timeoutMs, 5_000);
   patiences.push(txnDeadline);
-  return new QueuePosition(turns, txnDeadline, stop);
+  return new QueuePosition(queues, txnDeadline, stop);
 }
 
 /** Advances the fake clock and runs the timers that become due. */
@@ -46,7 +46,7 @@ it("serializes a client's transactions on the same key", async () => {
   second.leave();
   await Promise.all(waiting);
   third.leave();
-  expect(turns.isTaken("/a")).toBe(false);
+  expect(queues.isTaken("/a")).toBe(false);
 });
 
 it("a new transaction waits for those queued on any of its keys", async () => {
@@ -81,7 +81,7 @@ it("a queued transaction without a timeout waits as long as others get responses
     message: "transact: other transactions on /a did not finish within 5 s",
   });
   for (let second = 0; second < 12; second += 1) {
-    turns.recordResponse();
+    queues.recordResponse();
     await pass(1_000);
   }
   expect(await waiting).toBe(true);
@@ -101,8 +101,8 @@ it("does not prefetch for the next transaction when nested operations may reach 
   await first.queueFor("/a");
   const waiting = second.queueFor("/a");
   const compares = [compare.modRevision("/a").equals(1)];
-  expect(first.wantedNext({ compares, then: [op.put("/a", "")] })).toBe("/a");
-  expect(first.wantedNext({ compares, then: [op.txn({ then: [op.put("/a", "")] })] })).toBeUndefined();
+  expect(first.keyToPrefetch({ compares, then: [op.put("/a", "")] })).toBe("/a");
+  expect(first.keyToPrefetch({ compares, then: [op.txn({ then: [op.put("/a", "")] })] })).toBeUndefined();
   first.leave();
   await waiting;
   second.leave();

@@ -4,7 +4,7 @@ import type { TxnSpec } from "../../kv/txn.js";
 import { untilDeadline } from "../../process/timeout.js";
 import type { Snapshot } from "./snapshot.js";
 import type { TransactionDeadline } from "./transaction-deadline.js";
-import type { PreviousTxnState, Turn, Turns } from "./turns.js";
+import type { PreviousTxnState, QueueSlot, TransactionQueues } from "./transaction-queues.js";
 
 /**
  * A transaction with this many operations does not prefetch for the next one. The cluster allows 128,
@@ -17,15 +17,15 @@ const SHARING_OPS_MAX = 100;
  * at a time.
  */
 export class QueuePosition {
-  readonly #turns: Turns;
+  readonly #queues: TransactionQueues;
   readonly #txnDeadline: TransactionDeadline;
   readonly #stop: AbortSignal;
-  #turn: Turn | undefined;
-  #left: Snapshot | undefined;
+  #slot: QueueSlot | undefined;
+  #inheritedSnapshot: Snapshot | undefined;
 
   /** Aborting `stop` cancels the wait in the queue. */
-  constructor(turns: Turns, txnDeadline: TransactionDeadline, stop: AbortSignal) {
-    this.#turns = turns;
+  constructor(queues: TransactionQueues, txnDeadline: TransactionDeadline, stop: AbortSignal) {
+    this.#queues = queues;
     this.#txnDeadline = txnDeadline;
     this.#stop = stop;
   }
@@ -35,54 +35,54 @@ export class QueuePosition {
    * with whether it did.
    */
   async joinExistingQueue({ compares = [] }: TxnSpec): Promise<boolean> {
-    if (this.#turn !== undefined) return false;
-    return this.queueFor(compares.find(({ path }) => this.#turns.isTaken(path))?.path);
+    if (this.#slot !== undefined) return false;
+    return this.queueFor(compares.find(({ path }) => this.#queues.isTaken(path))?.path);
   }
 
   /** Joins the queue for a key that had a conflict. Resolves with whether it had to wait. */
   async queueFor(key: string | undefined): Promise<boolean> {
-    if (key === undefined || (this.#turn?.key === key && !this.#turn.isOver())) return false;
+    if (key === undefined || (this.#slot?.key === key && !this.#slot.hasLeft())) return false;
     this.leave();
-    this.#left = undefined;
-    const isFirst = !this.#turns.isTaken(key);
-    this.#turn = this.#turns.join(key);
-    if (!isFirst) this.#left = await this.#begun(this.#turn);
+    this.#inheritedSnapshot = undefined;
+    const isFirst = !this.#queues.isTaken(key);
+    this.#slot = this.#queues.join(key);
+    if (!isFirst) this.#inheritedSnapshot = await this.#waitForFront(this.#slot);
     return !isFirst;
   }
 
   /** Whether other transactions that want the same key wait for this one. */
-  get hasTurn(): boolean {
-    return this.#turn?.isOver() === false;
+  get isQueueHead(): boolean {
+    return this.#slot?.hasLeft() === false;
   }
 
   /** The snapshot passed on by the previous transaction, if this one has just waited for it. */
-  get left(): Snapshot | undefined {
-    return this.#left;
+  get inheritedSnapshot(): Snapshot | undefined {
+    return this.#inheritedSnapshot;
   }
 
   /** The key to read after the writes, as a prefetch for the next queued transaction; undefined for none. */
-  wantedNext({ compares = [], then = [] }: TxnSpec): string | undefined {
-    const turn = this.#turn;
+  keyToPrefetch({ compares = [], then = [] }: TxnSpec): string | undefined {
+    const slot = this.#slot;
     const isFull = then.length >= SHARING_OPS_MAX || then.some(({ kind }) => kind === "txn");
-    if (turn === undefined || turn.isOver() || !turn.isFollowed() || isFull) return undefined;
-    return compares.find(({ path }) => path === turn.key)?.path;
+    if (slot === undefined || slot.hasLeft() || !slot.hasWaiters() || isFull) return undefined;
+    return compares.find(({ path }) => path === slot.key)?.path;
   }
 
   recordResponse(): void {
-    this.#turns.recordResponse();
+    this.#queues.recordResponse();
     this.#txnDeadline.recordResponse();
   }
 
   /** Lets the next transaction start, and passes it this one's resulting state. */
   leave(previous?: PreviousTxnState): void {
-    this.#turn?.end(previous);
+    this.#slot?.end(previous);
   }
 
   /**
    * Waits until first in the queue. Without an explicit timeout, it waits as long as other transactions get
    * responses.
    */
-  async #begun({ key, begun }: Turn): Promise<Snapshot | undefined> {
+  async #waitForFront({ key, reachedFront }: QueueSlot): Promise<Snapshot | undefined> {
     const txnDeadline = this.#txnDeadline;
     const late = (): DeadlineExceeded =>
       new DeadlineExceeded(
@@ -91,11 +91,11 @@ export class QueuePosition {
     for (;;) {
       const sinceMs = performance.now();
       try {
-        const left = await untilDeadline(begun, txnDeadline.leftMs, late, this.#stop);
+        const snapshot = await untilDeadline(reachedFront, txnDeadline.leftMs, late, this.#stop);
         txnDeadline.recordResponse();
-        return left;
+        return snapshot;
       } catch (error) {
-        if (this.#stop.aborted || txnDeadline.isGiven || this.#turns.lastResponseAtMs < sinceMs) throw error;
+        if (this.#stop.aborted || txnDeadline.isGiven || this.#queues.lastResponseAtMs < sinceMs) throw error;
         txnDeadline.recordResponse();
       }
     }

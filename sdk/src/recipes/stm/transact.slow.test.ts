@@ -7,7 +7,7 @@ import { bounds } from "../../bounds.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 import type { Transaction } from "./transaction.js";
-import { Turns } from "./turns.js";
+import { TransactionQueues } from "./transaction-queues.js";
 
 steadyClock();
 
@@ -68,7 +68,7 @@ describe("transact", () => {
   });
 
   it("does not queue an inner transaction behind the transaction that waits for it", async () => {
-    const join = vi.spyOn(Turns.prototype, "join");
+    const join = vi.spyOn(TransactionQueues.prototype, "join");
     onTestFinished(() => join.mockRestore());
     let runs = 0;
     await client.transact(async (tx) => {

@@ -9,12 +9,12 @@ import { onceAborted } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { pause } from "../../process/retry.js";
 import { untilDeadline } from "../../process/timeout.js";
-import { holdingTurn, isInsideTurn } from "./nesting.js";
+import { isInsideQueueHead, runAsQueueHead } from "./nesting.js";
 import { QueuePosition } from "./queue-position.js";
 import { lastRead, type Snapshot, snapshotOf } from "./snapshot.js";
 import { changedKey, Transaction, type TransactionClient } from "./transaction.js";
 import { TransactionDeadline } from "./transaction-deadline.js";
-import { Turns } from "./turns.js";
+import { TransactionQueues } from "./transaction-queues.js";
 
 /**
  * The function of a transaction. It may be called several times, and only the writes of the last call are
@@ -50,8 +50,12 @@ export async function transact<Result>(
   const txnDeadline = new TransactionDeadline(timeoutMs, client.requestTimeoutMs);
   const within = `within ${duration(txnDeadline.timeoutMs)}`;
   const late = (): DeadlineExceeded => waitTimeout(`transact: the function did not finish ${within}`);
-  const { stop, forget } = stopOf(client, signal);
-  const place = new QueuePosition(isInsideTurn() ? new Turns() : client.turns, txnDeadline, stop);
+  const { stop, forget } = cancellationSignal(client, signal);
+  const place = new QueuePosition(
+    isInsideQueueHead() ? new TransactionQueues() : client.transactionQueues,
+    txnDeadline,
+    stop,
+  );
   const left = (): CallOptions => ({ timeoutMs: txnDeadline.leftMs, signal });
   const fenced = fence === undefined ? {} : { fence };
   let snapshot: Snapshot | undefined;
@@ -63,7 +67,7 @@ export async function transact<Result>(
       let pauseMs = 0;
       try {
         stop.throwIfAborted();
-        const running = place.hasTurn ? holdingTurn(() => resultOf(work, tx)) : resultOf(work, tx);
+        const running = place.isQueueHead ? runAsQueueHead(() => resultOf(work, tx)) : resultOf(work, tx);
         const result = await untilDeadline(running, txnDeadline.leftMs + READ_GRACE_MS, late, stop);
         tx.end();
         const spec = await tx.spec();
@@ -72,10 +76,10 @@ export async function transact<Result>(
         stop.throwIfAborted();
         if (txnDeadline.passed) throw late();
         if (await place.joinExistingQueue(spec)) {
-          snapshot = place.left;
+          snapshot = place.inheritedSnapshot;
           continue;
         }
-        const wanted = place.wantedNext(spec);
+        const wanted = place.keyToPrefetch(spec);
         const reading = wanted === undefined ? [] : [op.get(wanted)];
         const sentAtMs = performance.now();
         const outcome = await client.txn(
@@ -92,7 +96,7 @@ export async function transact<Result>(
         pauseMs = Math.random() * Math.min(CONFLICT_PAUSE_MAX_MS, tookMs * 2 ** Math.min(losses - 1, 10));
         // After waiting in the queue, the snapshot in this response is stale.
         if (await place.queueFor(changedKey(outcome, spec))) {
-          snapshot = place.left;
+          snapshot = place.inheritedSnapshot;
           if (snapshot !== undefined) pauseMs = 0;
         } else snapshot = snapshotOf(outcome, spec);
       } catch (error) {
@@ -114,7 +118,7 @@ export async function transact<Result>(
 }
 
 /** The signal that cancels a transaction when the caller aborts or the client is closed. */
-function stopOf(
+function cancellationSignal(
   client: TransactionClient,
   signal: AbortSignal | undefined,
 ): { readonly stop: AbortSignal; readonly forget: () => void } {

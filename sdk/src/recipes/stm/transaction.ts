@@ -10,7 +10,7 @@ import { Handle } from "../../process/handle.js";
 import { transactionCalls } from "./arguments.js";
 import type { TransactionPutOptions } from "./options.js";
 import type { Snapshot } from "./snapshot.js";
-import type { Turns } from "./turns.js";
+import type { TransactionQueues } from "./transaction-queues.js";
 
 /** The client methods that a transaction uses. */
 export interface TransactionClient {
@@ -22,7 +22,7 @@ export interface TransactionClient {
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;
   /** Queues the client's transactions that use the same keys. */
-  readonly turns: Turns;
+  readonly transactionQueues: TransactionQueues;
 }
 
 interface Write {

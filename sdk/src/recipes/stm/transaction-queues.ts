@@ -4,7 +4,7 @@ import type { Snapshot } from "./snapshot.js";
  * The longest time that a transaction may block others, in milliseconds. Its function may be waiting for one
  * of them, or its response may never arrive.
  */
-const TURN_MAX_MS = 1_000;
+const HEAD_MAX_MS = 1_000;
 
 /** The state that a transaction passes to the next one in the queue. */
 export interface PreviousTxnState {
@@ -13,18 +13,18 @@ export interface PreviousTxnState {
   readonly sentAtMs: number;
 }
 
-/** A transaction's position in the queue for a key. */
-export interface Turn {
+/** A transaction's slot in the queue for a key. */
+export interface QueueSlot {
   readonly key: string;
   /**
    * Resolves when the transaction reaches the front of the queue, with the snapshot that its predecessor
    * passed on, if any.
    */
-  readonly begun: Promise<Snapshot | undefined>;
+  readonly reachedFront: Promise<Snapshot | undefined>;
   /** Whether other transactions are queued behind this one. */
-  readonly isFollowed: () => boolean;
+  readonly hasWaiters: () => boolean;
   /** Whether the transaction has left the queue, or was removed for taking too long. */
-  readonly isOver: () => boolean;
+  readonly hasLeft: () => boolean;
   /** Leaves the queue, so that the next transaction can start. */
   readonly end: (previous?: PreviousTxnState) => void;
 }
@@ -36,7 +36,7 @@ export interface Turn {
  *
  * This is only an optimization: every transaction is still validated when it commits.
  */
-export class Turns {
+export class TransactionQueues {
   /** For each key, the callbacks that start the queued transactions. The first one is running. */
   readonly #queues = new Map<string, Set<(previous?: PreviousTxnState) => void>>();
   #lastResponseAtMs = Number.NEGATIVE_INFINITY;
@@ -59,7 +59,7 @@ export class Turns {
   }
 
   /** Joins the queue for a key. */
-  join(key: string): Turn {
+  join(key: string): QueueSlot {
     const line = this.#queues.get(key) ?? new Set();
     this.#queues.set(key, line);
     let timer: NodeJS.Timeout | undefined;
@@ -73,17 +73,17 @@ export class Turns {
       else next(previous);
     };
     const joinedAtMs = performance.now();
-    const begun = new Promise<Snapshot | undefined>((resolve) => {
+    const reachedFront = new Promise<Snapshot | undefined>((resolve) => {
       begin = (previous) => {
-        timer = setTimeout(end, TURN_MAX_MS);
+        timer = setTimeout(end, HEAD_MAX_MS);
         // Do not reuse a snapshot from before this transaction was queued: it could miss writes that the
         // caller has already seen.
-        const isOfItsTime = previous !== undefined && joinedAtMs <= previous.sentAtMs;
-        resolve(isOfItsTime ? previous.snapshot : undefined);
+        const isRecentEnough = previous !== undefined && joinedAtMs <= previous.sentAtMs;
+        resolve(isRecentEnough ? previous.snapshot : undefined);
       };
     });
     line.add(begin);
     if (line.size === 1) begin();
-    return { key, begun, isFollowed: () => line.size > 1, isOver: () => !line.has(begin), end };
+    return { key, reachedFront, hasWaiters: () => line.size > 1, hasLeft: () => !line.has(begin), end };
   }
 }

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { FleetPacing } from "../endpoints/fleet-pacing.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { LeaseKeeper } from "./lease-keeper.js";
+import { PendingRenewal } from "./pending-renewal.js";
 import type { Renewer } from "./renewer.js";
-import { Renewing } from "./renewing.js";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -14,7 +14,7 @@ async function renewingSession() {
   const attempts: { readonly endpoint: string; readonly fail: (error: QuorateError) => void }[] = [];
   const renew: Renewer["renew"] = (_id, limits) =>
     new Promise((resolve, reject) => {
-      const renewing = new Renewing(limits, {
+      const pending = new PendingRenewal(limits, {
         pacing: new FleetPacing(),
         backoff: { baseMs: 20, maxMs: 1_000 },
         sessionSearch: { isRunning: false, retryIntervalMs: 0 },
@@ -25,8 +25,8 @@ async function renewingSession() {
         },
         settled: (result) => (result instanceof Error ? reject(result) : resolve(result)),
       });
-      session.resume = () => renewing.resume();
-      renewing.begin();
+      session.resume = () => pending.resume();
+      pending.begin();
     });
   const events = { onLapse: () => undefined, onGone: () => undefined };
   const keeper = new LeaseKeeper({

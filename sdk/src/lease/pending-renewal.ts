@@ -18,7 +18,7 @@ const final: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "TOO_LARGE", "PE
 export type StreamRenewal = Renewal | QuorateError | "busy" | "disconnected";
 
 /** The inputs of one renewal. */
-interface RenewingOptions {
+interface PendingRenewalOptions {
   readonly pacing: FleetPacing;
   readonly backoff: BackoffOptions;
   readonly sessionSearch: Pick<SessionSearch, "isRunning" | "retryIntervalMs">;
@@ -36,8 +36,8 @@ interface RenewingOptions {
  * Unless it is busy, the session's stream has the first hedge delay to itself, through an election or a
  * reconnect. Then a call searches beside it.
  */
-export class Renewing {
-  readonly #options: RenewingOptions;
+export class PendingRenewal {
+  readonly #options: PendingRenewalOptions;
   readonly #limits: RenewOptions;
   readonly #deadline: Deadline;
   /** Starts the call. */
@@ -52,7 +52,7 @@ export class Renewing {
   #forget: (() => void) | undefined;
   #over = false;
 
-  constructor(limits: RenewOptions, options: RenewingOptions) {
+  constructor(limits: RenewOptions, options: PendingRenewalOptions) {
     this.#options = options;
     this.#limits = limits;
     this.#deadline = new Deadline(limits.timeoutMs, () => {
