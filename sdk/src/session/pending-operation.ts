@@ -27,7 +27,7 @@ export interface OperationSpec {
 export class PendingOperation {
   /**
    * The sequence number. It is reassigned if an outcome query invalidates it before the mutation is applied;
-   * see `#renumber`.
+   * see `OperationQueue.#renumber`.
    */
   sequence: number;
   readonly request: OperationRequest;
