@@ -33,9 +33,9 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
       replace: "",
     },
     {
-      file: "sdk/src/recipes/ownership/turn.ts",
-      find: "const etcdQueues = entered.isBehindEtcd ?",
-      replace: "const etcdQueues = false ?",
+      file: "sdk/src/recipes/ownership/ownership-decision.ts",
+      find: "if (isBehindEtcd) {",
+      replace: "if (false) {",
     },
   ),
   bug(

@@ -15,7 +15,7 @@ export const lockMutations: readonly Mutation[] = [
       {
         file: "sdk/src/recipes/locks/read-write-lock.ts",
         find: "others: [other]",
-        replace: "others: rules.onQueued ? [] : [other]",
+        replace: "others: listeners ? [] : [other]",
       },
     ],
   },

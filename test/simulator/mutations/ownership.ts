@@ -39,7 +39,7 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: queueWait,
-        find: "  own.onGone((reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason)));\n",
+        find: "void waitForRemoval(client, leaveQueue(client, entry), signal).then(() => stop.abort(reason));\n",
         replace: "",
       },
     ],
@@ -77,8 +77,8 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: queueWait,
-        find: "const left = leftQueue(client, entry, stop.signal, turn);",
-        replace: "const left = Promise.resolve();",
+        find: "const removal = leaveQueue(client, entry);",
+        replace: "const removal = Promise.resolve();",
       },
     ],
   },

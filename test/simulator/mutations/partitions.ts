@@ -21,7 +21,7 @@ export const partitionMutations: readonly Mutation[] = [
         file: "sdk/src/recipes/partitions/partition.ts",
         find: "await Contender.acquire(client, key, worker, options), assigned",
         replace:
-          "await Contender.acquire(client, key, worker, options, { shared: true, others: [] }), assigned",
+          "await Contender.acquire(client, key, worker, options, { rules: { shared: true, others: [], blocking: true } }), assigned",
       },
     ],
   },

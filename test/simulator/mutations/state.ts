@@ -191,9 +191,10 @@ export const stateMutations: readonly Mutation[] = [
     violates: ["MUTEX"],
     edits: [
       {
-        file: "sdk/src/recipes/ownership/turn.ts",
-        find: "    if (!shared && place.predecessor !== undefined) continue;\n",
-        replace: "",
+        file: "sdk/src/recipes/ownership/ownership-wait.ts",
+        find: "if (decision.isGone) throw goneError(client, entry);",
+        replace:
+          "if (decision.isGone) throw goneError(client, entry); if (check.next === undefined && !client.lapsed) return;",
       },
     ],
   },

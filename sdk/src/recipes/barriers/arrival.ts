@@ -1,9 +1,10 @@
 import { Internal } from "../../errors/quorate-error.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { leaveQueue } from "../ownership/departure.js";
+import { enterQueue } from "../ownership/enter-queue.js";
 import type { QueueEntry } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { enterQueue } from "../ownership/turn.js";
+import { exclusiveRules } from "../ownership/queue-rules.js";
 
 /**
  * Pending cleanups by session and barrier key. Each resolves once the entries of all abandoned calls are
@@ -24,9 +25,8 @@ export async function arrive(client: QueueClient, key: string, signal: AbortSign
   const earlier = withdrawals.get(client)?.get(key);
   if (earlier !== undefined) await unlessAborted(earlier);
   signal.throwIfAborted();
-  const entering = enterQueue(client, key, "", new AbortController().signal, { withdraw: signal }).then(
-    ({ entry }) => entry,
-  );
+  const request = { key, value: "", rules: exclusiveRules, withdraw: signal };
+  const entering = enterQueue(client, request, new AbortController().signal).then(({ entry }) => entry);
   try {
     return await unlessAborted(entering);
   } catch (error) {

@@ -3,7 +3,7 @@ import { Held } from "../ownership/held.js";
 import type { LockOptions } from "../ownership/options.js";
 import { ownerOf } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { exclusiveTurn, Taken } from "../ownership/turn.js";
+import { exclusiveRules, Taken } from "../ownership/queue-rules.js";
 
 /**
  * A held mutex, read lock or write lock. Locks are granted in FIFO order. A client cannot guarantee mutual
@@ -29,9 +29,9 @@ export class Lock extends Held {
     // Check first: an entry that is added and removed again could make another `tryLock` fail on a lock that
     // is free by then.
     if ((await ownerOf(client, key, options)) !== undefined) return undefined;
-    const turn = { ...exclusiveTurn, blocking: false };
+    const rules = { ...exclusiveRules, blocking: false };
     try {
-      return new Lock(await Contender.acquire(client, key, options.value ?? "", options, turn));
+      return new Lock(await Contender.acquire(client, key, options.value ?? "", options, { rules }));
     } catch (error) {
       if (error instanceof Taken) return undefined;
       throw error;

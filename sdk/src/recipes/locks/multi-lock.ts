@@ -6,7 +6,6 @@ import { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { exclusiveTurn } from "../ownership/turn.js";
 import { WaitAccount } from "../ownership/wait-account.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
 import { Lock } from "./lock.js";
@@ -45,9 +44,9 @@ export class MultiLock extends Handle implements AsyncDisposable {
         const forget = abortWith(waiting, [signal]);
         try {
           for (const key of [...keys].sort()) {
-            const turn = { ...exclusiveTurn, onQueued: account.request(key, [key]) };
+            const listeners = { onQueued: account.request(key, [key]) };
             const each = { signal: waiting.signal, onWait };
-            const lock = new Lock(await Contender.acquire(client, key, value ?? "", each, turn));
+            const lock = new Lock(await Contender.acquire(client, key, value ?? "", each, { listeners }));
             locks.push(lock);
             onceAborted(lock.signal, () => waiting.abort(lock.signal.reason));
           }

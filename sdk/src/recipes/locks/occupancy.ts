@@ -2,9 +2,9 @@ import { holdersOf, waitersOf } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
 import type { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";
+import type { Entered } from "../ownership/enter-queue.js";
 import { isQueued, readQueuePages, readSince } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import type { Entered } from "../ownership/turn.js";
 
 /** A semaphore, as one client uses it. */
 export interface Semaphore {

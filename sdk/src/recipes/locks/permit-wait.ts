@@ -2,8 +2,11 @@ import { holdersOf } from "#common/recipes/lock-queues";
 import { Compacted } from "../../errors/quorate-error.js";
 import { retryTemporary } from "../../process/retry.js";
 import { unlessAborted } from "../../process/timeout.js";
-import { entriesAhead, isQueued, readSince, rejectItem } from "../ownership/queue.js";
-import { type Entered, goneAfter, latest, Taken, type Turn, untilConfirmed } from "../ownership/turn.js";
+import { waitForDeletion } from "../ownership/deletion-wait.js";
+import { untilConfirmed } from "../ownership/lapsed-session.js";
+import type { Waiter } from "../ownership/ownership-wait.js";
+import { entriesAhead, isQueued, readSince, rejectItem, retryPagedRead } from "../ownership/queue.js";
+import { Taken } from "../ownership/queue-rules.js";
 import {
   type Occupancy,
   occupancyOnEntry,
@@ -36,13 +39,10 @@ interface PermitWait extends Semaphore {
 }
 
 /** Resolves once the waiter may take a permit. Unless `blocking`, rejects with Taken instead of waiting. */
-export async function waitForPermit(
-  wait: PermitWait,
-  entered: Entered,
-  { blocking, onWait }: Turn,
-): Promise<void> {
+export async function waitForPermit(wait: PermitWait, { entered, rules, onWait }: Waiter): Promise<void> {
   const { client, permits, signal } = wait;
   const { entry, front } = entered;
+  const { blocking } = rules;
   const followers = Math.min(permits, FOLLOWERS_MAX);
   // Undefined after a compaction, when only a linearizable read is known to be new enough.
   let since: number | undefined = entry.token;
@@ -55,7 +55,9 @@ export async function waitForPermit(
   };
   const read = (): Promise<Occupancy> => unlessAborted(start(), signal);
   for (;;) {
-    const { holders, waiters, revision }: Occupancy = await (blocking ? latest(read, signal) : read());
+    const { holders, waiters, revision }: Occupancy = await (blocking
+      ? retryPagedRead(read, signal)
+      : read());
     const ahead = waiters.filter(({ createRevision }) => createRevision < entry.token);
     for (const each of ahead) rejectItem(entry.key, each);
     if (holders.length + ahead.length < permits) break;
@@ -68,10 +70,12 @@ export async function waitForPermit(
       continue;
     }
     const options = { ...readSince(revision), signal };
-    const near = await latest(() => entriesAhead(client, entry, followers, options), signal);
+    const near = await retryPagedRead(() => entriesAhead(client, entry, followers, options), signal);
     const awaited = near.ahead.at(-followers);
     since =
-      awaited === undefined ? near.revision : await goneAfter(client, awaited, near.firstRevision, signal);
+      awaited === undefined
+        ? near.revision
+        : await waitForDeletion(client, awaited, near.firstRevision, signal);
   }
   await untilConfirmed(client, signal);
 }

@@ -1,8 +1,8 @@
 import { readersOf, writersOf } from "#common/recipes/lock-queues";
-import { Contender } from "../ownership/contender.js";
+import { Contender, type Contention } from "../ownership/contender.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import type { Turn } from "../ownership/turn.js";
+import type { QueueRules } from "../ownership/queue-rules.js";
 import { Lock } from "./lock.js";
 
 // Readers and writers have separate queues under the key. Entries are named by their create revision, which
@@ -32,11 +32,16 @@ export function contendReadWrite(
   key: string,
   shared: boolean,
   options: LockOptions,
-  rules: Partial<Turn> = {},
+  blocking = true,
+  listeners?: Contention["listeners"],
 ): Promise<Contender> {
   const [own, other] = shared ? [readersOf(key), writersOf(key)] : [writersOf(key), readersOf(key)];
   const conflicting = shared ? [other] : [own, other];
-  const vacant = rules.blocking === false ? conflicting : [];
-  const turn: Turn = { ...rules, shared, others: [other], lock: key, vacant };
-  return Contender.acquire(client, own, options.value ?? "", options, turn);
+  const vacant = blocking ? [] : conflicting;
+  const rules: QueueRules = { shared, others: [other], lock: key, blocking };
+  return Contender.acquire(client, own, options.value ?? "", options, {
+    rules,
+    preconditions: { vacant },
+    listeners,
+  });
 }

@@ -2,10 +2,11 @@ import { holdersOf, waitersOf } from "#common/recipes/lock-queues";
 import { Contender } from "../ownership/contender.js";
 import { leaveQueue } from "../ownership/departure.js";
 import { Held } from "../ownership/held.js";
+import { untilConfirmed } from "../ownership/lapsed-session.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
+import { type QueueRules, Taken } from "../ownership/queue-rules.js";
 import { waitInQueue } from "../ownership/queue-wait.js";
-import { Taken, type Turn, untilConfirmed } from "../ownership/turn.js";
 import { WaitAccount } from "../ownership/wait-account.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
 import { readOccupancy } from "./occupancy.js";
@@ -30,15 +31,17 @@ export class Permit extends Held {
     const { value = "", holdMaxMs } = options;
     const account = new WaitAccount(client, options.timeoutMs);
     const onQueued = account.request(key, [holdersOf(key), waitersOf(key)]);
-    const turn: Turn = { shared: true, others: [], blocking, onWait: atMostOnce(options.onWait), onQueued };
+    const listeners = { onQueued, onWait: atMostOnce(options.onWait) };
+    const rules: QueueRules = { shared: true, others: [], blocking };
     const acquire = async (stop: AbortController): Promise<Permit> => {
-      const { entry, own } = await waitInQueue(client, waitersOf(key), value, stop, turn, (_, entered) =>
-        waitForPermit({ client, key, permits, signal: stop.signal }, entered, turn),
+      const asWaiter = { key: waitersOf(key), value, rules };
+      const { entry, own } = await waitInQueue(client, asWaiter, listeners, stop, (waiter) =>
+        waitForPermit({ client, key, permits, signal: stop.signal }, waiter),
       );
       own.stop();
       try {
-        const taking = { ...turn, replaces: entry };
-        const held = await waitInQueue(client, holdersOf(key), value, stop, taking, () =>
+        const asHolder = { key: holdersOf(key), value, rules, preconditions: { replaces: entry } };
+        const held = await waitInQueue(client, asHolder, listeners, stop, () =>
           untilConfirmed(client, stop.signal),
         );
         return new Permit(new Contender(client, held, true, holdMaxMs));

@@ -4,16 +4,25 @@ import { Deadline } from "../../process/deadline.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { leaveQueue, untilLeft } from "./departure.js";
+import type { EntryPreconditions } from "./enter-queue.js";
 import { HoldExceeded } from "./hold-limit.js";
 import { beginHold } from "./hold-observer.js";
 import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
 import { deletedError, type OwnEntry } from "./own-entry.js";
 import { recordOwned } from "./owned-keys.js";
 import type { QueueClient } from "./queue-client.js";
-import { type Admitted, waitInQueue } from "./queue-wait.js";
-import { exclusiveTurn, type Turn } from "./turn.js";
+import { exclusiveRules, type QueueRules } from "./queue-rules.js";
+import { type Admitted, type QueueListeners, waitInQueue } from "./queue-wait.js";
 import { WaitAccount } from "./wait-account.js";
 import { atMostOnce, whileWaiting } from "./waiting.js";
+
+/** How a recipe contends for a key, if not as a plain mutex. */
+export interface Contention {
+  readonly rules?: QueueRules;
+  readonly preconditions?: EntryPreconditions;
+  /** `onWait` is the application's, and comes with its options. */
+  readonly listeners?: Omit<QueueListeners, "onWait"> | undefined;
+}
 
 /**
  * A queue entry that owns its key. Every contender puts a sequential entry, attached to its session. The
@@ -73,16 +82,17 @@ export class Contender implements Ownership {
     key: string,
     value: string | Uint8Array,
     options: AcquireOptions & WaitListener & HoldLimit,
-    turn: Omit<Turn, "onWait"> = exclusiveTurn,
+    { rules = exclusiveRules, preconditions, listeners }: Contention = {},
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
     const account = new WaitAccount(client, options.timeoutMs);
-    const lock = turn.lock ?? key;
+    const lock = rules.lock ?? key;
     // A caller that listens for the entry also has the timeout, and explains it.
-    const onQueued = turn.onQueued ?? account.request(lock, [key, ...turn.others]);
+    const onQueued = listeners?.onQueued ?? account.request(lock, [key, ...rules.others]);
     const contend = async (stop: AbortController): Promise<Contender> => {
-      const admitted = await waitInQueue(client, key, value, stop, { onWait, onQueued, ...turn });
-      return new Contender(client, admitted, turn.shared, options.holdMaxMs);
+      const request = { key, value, rules, preconditions };
+      const admitted = await waitInQueue(client, request, { ...listeners, onQueued, onWait }, stop);
+      return new Contender(client, admitted, rules.shared, options.holdMaxMs);
     };
     return whileWaiting(client, lock, options, contend, account);
   }

@@ -1,7 +1,7 @@
 import { queuePositionOf } from "#common/recipes/lock-queues";
 import { warn } from "../../process/warning.js";
+import type { Entered } from "./enter-queue.js";
 import type { QueueClient } from "./queue-client.js";
-import type { Entered } from "./turn.js";
 
 /** The keys that a session warns of. With a lock for each request, every key would be a new one. */
 const WARNED_KEYS_MAX = 10;

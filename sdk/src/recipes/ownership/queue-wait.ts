@@ -1,11 +1,23 @@
 import { DeadlineExceeded, Fenced, type QuorateError } from "../../errors/quorate-error.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { leaveQueue } from "./departure.js";
+import { type EntryRequest, enterQueue } from "./enter-queue.js";
 import { warnOfMixedKinds } from "./mixed-kinds.js";
 import { OwnEntry } from "./own-entry.js";
+import { awaitsGrant } from "./ownership-decision.js";
+import { type Waiter, waitForOwnership } from "./ownership-wait.js";
 import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
-import { awaitsNotification, enterQueue, type Turn, waitForTurn } from "./turn.js";
+
+/** Callbacks that report a contender's progress. They do not affect the order of the queue. */
+export interface QueueListeners {
+  /** Called when the cluster has confirmed the contender's entry. */
+  readonly onQueued?: ((entry: QueueEntry) => void) | undefined;
+  /** Called when another contender is found to be ahead. */
+  readonly onWait?: (() => void) | undefined;
+  /** Called when a waiter gives up, with the removal of its entry. */
+  readonly onLeave?: ((removal: Promise<void>) => void) | undefined;
+}
 
 /** A queue entry whose wait is over, and the watch on it, which the receiver must stop. */
 export interface Admitted {
@@ -14,42 +26,48 @@ export interface Admitted {
 }
 
 /**
- * Joins the queue for `key`, and resolves once `wait` does. Leaves the queue and rejects if `wait` fails or
- * `stop` is aborted. Deleting the queue entry aborts `stop`.
+ * Owns a queue entry from its put until its wait is over: enters the queue, watches the entry, and resolves
+ * once `wait` does. Leaves the queue and rejects if `wait` fails or `stop` is aborted. The caller aborts
+ * `stop` on a timeout, a cancellation or the end of the session; this function does if the entry is deleted.
  */
 export async function waitInQueue(
   client: QueueClient,
-  key: string,
-  value: string | Uint8Array,
+  request: EntryRequest,
+  { onQueued, onWait, onLeave }: QueueListeners,
   stop: AbortController,
-  turn: Turn,
-  wait = waitForTurn,
+  wait: (waiter: Waiter) => Promise<void> = waitForOwnership,
 ): Promise<Admitted> {
-  const entered = await enterQueue(client, key, value, stop.signal, turn);
+  const { rules } = request;
+  const { signal } = stop;
+  const entered = await enterQueue(client, request, signal);
   const { entry } = entered;
-  turn.onQueued?.(entry);
-  if (!turn.shared && turn.lock === undefined) warnOfMixedKinds(client, entered);
-  const own = new OwnEntry(client, entry, awaitsNotification(entered, turn));
-  own.onGone((reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason)));
+  onQueued?.(entry);
+  const isMutex = !rules.shared && rules.lock === undefined;
+  if (isMutex) warnOfMixedKinds(client, entered);
+
+  const own = new OwnEntry(client, entry, awaitsGrant(entered, rules));
+  // The entry may have been deleted because the session was revoked. The response to a removal shows that,
+  // and aborts `stop` with the session's error, which takes precedence.
+  own.onGone((reason) => {
+    void waitForRemoval(client, leaveQueue(client, entry), signal).then(() => stop.abort(reason));
+  });
   try {
-    await wait(client, entered, stop.signal, turn, own.grant);
-    stop.signal.throwIfAborted();
+    await wait({ client, entered, rules, signal, onWait, grant: own.grant });
+    signal.throwIfAborted();
     return { entry, own };
   } catch (error) {
     own.stop();
-    const left = leftQueue(client, entry, stop.signal, turn);
-    if (error instanceof Fenced && !stop.signal.aborted) await left;
+    const removal = leaveQueue(client, entry);
+    onLeave?.(removal);
+    const removed = waitForRemoval(client, removal, signal);
+    // A read found the entry missing. As above, the session may have been revoked.
+    if (error instanceof Fenced && !signal.aborted) await removed;
     throw error;
   }
 }
 
-/**
- * Leaves the queue and waits for the response, bounded by `signal` and the request timeout. The response
- * distinguishes a deleted entry from a revoked session, whose error takes precedence.
- */
-function leftQueue(client: QueueClient, entry: QueueEntry, signal: AbortSignal, turn?: Turn): Promise<void> {
-  const timedOut = (): QuorateError => new DeadlineExceeded(`${entry.key}: no response`);
-  const left = leaveQueue(client, entry);
-  turn?.onLeave?.(left);
-  return untilDeadline(left, client.requestTimeoutMs, timedOut, signal).catch(() => undefined);
+/** Waits for an entry's removal, but not beyond an abort or the request timeout. Never rejects. */
+function waitForRemoval(client: QueueClient, removal: Promise<void>, signal: AbortSignal): Promise<void> {
+  const timedOut = (): QuorateError => new DeadlineExceeded("no response to the removal of a queue entry");
+  return untilDeadline(removal, client.requestTimeoutMs, timedOut, signal).catch(() => undefined);
 }

@@ -1,11 +1,12 @@
 import { isInQueue, isSequentialEntry, queueStart } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
-import { InvalidArgument } from "../../errors/quorate-error.js";
+import { Compacted, InvalidArgument } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";
 import type { Listing } from "../../kv/outcome.js";
 import type { TxnOp } from "../../kv/txn.js";
 import type { CallOptions } from "../../process/call-options.js";
+import { retryTemporary } from "../../process/retry.js";
 import { etcdContenders, oldestFirst } from "./etcd-contenders.js";
 import type { QueueClient } from "./queue-client.js";
 
@@ -175,6 +176,17 @@ export async function entriesAhead(
 /** Options for a read that is at least as new as `since`; linearizable if no revision is known. */
 export function readSince(since: number | undefined): ListOptions {
   return since === undefined ? {} : { consistency: "serializable", minRevision: since };
+}
+
+/** Retries a paginated read if its revision is compacted or the cluster is unavailable. */
+export async function retryPagedRead<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  for (;;) {
+    try {
+      return await retryTemporary(read, signal);
+    } catch (error) {
+      if (!(error instanceof Compacted)) throw error;
+    }
+  }
 }
 
 interface ScanResult extends QueuePlace, EntriesAhead {

@@ -6,7 +6,8 @@ import { contendReadWrite } from "../locks/read-write-lock.js";
 import type { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { Taken, type Turn } from "../ownership/turn.js";
+import { Taken } from "../ownership/queue-rules.js";
+import type { QueueListeners } from "../ownership/queue-wait.js";
 import { runCallback } from "./web-lock-callback.js";
 import { nameOfSegment, segmentOfName } from "./web-lock-names.js";
 import { notSupported, readRequest, type WebLockMode, type WebLockOptions } from "./web-lock-request.js";
@@ -144,11 +145,11 @@ export class LockManager {
     const queued = new Promise<void>((resolve) => {
       onQueued = resolve;
     });
-    const rules: Partial<Turn> = { blocking: !ifAvailable, onQueued, onLeave: (left) => this.#track(left) };
+    const listeners: QueueListeners = { onQueued, onLeave: (removal) => this.#track(removal) };
     // A request that must not wait for the lock must not wait indefinitely for a new session either.
     const timeoutMs = ifAvailable ? this.#client.requestTimeoutMs : undefined;
     const acquiring = this.#client.routeAcquire("request", { signal, timeoutMs }, (client) =>
-      contendReadWrite(client, key, mode === "shared", { signal }, rules),
+      contendReadWrite(client, key, mode === "shared", { signal }, !ifAvailable, listeners),
     );
     this.#track(Promise.race([queued, acquiring]));
     return mode === "shared" ? this.#inOrder(key, acquiring) : acquiring;

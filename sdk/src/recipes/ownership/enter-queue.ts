@@ -1,0 +1,127 @@
+import { isEtcdContender } from "#common/recipes/lock-queues";
+import { duration } from "../../errors/duration.js";
+import {
+  DeadlineExceeded,
+  Internal,
+  InvalidArgument,
+  type QuorateError,
+} from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
+import { op } from "../../kv/op.js";
+import type { Listing } from "../../kv/outcome.js";
+import type { TxnCompare, TxnOp } from "../../kv/txn.js";
+import type { WithdrawOptions } from "../../process/call-options.js";
+import { untilDeadline } from "../../process/timeout.js";
+import { leaveQueue } from "./departure.js";
+import { goneError } from "./own-entry.js";
+import { entryPath, frontOfQueue, type QueueEntry } from "./queue.js";
+import type { QueueClient } from "./queue-client.js";
+import { type QueueRules, Taken } from "./queue-rules.js";
+
+/** What must hold when an entry is put. Otherwise nothing is written. */
+export interface EntryPreconditions {
+  /** Queues that must be empty, or else the contender fails with {@link Taken}. */
+  readonly vacant?: readonly string[];
+  /** An entry of another queue, which must still exist, and is deleted as the new one is put. */
+  readonly replaces?: QueueEntry;
+}
+
+/** The entry to put. Aborting `withdraw` stops the put unless it may have been applied. */
+export interface EntryRequest extends WithdrawOptions {
+  /** The queue's key, below which the entry is put. */
+  readonly key: string;
+  readonly value: string | Uint8Array;
+  readonly rules: QueueRules;
+  readonly preconditions?: EntryPreconditions | undefined;
+}
+
+/**
+ * A newly queued entry, and the front of the queue at that revision, which saves a read if the entry is
+ * first.
+ */
+export interface Entered {
+  readonly entry: QueueEntry;
+  readonly front: Listing;
+  /** Whether an etcd client may be ahead of the entry. */
+  readonly isBehindEtcd: boolean;
+}
+
+/**
+ * Puts a contender's entry at the end of a queue. It does not wait for the entries ahead.
+ *
+ * A blocking contender waits for the response until `signal` is aborted, which also happens when the session
+ * ends. A non-blocking one also gives up after the request timeout.
+ *
+ * Invariant: no entry is leaked. If this rejects and the put succeeds later, the entry is deleted then.
+ */
+export async function enterQueue(
+  client: QueueClient,
+  request: EntryRequest,
+  signal: AbortSignal,
+): Promise<Entered> {
+  signal.throwIfAborted();
+  const { key, rules } = request;
+  // A non-blocking contender withdraws its put below, after an abort as well as after its timeout.
+  const gaveUp = rules.blocking ? undefined : new AbortController();
+  const withdraw = gaveUp?.signal ?? request.withdraw ?? signal;
+  // If an etcd client is in the queue, the cluster rejects the first put with InvalidArgument. Retry with
+  // `waitsForEtcd`, which requires an extra search for etcd clients. An argument that is really invalid fails
+  // the retry too.
+  const entered = putEntry(client, request, withdraw, false).catch((error: unknown) => {
+    if (error instanceof InvalidArgument && !signal.aborted) return putEntry(client, request, withdraw, true);
+    throw error;
+  });
+  try {
+    const timeoutMs = rules.blocking ? Number.POSITIVE_INFINITY : client.requestTimeoutMs;
+    const timeoutError = (): QuorateError => {
+      const message = `${rules.lock ?? key}: not queued within ${duration(timeoutMs)}`;
+      return client.lastError(message) ?? new DeadlineExceeded(message);
+    };
+    return await untilDeadline(entered, timeoutMs, timeoutError, signal);
+  } catch (error) {
+    gaveUp?.abort(error);
+    entered.then(
+      ({ entry }) => leaveQueue(client, entry),
+      () => undefined,
+    );
+    throw error;
+  }
+}
+
+/** Checks the preconditions, puts the entry and lists the front of the queue, in one transaction. */
+async function putEntry(
+  client: QueueClient,
+  { key, value, rules, preconditions }: EntryRequest,
+  withdraw: AbortSignal,
+  waitsForEtcd: boolean,
+): Promise<Entered> {
+  const { replaces, vacant = [] } = preconditions ?? {};
+  const isReader = rules.shared && rules.lock !== undefined;
+  const compares: TxnCompare[] = [];
+  const then: TxnOp[] = [
+    { kind: "put", path: key, value, options: { sequential: true, lease: "session" } },
+    frontOfQueue(key, isReader),
+  ];
+  if (replaces !== undefined) {
+    compares.push(compare.createRevision(replaces.path).equals(replaces.token));
+    then.push(op.delete(replaces.path));
+  }
+  for (const queue of vacant) compares.push(compare.version(queue, { recursive: true }).equals(0));
+
+  // Once sent, the put has no deadline, and is retried until its outcome is known or the session ends.
+  // Abandoning it could leave an orphaned entry that blocks the queue for the lifetime of the session.
+  const options = { timeoutMs: Number.POSITIVE_INFINITY, withdraw };
+  const { succeeded, revision, results } = await client.txn({ compares, then, waitsForEtcd }, options);
+  if (!succeeded) throw replaces === undefined ? new Taken() : goneError(client, replaces);
+
+  const [, front] = results;
+  if (front?.kind !== "list") throw new Internal(`${key}: the queue was not listed`);
+  // Also check the listing: a cluster with older members does not reject the put when an etcd client is
+  // queued.
+  const isBehindEtcd =
+    waitsForEtcd ||
+    front.nodes.some(
+      ({ entry }) => entry && entry.createRevision !== revision && isEtcdContender(key, entry),
+    );
+  return { entry: { key, path: entryPath(key, revision), token: revision }, front, isBehindEtcd };
+}
