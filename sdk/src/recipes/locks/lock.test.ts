@@ -144,8 +144,6 @@ describe("a lock", () => {
       code: "INVALID_ARGUMENT",
       message: expect.stringContaining("is a sequential key"),
     });
-    // The call rejects before its entry is removed, and until then the lock counts as taken.
-    await eventually(() => queue(node).length === 1);
     await expect(client.tryLock("/l/a")).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
     await eventually(() => queue(node).length === 1);
     expect(await client.leader("/l/a")).toBeUndefined();

@@ -63,10 +63,10 @@ export async function deleteFromSession(
 }
 
 /**
- * Whether a delete failed because the session has ended. The entry is then removed within the session's TTL
- * and is never recreated, so the outcome of the delete does not matter.
+ * Whether a call failed because the session has ended. Its entry is then removed within the session's TTL
+ * and is never recreated, so the outcome of its delete does not matter.
  */
-function endsWithSession(error: unknown): boolean {
+export function endsWithSession(error: unknown): boolean {
   const reason = error instanceof OutcomeUnknown ? error.cause : error;
   return reason instanceof SessionExpired || reason instanceof HistoryChanged || reason instanceof Closed;
 }

@@ -1,6 +1,6 @@
 import { DeadlineExceeded, Fenced, type QuorateError } from "../../errors/quorate-error.js";
 import { untilDeadline } from "../../process/timeout.js";
-import { leaveQueue } from "./departure.js";
+import { endsWithSession, leaveQueue } from "./departure.js";
 import { type EntryRequest, enterQueue } from "./enter-queue.js";
 import { warnOfMixedKinds } from "./mixed-kinds.js";
 import { OwnEntry } from "./own-entry.js";
@@ -8,6 +8,8 @@ import { awaitsGrant } from "./ownership-decision.js";
 import { type Waiter, waitForOwnership } from "./ownership-wait.js";
 import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
+import { Taken } from "./queue-rules.js";
+import { keepDespiteAbort } from "./waiting.js";
 
 /** Callbacks that report a contender's progress. They do not affect the order of the queue. */
 export interface QueueListeners {
@@ -29,6 +31,9 @@ export interface Admitted {
  * Owns a queue entry from its put until its wait is over: enters the queue, watches the entry, and resolves
  * once `wait` does. Leaves the queue and rejects if `wait` fails or `stop` is aborted. The caller aborts
  * `stop` on a timeout, a cancellation or the end of the session; this function does if the entry is deleted.
+ *
+ * After an error, it rejects once the entry is removed, so that the caller's next attempt does not find it.
+ * An abort never waits for that, and the removal then continues in the background.
  */
 export async function waitInQueue(
   client: QueueClient,
@@ -59,9 +64,11 @@ export async function waitInQueue(
     own.stop();
     const removal = leaveQueue(client, entry);
     onLeave?.(removal);
-    const removed = waitForRemoval(client, removal, signal);
-    // A read found the entry missing. As above, the session may have been revoked.
-    if (error instanceof Fenced && !signal.aborted) await removed;
+    // Taken is a result, which must be prompt. A session that has ended cannot remove anything.
+    if (signal.aborted || error instanceof Taken || endsWithSession(error)) throw error;
+    // Fenced means that a read found the entry missing. As above, a revoked session takes precedence.
+    if (!(error instanceof Fenced)) keepDespiteAbort(error);
+    await waitForRemoval(client, removal, signal);
     throw error;
   }
 }

@@ -9,6 +9,14 @@ import type { AcquireOptions } from "./options.js";
 import type { QueueClient } from "./queue-client.js";
 import type { WaitAccount } from "./wait-account.js";
 
+/** The errors that ended a wait before any abort. A set, because `lockAll` nests one wait in another. */
+const keptErrors = new WeakSet<Error>();
+
+/** Makes `whileWaiting` report `error` even if a timeout or abort interrupts the cleanup that follows it. */
+export function keepDespiteAbort(error: unknown): void {
+  if (error instanceof Error) keptErrors.add(error);
+}
+
 /** Wraps a listener so that it is called at most once. */
 export function atMostOnce(listener: (() => void) | undefined): (() => void) | undefined {
   let wasCalled = false;
@@ -52,6 +60,7 @@ export async function whileWaiting<T>(
   try {
     return await work(stop);
   } catch (error) {
+    if (error instanceof Error && keptErrors.has(error)) return client.boundary.rethrow(withCallers(error));
     // The contender has left the queue by now, so the explanation delays nobody else.
     if (late !== undefined && account !== undefined) {
       throw withCallers(await account.explain(late, signal));
