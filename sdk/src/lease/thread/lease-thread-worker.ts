@@ -27,7 +27,7 @@ let { token, tls = {} } = data;
 const lease = new SharedLease(data);
 const security = channelSecurity(data.tls && new TlsSource(() => tls), { token: () => token ?? "" });
 const history = new HistoryBinding(data.history);
-const pool = new EndpointPool(data.given, Math.random, data.learns, history, security);
+const pool = new EndpointPool(data.given, Math.random, data.learnsEndpoints, history, security);
 pool.learnMembers(data.members);
 const keepAlives = new KeepAlives(new Connections(pool), resolveOptions({}).backoff, secret);
 let renewing = false;
@@ -48,8 +48,8 @@ function poll(): void {
     .then(
       (renewal) => {
         // A late response must not hide that the lease may have expired in the meantime.
-        const isCovered = performance.now() < lease.validUntilMs;
-        if (isCovered && renewal.ttlMs > 0) lease.extend(renewal.sentAtMs + renewal.ttlMs);
+        const isStillValid = performance.now() < lease.validUntilMs;
+        if (isStillValid && renewal.ttlMs > 0) lease.extend(renewal.sentAtMs + renewal.ttlMs);
       },
       // Ignore the error: the next poll retries.
       () => undefined,

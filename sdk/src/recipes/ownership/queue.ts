@@ -1,11 +1,12 @@
 import { isInQueue, isSequentialEntry, queueStart } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
-import { InvalidArgument } from "../../errors/quorate-error.js";
+import { Compacted, InvalidArgument } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";
 import type { Listing } from "../../kv/outcome.js";
 import type { TxnOp } from "../../kv/txn.js";
 import type { CallOptions } from "../../process/call-options.js";
+import { retryTemporary } from "../../process/retry.js";
 import { etcdContenders, oldestFirst } from "./etcd-contenders.js";
 import type { QueueClient } from "./queue-client.js";
 
@@ -177,6 +178,17 @@ export function readSince(since: number | undefined): ListOptions {
   return since === undefined ? {} : { consistency: "serializable", minRevision: since };
 }
 
+/** Retries a paginated read if its revision is compacted or the cluster is unavailable. */
+export async function retryPagedRead<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  for (;;) {
+    try {
+      return await retryTemporary(read, signal);
+    } catch (error) {
+      if (!(error instanceof Compacted)) throw error;
+    }
+  }
+}
+
 interface ScanResult extends QueuePlace, EntriesAhead {
   /** Whether the scan reached the contender's own position. */
   readonly complete: boolean;
@@ -236,7 +248,7 @@ export async function ownerOf(
 ): Promise<Entry | undefined> {
   const found: Entry[] = [];
   let asOf: number | undefined;
-  for await (const { nodes, more, revision } of queuePages(client, key, { ...options, limit: 1 })) {
+  for await (const { nodes, more, revision } of readQueuePages(client, key, { ...options, limit: 1 })) {
     asOf ??= revision;
     for (const { entry } of nodes) if (isContender(key, entry) && !isItem(entry)) found.push(entry);
     // Later sequential entries are younger, but the entry of an etcd client may be older.
@@ -250,7 +262,7 @@ export async function ownerOf(
 }
 
 /** Reads the queue with its values, at one revision. `limit` applies only to the first page. */
-export async function* queuePages(
+export async function* readQueuePages(
   client: QueueReader,
   key: string,
   options: ListOptions,
