@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { root } from "../build/bundle.js";
+import { bundleServer, root, withBundleFolder } from "../build/bundle.js";
 import { applyEdits } from "./edits.js";
 import type { Mutation } from "./mutation.js";
 import { mutations } from "./registry.js";
@@ -94,3 +94,12 @@ it("no mutation uses a name that does not exist", () => {
   const planted = sample === undefined ? [] : [{ ...sample, name: "planted", edits: [edit] }];
   expect(unknownNames([...mutations, ...planted])).toEqual([expect.stringMatching(/'typo'.*planted/)]);
 });
+
+// Only the nightly tests run such a server.
+it("a real server can be bundled with a mutation", () =>
+  withBundleFolder(async (folder) => {
+    const edits = [
+      { file: "server/src/bounds.ts", find: "export const bounds", replace: "export let bounds" },
+    ];
+    expect(existsSync(await bundleServer(folder, { name: "sample", edits }))).toBe(true);
+  }));
