@@ -24,7 +24,7 @@ export interface OperationQueueOptions extends SequenceLimits, RetryPolicy {
 
 /** A summary of how a reply affected the pending operations. */
 export interface ReplySummary {
-  /** The number of operations that completed or failed. */
+  /** The number of operations that got a final response, which shows that the node serves the session. */
   readonly settled: number;
   /** The last NO_QUORUM or UNAVAILABLE error in the reply. */
   readonly lastError: QuorateError | undefined;
@@ -88,7 +88,10 @@ export class OperationQueue {
     return this.#window.get(sequence) !== undefined;
   }
 
-  /** Marks a mutation's outcome as unknown, so that the servers keep its result for a later query. */
+  /**
+   * Marks a mutation's outcome as unknown, so that the servers keep its result for a later query. This is for
+   * a successful response that the caller cannot use. The queue marks its own failures.
+   */
   doubt(sequence: number): void {
     this.#window.doubt(sequence);
   }
@@ -167,6 +170,7 @@ export class OperationQueue {
       } else {
         if (response.code === "SESSION_EXPIRED") expired = response;
         // The next mutation names this one as its predecessor, and may be rejected only for that reason.
+        // It is then sent again without a backoff.
         if (isMutation(operation.request)) orphanSuccessor(operation);
         this.#fail(operation, finalError(operation, response, this.#options.mutationId));
         settled += 1;
@@ -176,8 +180,9 @@ export class OperationQueue {
   }
 
   /**
-   * The operation was not applied under its sequence and never will be, for example because its outcome was
-   * queried too early. It is sent again under a new sequence, unless that would put it behind a later write.
+   * The operation was not applied under its sequence and never will be. A query of the outcome has that
+   * effect if it overtakes the operation. It is sent again under a new sequence, unless that would put it
+   * behind a later write.
    */
   #renumber(operation: PendingOperation, cause: QuorateError): void {
     if (isMutation(operation.request) && operation.sequence < this.#lastMutation) {
@@ -193,7 +198,10 @@ export class OperationQueue {
     this.#dropIfWithdrawn(operation);
   }
 
-  /** The send time and approximate size of the stream's oldest unanswered message, if it has one. */
+  /**
+   * The send time and approximate size of the stream's oldest unanswered message, if it has one. They tell a
+   * slow upload from a hung node.
+   */
   oldestMessage(stream: StreamId): { readonly sentAtMs: number; readonly bytes: number } | undefined {
     let oldest: { readonly sentAtMs: number; bytes: number } | undefined;
     for (const { stream: sentOn, sentAtMs, bytes } of this.#window.operations()) {
@@ -219,7 +227,7 @@ export class OperationQueue {
     if (!this.mayExpire(nowMs)) return;
     this.#earliestDeadlineMs = Number.POSITIVE_INFINITY;
     for (const operation of this.#window.operations()) {
-      // The timeout of a page restarts while its response is arriving.
+      // The timeout of one page of a long list restarts while its response is arriving.
       if (operation.deadlineMs <= nowMs && operation.stream !== undefined && operation.hasProgressed?.())
         operation.deadlineMs = nowMs + operation.timeoutMs;
       if (operation.deadlineMs <= nowMs) {
@@ -248,7 +256,10 @@ export class OperationQueue {
     this.#fail(operation, abandonedError(operation, reason, this.#options.mutationId));
   }
 
-  /** Fails an operation with `reason` as soon as it is certain not to have been applied. */
+  /**
+   * Fails an operation with `reason` as soon as it is certain not to have been applied. Unlike `giveUp`, it
+   * leaves no outcome unknown: a cancelled `lock` must learn whether it has an entry to remove.
+   */
   withdraw(operation: PendingOperation, reason: QuorateError): void {
     operation.withdrawal = reason;
     this.#dropIfWithdrawn(operation);
@@ -266,11 +277,15 @@ export class OperationQueue {
     operation.fail(error);
   }
 
-  /** Fails all operations, except those in flight on the stream `draining`, if given. */
+  /**
+   * Fails all operations when the session ends, except those in flight on `draining`: a stream that may still
+   * deliver their responses.
+   */
   giveUpAll(reason: QuorateError, draining?: StreamId): void {
     for (const operation of [...this.#window.operations()]) {
       if (draining === undefined || operation.stream !== draining) this.giveUp(operation, reason);
     }
+    // The schedule drops settled reads only while it is sending.
     this.#schedule.clearReads();
   }
 

@@ -85,6 +85,7 @@ export class WriteAdmission {
   /** `scannedKeys` is the number of keys that a transaction scans, and 0 for any other write. */
   admit(origin: Origin, mutation: CheckedMutation, scannedKeys: number): Admission {
     // A transaction that scans too many keys is rejected outright, even in a session, and is never counted.
+    // The rejection covers only this attempt: a client that has sent an earlier one still doubts that.
     const scanProblem = this.#counters.scanBudget.check(scannedKeys);
     if (scanProblem !== undefined) {
       return { verdict: { kind: "reject", problem: scanProblem }, bytes: 0, release: () => undefined };
@@ -108,11 +109,11 @@ export class WriteAdmission {
     const node = this.#node;
     const { auth, limits } = node.machine;
     return (
-      // A grant, when its user already has the permitted share of the cluster's leases.
+      // A new lease, when its user already has the permitted share of the cluster's leases.
       auth.checkLeaseShare(user, body) ??
-      // A grant of an ordinary lease, while nodes are low on space.
+      // A new lease that is not a session, while nodes are low on space.
       checkLeaseSpace(body, limits) ??
-      // A fenced write or a new entry in a lock's queue, when it would overtake an etcd client.
+      // A lock holder's (fenced) write or a new entry in a lock's queue, when an etcd client is ahead of it.
       checkQueuesLocally(node, body, fence) ??
       // A session's write, when the results that sessions keep for retries are at their limit (SESSION_FULL).
       (sessionId === 0 ? undefined : checkRetainedBytes(node, { user, sessionId, body, returnedBytes }))
@@ -135,7 +136,7 @@ class CountedWrite implements Admission {
   readonly bytes: number;
   readonly #counters: Counters;
   readonly #cost: number;
-  /** Whether most of its bytes are stored values. The scheduler lets requests wait longer behind these. */
+  /** Whether most of its bytes are stored values. Reading those is slow, so requests may queue for longer. */
   readonly #isMostlyStored: boolean;
   readonly #sessionId: number;
   readonly #scannedKeys: number;

@@ -192,9 +192,9 @@ export const stateMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/ownership/ownership-wait.ts",
-        find: "if (decision.isGone) throw goneError(client, entry);",
+        find: "if (decision.isOwnEntryGone) throw goneError(client, entry);",
         replace:
-          "if (decision.isGone) throw goneError(client, entry); if (check.next === undefined && !client.lapsed) return;",
+          "if (decision.isOwnEntryGone) throw goneError(client, entry); if (check.next === undefined && !client.lapsed) return;",
       },
     ],
   },

@@ -52,7 +52,7 @@ describe("the decision after a read", () => {
   });
 
   it("makes an exclusive contender wait for its predecessor", () => {
-    expect(decide(mutex, ownQueue, behind)).toEqual({ kind: "wait", path: "/p", isGone: false });
+    expect(decide(mutex, ownQueue, behind)).toEqual({ kind: "wait", path: "/p", isOwnEntryGone: false });
   });
 
   it("lets a reader own the key beside earlier readers", () => {
@@ -63,7 +63,7 @@ describe("the decision after a read", () => {
     expect(decide(reader, { ...check, next }, missingBehind)).toEqual({
       kind: "wait",
       path: "/p",
-      isGone: false,
+      isOwnEntryGone: false,
     });
   });
 
@@ -78,7 +78,11 @@ describe("the decision after a read", () => {
 
   it("reports a missing entry behind a predecessor at once only if that does not conflict", () => {
     expect(decide(reader, ownQueue, missingBehind)).toEqual({ kind: "gone" });
-    expect(decide(mutex, ownQueue, missingBehind)).toEqual({ kind: "wait", path: "/p", isGone: true });
+    expect(decide(mutex, ownQueue, missingBehind)).toEqual({
+      kind: "wait",
+      path: "/p",
+      isOwnEntryGone: true,
+    });
   });
 });
 

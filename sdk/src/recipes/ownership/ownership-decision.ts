@@ -32,8 +32,8 @@ export type Decision =
   | { readonly kind: "owned" }
   /** Its entry has been deleted, so it will never own the key. */
   | { readonly kind: "gone" }
-  /** It waits for the deletion of `path`. Then it repeats the check, or fails if its own entry `isGone`. */
-  | { readonly kind: "wait"; readonly path: string; readonly isGone: boolean }
+  /** It waits for the deletion of `path`. Then it repeats the check, unless its own entry is gone. */
+  | { readonly kind: "wait"; readonly path: string; readonly isOwnEntryGone: boolean }
   /** It has passed this check, and goes on to the next. */
   | { readonly kind: "passed"; readonly next: QueueCheck };
 
@@ -51,7 +51,9 @@ export function awaitsGrant({ entry, front }: Entered, { shared, others, blockin
 export function planChecks({ entry, isBehindEtcd }: Entered, { others, lock }: QueueRules): QueueCheck {
   const ownQueue: EntrySet = { kind: "ownQueue", key: entry.key };
   const earlier: EntrySet[] = others.map((key) => ({ kind: "otherQueue", key }));
-  // etcd clients come after the own queue, so that only the first native contender watches their entries.
+  // etcd clients queue for the contender's key or, if that is part of a read-write lock, for the `lock`'s.
+  // Each check of them follows one of the own queue, which fails a contender whose entry has gone meanwhile,
+  // and lets only the first exclusive contender watch their entries.
   if (isBehindEtcd) {
     if (lock !== undefined) earlier.push(ownQueue, { kind: "etcdClients", key: lock });
     earlier.push(ownQueue, { kind: "etcdClients", key: entry.key });
@@ -64,12 +66,12 @@ export function planChecks({ entry, isBehindEtcd }: Entered, { others, lock }: Q
 /** Decides what a contender does after it has read its `place` among the entries of `check`. */
 export function decide({ shared }: QueueRules, { kind, next }: QueueCheck, place: QueuePlace): Decision {
   const isOwnQueue = kind === "ownQueue";
-  const isGone = isOwnQueue && !place.present;
+  const isOwnEntryGone = isOwnQueue && !place.present;
   // Shared owners do not conflict with the earlier entries of their own queue.
   const blocker = isOwnQueue && shared ? undefined : place.predecessor;
   // A blocker takes precedence over a missing entry: a non-blocking contender reports the key as taken, and
   // the watch on a blocking one's own entry ends its wait.
-  if (blocker !== undefined) return { kind: "wait", path: blocker, isGone };
-  if (isGone) return { kind: "gone" };
+  if (blocker !== undefined) return { kind: "wait", path: blocker, isOwnEntryGone };
+  if (isOwnEntryGone) return { kind: "gone" };
   return next === undefined ? { kind: "owned" } : { kind: "passed", next };
 }

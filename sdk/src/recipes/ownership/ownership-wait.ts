@@ -48,8 +48,8 @@ export async function waitForOwnership(waiter: Waiter): Promise<void> {
   const { entry } = entered;
   if (isUncontended(entered, rules) && !client.lapsed) return;
 
-  // Each read must be at least as recent as this revision. It is undefined after a compaction, when only a
-  // linearizable read is recent enough.
+  // Each read must be at least as recent as this revision. The token is the revision of the contender's put.
+  // It is undefined if a wait has met a compaction, when only a linearizable read is recent enough.
   let since: number | undefined = entry.token;
   if (grant !== undefined) {
     onWait?.();
@@ -78,7 +78,7 @@ export async function waitForOwnership(waiter: Waiter): Promise<void> {
         if (!rules.blocking) throw new Taken();
         onWait?.();
         since = await waitForDeletion(client, decision.path, place.revision, signal);
-        if (decision.isGone) throw goneError(client, entry);
+        if (decision.isOwnEntryGone) throw goneError(client, entry);
         // Other entries may still be ahead, so repeat the check.
         break;
       case "passed":
@@ -112,6 +112,7 @@ async function placeAmongEtcdClients(
 ): Promise<QueuePlace> {
   const options = { ...readSince(since), keysOnly: true, signal };
   const { entries, revision } = await retryPagedRead(() => etcdContenders(client, key, options), signal);
+  // The entries are in the order of their creation, and the contender's own is never among them.
   const predecessor = entries.findLast(({ createRevision }) => createRevision < token);
   return { present: false, predecessor: predecessor?.path, revision };
 }
