@@ -43,3 +43,21 @@ it("a list of the members that times out leaves no ping that would keep the proc
     await advance(1_250);
     expect(client.process.footprint.describe(({ keepsAlive }) => keepsAlive)).toEqual([]);
   }));
+
+it.each([1, 2, 3])(
+  "a put avoids the connection on which a list of the members has timed out (seed %i)",
+  (seed) =>
+    scenario(
+      async ({ cluster, connect, advance }) => {
+        const client = await connect({ path: "balancer", session: false });
+        await client.get("/a");
+        await advance(6_000);
+        await client.get("/a");
+        cluster.forget("clients", cluster.names);
+        await advance(3_000);
+        await client.put("/a", "1");
+        expect((await client.get("/a"))?.text()).toBe("1");
+      },
+      { seed },
+    ),
+);

@@ -195,6 +195,19 @@ describe("dials", () => {
     expect(network.dials.length).toBeLessThanOrEqual(5);
   });
 
+  it("dials an only address again within the search's own wait, however patient the client is", async () => {
+    const { network, connections, get } = owner([BALANCER], false);
+    network.dialMs = 19_000;
+    get(BALANCER);
+    await run(1_100);
+    const attempt = { sinceMs: performance.now(), headStartMs: 1_500, redialMs: 1_500 };
+    const attempts = new Map([[get(BALANCER), attempt]]);
+    vi.spyOn(connections.pool.patience, "factor", "get").mockReturnValue(32);
+    await run(1_600);
+    connections.get(BALANCER, traffic.smallCalls, { attempts });
+    expect(network.dials).toHaveLength(3);
+  });
+
   it("does not take a retransmitted SYN for distance", async () => {
     const { network, get } = owner();
     Object.assign(network, { roundTripMs: 1_002, dialMs: 1_005 });
