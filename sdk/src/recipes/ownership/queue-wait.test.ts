@@ -77,3 +77,15 @@ it("a lock that times out or is aborted does not wait for the removal of its ent
   const signal = AbortSignal.timeout(100);
   await expect(client.lock("/held", { signal })).rejects.toMatchObject({ code: "CANCELLED" });
 });
+
+it("a trySemaphore whose read times out does not wait another timeout for the removal", async () => {
+  const node = await startNode();
+  const client = await open(node, { requestTimeoutMs: 2_000 });
+  // The node hangs once it has confirmed the entry.
+  const hasEntry = (): boolean =>
+    [...node.store.entries.keys()].some((path) => /^\/permits\/.*\d{8}/.test(path));
+  node.onOperation = () => ({ kind: hasEntry() ? "ignore" : "serve" });
+  const beganMs = performance.now();
+  await expect(client.trySemaphore("/permits", 2)).rejects.toThrow("gave up after 2 s");
+  expect(performance.now() - beganMs).toBeLessThan(3_000);
+});

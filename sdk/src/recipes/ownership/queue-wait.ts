@@ -1,3 +1,4 @@
+import { isTemporary } from "../../errors/classification.js";
 import { DeadlineExceeded, Fenced, type QuorateError } from "../../errors/quorate-error.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { endsWithSession, leaveQueue } from "./departure.js";
@@ -64,8 +65,10 @@ export async function waitInQueue(
     own.stop();
     const removal = leaveQueue(client, entry);
     onLeave?.(removal);
-    // Taken is a result, which must be prompt. A session that has ended cannot remove anything.
-    if (signal.aborted || error instanceof Taken || endsWithSession(error)) throw error;
+    // Taken is a result, and a temporary error ends a timeout, so both must be prompt.
+    if (signal.aborted || error instanceof Taken || isTemporary(error)) throw error;
+    // A session that has ended cannot remove anything.
+    if (endsWithSession(error)) throw error;
     // Fenced means that a read found the entry missing. As above, a revoked session takes precedence.
     if (!(error instanceof Fenced)) keepDespiteAbort(error);
     await waitForRemoval(client, removal, signal);
