@@ -166,3 +166,17 @@ it("does not wait for a dial that has had its head start in an earlier search", 
   await run(50);
   expect(sent.map(({ endpoint }) => endpoint)).toEqual([NODES[4]]);
 });
+
+it("cancels an unwanted ping at once if it has had the usual wait, however patient the client is", async () => {
+  const { pool, connect } = client();
+  const [connection] = await connect();
+  dropPackets(connection);
+  vi.spyOn(pool.patience, "factor", "get").mockReturnValue(8);
+  connection.hold(traffic.smallCalls);
+  const pinged = connection.ping();
+  await run(1_000);
+  connection.release(traffic.smallCalls);
+  const outcome = Promise.race([pinged, new Promise((resolve) => setTimeout(resolve, 50, "pending"))]);
+  await run(50);
+  expect(await outcome).not.toBe("pending");
+});
