@@ -1,6 +1,6 @@
 import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
 import { findMutation } from "../mutations/registry.js";
-import { missedFloors } from "./floors.js";
+import { missedFloors, unjudgedOutages } from "./floors.js";
 import type { Overrides } from "./options.js";
 import { Pool } from "./pool.js";
 import type { SeedResult } from "./result.js";
@@ -25,6 +25,8 @@ export interface Judgement {
   readonly violations: readonly string[];
   /** The coverage floors that the runs missed. */
   readonly missedFloors: readonly string[];
+  /** The kinds of outage whose recovery time no run judged. */
+  readonly unjudgedOutages: readonly string[];
   /** How many seeds were run. */
   readonly runs: number;
   /** Trace hashes, by seed. */
@@ -53,6 +55,7 @@ export async function judgeSeeds(
   return {
     violations,
     missedFloors: [...missedFloors(summary), ...themes.missedFloors()],
+    unjudgedOutages: unjudgedOutages(summary),
     runs: summary.runs,
     traces,
   };
