@@ -6,7 +6,7 @@ import type { FleetPacing } from "./fleet-pacing.js";
 const VERDICT_MS = 2 * bounds.silenceTimeoutMs;
 
 /** The waits by which a stream is judged. */
-export type Waits = Pick<Patience, "factor" | "responseMs" | "verdictMs">;
+export type Waits = Pick<Patience, "factor" | "headStartMs" | "responseMs" | "verdictMs">;
 
 /**
  * How long a client waits for a node before it tries something else.
