@@ -108,14 +108,18 @@ export const leanYargs = {
 
 /**
  * Leaves out the server side of grpc-js, which a bundler cannot remove from a CommonJS package. The CLI is
- * only a client: the nodes that it starts run the server's bundle.
+ * only a client: the nodes that it starts run the server's bundle. Nor does it need the two largest load
+ * balancers, since each of its channels has one address.
  */
 export const grpcClientOnly = {
   name: "grpc-client-only",
-  load: (id) =>
-    /\/@grpc\/grpc-js\/build\/src\/server(-credentials|-interceptors)?\.js$/.test(withSlashes(id))
-      ? "module.exports = {};"
-      : undefined,
+  load(id) {
+    const name = /\/@grpc\/grpc-js\/build\/src\/([\w-]+)\.js$/.exec(withSlashes(id))?.[1] ?? "";
+    if (/^server(-credentials|-interceptors)?$/.test(name)) return "module.exports = {};";
+    if (/^load-balancer-(outlier-detection|weighted-round-robin)$/.test(name))
+      return "exports.setup = () => {};";
+    return undefined;
+  },
 };
 
 /**
