@@ -251,7 +251,7 @@ export class Applier {
       case "historyId":
         return this.#setHistoryId(body);
       case "import":
-        return this.#import(body);
+        return this.#applyImport(body);
       case "raise":
         return this.#raise(body);
       case "acknowledge":
@@ -391,7 +391,7 @@ export class Applier {
     return this.#done();
   }
 
-  *#import(batch: Import): Steps<Result> {
+  *#applyImport(batch: Import): Steps<Result> {
     const tables = {
       mvcc: this.#mvcc,
       leases: this.#leases,

@@ -45,7 +45,7 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
     ["etcdLocks", "etcdElections"],
     {
       file: acquisition,
-      find: "[writtenAt(this.#key, this.#claim)], [deleteOf(this.#key)]",
+      find: "[writtenAt(this.#key, this.#lastWriteRevision)], [deleteOf(this.#key)]",
       replace: "[], [deleteOf(this.#key)]",
     },
   ),
@@ -62,7 +62,7 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
     {
       file: acquisition,
       find: "this.#request.name, client, true)",
-      replace: "this.#request.name, client, true, this.#claim)",
+      replace: "this.#request.name, client, true, this.#lastWriteRevision)",
     },
     {
       file: ownerQueue,
