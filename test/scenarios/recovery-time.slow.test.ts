@@ -118,19 +118,23 @@ it("an idle session leaves a frozen leader in the promised time, although its wa
     expect(now() - ledMs).toBeLessThan(PROMISED_MS);
   }));
 
-it("a session is served in the promised time when a NAT forgets its connections to all of five nodes", () =>
-  scenario(
-    async ({ cluster, connect, advance, now }) => {
-      const client = await connect({ followLeader: false });
-      for (const name of cluster.names) await client.status(cluster.endpoint(name));
-      await advance(1_000);
-      cluster.forget("clients", cluster.names);
-      const faultMs = now();
-      await client.put("/a", "1");
-      expect(now() - faultMs).toBeLessThan(PROMISED_MS);
-    },
-    { nodes: 5 },
-  ));
+it.each([true, false])(
+  "a NAT that forgets the connections to five nodes costs no more than the promised time (session: %s)",
+  (session) =>
+    scenario(
+      async ({ cluster, connect, advance, now }) => {
+        const client = await connect({ session, followLeader: false });
+        await client.put("/a", "1");
+        for (const name of cluster.names) await client.status(cluster.endpoint(name));
+        await advance(1_000);
+        cluster.forget("clients", cluster.names);
+        const faultMs = now();
+        await client.get("/a");
+        expect(now() - faultMs).toBeLessThan(PROMISED_MS);
+      },
+      { nodes: 5 },
+    ),
+);
 
 it.each([
   [8_000, 1_000],

@@ -5,7 +5,7 @@ import type { FleetPacing } from "./fleet-pacing.js";
 /** The milliseconds in which a client usually gives up on a node: for a response, and then for any data. */
 const VERDICT_MS = 2 * bounds.silenceTimeoutMs;
 
-/** The waits by which a stream is judged. */
+/** The waits by which a stream or a connection is judged. */
 export type Waits = Pick<Patience, "factor" | "headStartMs" | "responseMs" | "verdictMs">;
 
 /**
@@ -61,8 +61,8 @@ export class Patience {
   }
 
   /**
-   * Returns the waits for a stream that has been idle since `idleSinceMs`. If that is before the first
-   * timeout, the same fault may have hit it, so it gets the usual waits.
+   * Returns the waits for a stream or connection that has been idle since `idleSinceMs`. If that is before
+   * the first timeout, the same fault may have hit it, so it gets the usual waits.
    */
   forIdle(idleSinceMs: number): Waits {
     return idleSinceMs < this.#beganAtMs ? new Patience(this.#pacing) : this;

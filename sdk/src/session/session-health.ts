@@ -50,7 +50,7 @@ export class SessionHealth extends ConnectionHealth {
       // the node must show a quorum, or its prompt rejections of the retries would pass for service.
       needsQuorum: () => this.#isRejected,
       bytesBeforePing: () => (this.#hasHeartbeats || this.#isRejected ? undefined : stream.uploadBytes()),
-      waits: () => this.waits,
+      waits: () => this.#waits,
       onChange: () => stream.onChange(),
     });
     this.#stream = stream;
@@ -96,7 +96,7 @@ export class SessionHealth extends ConnectionHealth {
     this.heartbeat(heartbeat, !this.#isRejected && receivesRequests);
     // The node reports this after a second, but a slow cluster is as slow at every node.
     if (heartbeat.stalled) this.#patience.wasNeeded();
-    const { factor, verdictMs } = this.waits;
+    const { factor, verdictMs } = this.#waits;
     const hasWaited = factor === 1 || this.waitingForMs >= verdictMs;
     this.#setStalled(heartbeat.stalled && hasWaited);
   }
@@ -123,8 +123,7 @@ export class SessionHealth extends ConnectionHealth {
     if (!this.#isRejected && !hasOnlyKeepAlives) this.#waitingSinceMs = receivedAtMs;
   }
 
-  /** They are the usual ones until the stream has been served during the client's present incident. */
-  get waits(): Waits {
+  get #waits(): Waits {
     return this.#patience.forIdle(this.#servedAtMs);
   }
 

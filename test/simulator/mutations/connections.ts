@@ -66,14 +66,14 @@ export const connectionMutations: readonly Mutation[] = [
     },
     {
       file: callAttempts,
-      find: "races ? this.#dialler.headStartMs : hedgeDelayMs",
+      find: "races ? this.#dialler.headStartMs(connection) : hedgeDelayMs",
       replace: "hedgeDelayMs && 2 * hedgeDelayMs",
     },
     {
       file: "sdk/src/connection/dialler.ts",
-      find: "get headStartMs(): number {",
+      find: "}: Connection): number {",
       replace:
-        'get headStartMs(): number { if (this.#plan.traffic.kind === "renewals") return 2 * this.#waitMaxMs;',
+        '}: Connection): number { if (this.#plan.traffic.kind === "renewals") return 2 * this.#waitMaxMs;',
     },
     {
       file: "sdk/src/connection/spare.ts",
