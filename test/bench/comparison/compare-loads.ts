@@ -82,7 +82,7 @@ class Entrant {
   #failure: string | undefined;
 
   constructor(contender: Contender, name: CaseName, size: number, dir: string) {
-    const way = contender.driver.ways[name];
+    const way = contender.ways[name];
     this.#contender = contender;
     this.#client = way?.client;
     this.#start =

@@ -36,6 +36,7 @@ export async function compare(args: string[]): Promise<void> {
     rounds: options.rounds,
     systems: installed.map(({ name, title, version }) => ({ name, title, version })),
     rows: [] as Row[],
+    secured: [] as Row[],
     trials: [] as TrialRow[],
   } satisfies Results;
   const keep = (): void => {
@@ -46,18 +47,22 @@ export async function compare(args: string[]): Promise<void> {
   const loads = options.cases.flatMap((name) =>
     (options.sizes ?? cases[name].sizes).map((size) => ({ name, size })),
   );
+  const dir = mkdtempSync(join(tmpdir(), "loads-"));
+  const contenders = (options.secure ? [false, true] : [false]).flatMap((isSecured) =>
+    installed.map((each) => new Contender(each, dir, isSecured)),
+  );
   const steps = [
-    ...loads.map(({ name, size }) => loadStep(`${name} ${size}`, installed.length, options)),
+    ...loads.map(({ name, size }) => loadStep(`${name} ${size}`, contenders.length, options)),
     ...options.trials.map((name) => ({ name, seconds: trials[name].seconds(options.quick) })),
   ];
   const progress = new Progress(steps, options.secondsMax);
 
-  const dir = mkdtempSync(join(tmpdir(), "loads-"));
-  const contenders = installed.map((each) => new Contender(each, dir));
   try {
     for (const { name, size } of loads) {
       const rounds = Math.max(1, Math.round(options.rounds * progress.next()));
-      results.rows.push(await compareLoads(contenders, name, size, { ...options, rounds }, dir));
+      const row = await compareLoads(contenders, name, size, { ...options, rounds }, dir);
+      results.rows.push({ ...row, outcomes: row.outcomes.slice(0, installed.length) });
+      if (options.secure) results.secured.push({ ...row, outcomes: row.outcomes.slice(installed.length) });
       keep();
     }
   } finally {

@@ -13,15 +13,18 @@ const drivers: Readonly<Record<SystemName, Driver>> = {
 
 /** A system under comparison, preloaded with the keys that the cases read. */
 export class Contender implements AsyncDisposable {
-  readonly driver: Driver;
-  readonly #installed: Installed;
+  /** The cases that the system can run. */
+  readonly ways: Driver["ways"];
+  readonly #driver: Driver;
+  readonly #start: (() => Promise<System>) | undefined;
   readonly #dir: string;
   #started: System | undefined;
 
   /** `dir` is the directory for the driver's files. */
-  constructor(installed: Installed, dir: string) {
-    this.#installed = installed;
-    this.driver = drivers[installed.name];
+  constructor(installed: Installed, dir: string, isSecured: boolean) {
+    this.#start = isSecured ? installed.startSecured : () => installed.start();
+    this.#driver = drivers[installed.name];
+    this.ways = this.#start === undefined ? {} : this.#driver.ways;
     this.#dir = dir;
   }
 
@@ -31,11 +34,12 @@ export class Contender implements AsyncDisposable {
    */
   async system(isFilled: boolean): Promise<System> {
     if (this.#started !== undefined) return this.#started;
-    const system = await this.#installed.start();
+    if (this.#start === undefined) throw new Error("the benchmark cannot secure this system");
+    const system = await this.#start();
     this.#started = system;
-    const { endpoints } = system;
+    const { endpoints, access } = system;
     const leader = endpoints[(await system.status()).leader] ?? "";
-    await this.driver.prepare({ endpoints, leader }, isFilled ? KEYS : 1, this.#dir);
+    await this.#driver.prepare({ endpoints, leader, access }, isFilled ? KEYS : 1, this.#dir);
     return system;
   }
 

@@ -36,9 +36,15 @@ export class LoadGenerator implements AsyncDisposable {
    * prepared.
    */
   static async start(system: System, way: Way, size: number, dir = ""): Promise<LoadGenerator> {
-    const { endpoints, etcdEndpoints, sdk } = system;
+    const { endpoints, etcdEndpoints, sdk, access } = system;
     const { leader } = await system.status();
-    const target = { endpoints, leader: endpoints[leader] ?? "", byEtcd: etcdEndpoints?.[leader], sdk };
+    const target = {
+      endpoints,
+      leader: endpoints[leader] ?? "",
+      byEtcd: etcdEndpoints?.[leader],
+      sdk,
+      access,
+    };
     const process = new LineProcess(way.command({ ...target, size, dir }));
     await process.line();
     return new LoadGenerator(system, process);

@@ -13,6 +13,7 @@ const SECONDS_MAX = { usual: 1_700, quick: 420 };
 const USAGE = `npm run bench -- [options]
   --peers etcd,zookeeper  compare Quorate with these on this machine; by default it is measured alone
   --baseline FOLDER       also compare with another built checkout of Quorate; may be repeated
+  --secure                also run the cases with the TLS and authentication that \`quorate init\` sets up
   --cases put,get         only these cases or trials; by default every case, in about 20 minutes
   --trials                every trial instead, in about 25 minutes
   --sizes 1,1000          run each case at these sizes of load instead of its own
@@ -51,6 +52,8 @@ Others, each with --help: checker, count, leak, start, storage, turns`;
 export interface Options {
   readonly peers: readonly SystemName[];
   readonly baselines: readonly string[];
+  /** Whether each case also runs on secured clusters. */
+  readonly secure: boolean;
   readonly cases: readonly CaseName[];
   readonly trials: readonly TrialName[];
   /** The load sizes to run, or undefined for the sizes of each case. */
@@ -73,6 +76,7 @@ export function readOptions(args: string[]): Options | undefined {
       cases: { type: "string" },
       trials: { type: "boolean", default: false },
       baseline: { type: "string", multiple: true, default: [] },
+      secure: { type: "boolean", default: false },
       sizes: { type: "string" },
       rounds: { type: "string" },
       seconds: { type: "string" },
@@ -97,6 +101,7 @@ export function readOptions(args: string[]): Options | undefined {
   return {
     peers: oneOf(["etcd", "zookeeper"], values.peers),
     baselines: values.baseline,
+    secure: values.secure,
     cases: caseNames.filter((name) => chosen.includes(name)),
     trials: trialNames.filter((name) => chosen.includes(name)),
     sizes: values.sizes?.split(",").map((text) => positive("sizes", text)),

@@ -28,6 +28,14 @@ export function report(results: Results): string {
       ["Memory", memory(results)],
     );
   }
+  const secured = { ...results, rows: results.secured ?? [] };
+  if (secured.rows.length > 0) {
+    parts.push(
+      ["With TLS and authentication: latency and processor time", figures(secured)],
+      ["With TLS and authentication: throughput", throughput(secured)],
+      ["With TLS and authentication: each ratio, divided by its plaintext ratio", securedShares(results)],
+    );
+  }
   parts.push(...results.trials.map((row): [string, Table] => [trials[row.trial].title, trial(results, row)]));
   parts.push(["Targets", verdicts(results)], ["How each is driven", clients(results)]);
   const failed = failures(results);
@@ -63,9 +71,10 @@ function spread(outcome: TrialRow["outcomes"][number], figure: string): string {
 }
 
 /** Lists the failed and unsupported measurements, with reasons. */
-function failures({ systems, rows, trials: trialRows }: Results): Table {
+function failures({ systems, rows, secured = [], trials: trialRows }: Results): Table {
   const titled = [
     ...rows.map((row) => ({ title: named(row).join(", "), outcomes: row.outcomes })),
+    ...secured.map((row) => ({ title: `${named(row).join(", ")}, secured`, outcomes: row.outcomes })),
     ...trialRows.map((row) => ({ title: trials[row.trial].title, outcomes: row.outcomes })),
   ];
   return [
@@ -96,6 +105,21 @@ export function throughput({ systems, rows }: Results): Table {
       ...named(row),
       ...row.outcomes.map((outcome) => middle(outcome, ({ perSecond }) => perSecond)),
       ...peers.map((_, i) => ratio(row, i + 1)),
+    ]),
+  ];
+}
+
+/** Tabulates how much of its ratio to each other system Quorate keeps when both are secured. */
+export function securedShares({ systems, rows, secured = [] }: Results): Table {
+  const peers = systems.slice(1);
+  return [
+    ["case", "load", ...peers.map(({ title }) => title)],
+    ...secured.map((row, at) => [
+      ...named(row),
+      ...peers.map((_, i) => {
+        const share = median(throughputRatios(row, i + 1)) / median(throughputRatios(rows[at], i + 1));
+        return Number.isNaN(share) ? "–" : inDigits(share);
+      }),
     ]),
   ];
 }
@@ -162,9 +186,13 @@ function middle(outcome: Outcome<Run>, figureOf: (run: Run) => number): string {
 /**
  * Formats the ratio of Quorate's throughput to another system's, as the median and quartiles over all rounds.
  */
-function ratio({ outcomes: [own, ...peers] }: Row, system: number): string {
-  const ratios = ratiosOf(own, peers[system - 1], ({ perSecond }) => perSecond);
-  ratios.sort((a, b) => a - b);
+function ratio(row: Row, system: number): string {
+  const ratios = throughputRatios(row, system).sort((a, b) => a - b);
   const at = (fraction: number): string => inDigits(percentile(ratios, fraction));
   return ratios.length === 0 ? "–" : `${at(0.5)} (${at(0.25)}–${at(0.75)})`;
+}
+
+/** Returns the ratio of Quorate's throughput to another system's in each round. */
+function throughputRatios(row: Row | undefined, system: number): number[] {
+  return ratiosOf(row?.outcomes[0], row?.outcomes[system], ({ perSecond }) => perSecond);
 }

@@ -13,8 +13,10 @@ export interface Results {
   readonly measuredMs: number;
   readonly rounds: number;
   /** The compared systems, with Quorate first. */
-  readonly systems: readonly Omit<Installed, "start">[];
+  readonly systems: readonly Omit<Installed, "start" | "startSecured">[];
   readonly rows: readonly Row[];
+  /** The same cases with TLS and authentication. Empty without `--secure`. */
+  readonly secured?: readonly Row[];
   readonly trials: readonly TrialRow[];
 }
 

@@ -1,8 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { grpcServiceDefinition } from "@quorate/proto";
 import { KV, PutRequestSchema } from "@quorate/proto/etcd";
-import { GrpcClient } from "../load/grpc-client.js";
-import { keyAt, VALUE } from "../load/scenario.js";
+import { forEach } from "../load/loop.js";
+import { keyAt, STREAMS_MAX, VALUE } from "../load/scenario.js";
+import { UnaryConnection } from "../load/unary-connection.js";
 import type { Driver } from "./driver.js";
 import { goClient } from "./go-client.js";
 import { BARE_CLIENT, nodeProgram } from "./node-program.js";
@@ -11,12 +12,15 @@ const kv = grpcServiceDefinition(KV);
 const [put, get] = [goClient("put"), goClient("get")];
 
 export const etcdDriver: Driver = {
-  prepare: async ({ leader }, keys) => {
-    const client = new GrpcClient(leader);
-    const write = (_: unknown, i: number) =>
-      client.call(kv.put, create(PutRequestSchema, { key: Buffer.from(keyAt(i)), value: VALUE }));
-    await Promise.all(Array.from({ length: keys }, write));
-    client.close();
+  prepare: async ({ leader, access }, keys) => {
+    const connection = new UnaryConnection(leader, kv.put.path, access);
+    const names = Array.from({ length: keys }, (_, i) => keyAt(i));
+    await forEach(names, STREAMS_MAX, async (name) => {
+      const request = create(PutRequestSchema, { key: Buffer.from(name), value: VALUE });
+      if ((await connection.call(kv.put.requestSerialize(request))) === 0)
+        throw new Error(`etcd rejected ${name}`);
+    });
+    connection.close();
   },
   ways: {
     "put-cold": put,

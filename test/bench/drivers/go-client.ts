@@ -9,11 +9,12 @@ import type { Way } from "./driver.js";
 export function goClient(scenario: string): Way {
   return {
     client: "etcd's Go client",
-    command: ({ leader, byEtcd, size, dir }) => [
+    command: ({ leader, byEtcd, size, dir, access }) => [
       compiledGo("etcd-load", dir),
       byEtcd ?? leader,
       scenario,
       String(size),
+      ...(access === undefined ? [] : [access.caFile, access.user, access.password]),
     ],
   };
 }

@@ -1,5 +1,5 @@
 import { connect } from "@quorate/sdk";
-import { keyAt, VALUE } from "../load/scenario.js";
+import { keyAt, sdkOptionsOf, VALUE } from "../load/scenario.js";
 import type { Driver, Way } from "./driver.js";
 import { goClient } from "./go-client.js";
 import { BARE_CLIENT, nodeProgram } from "./node-program.js";
@@ -9,8 +9,8 @@ export const throughSdk = (scenario: string): Way => nodeProgram("quorate", scen
 const [put, get] = [throughSdk("put"), throughSdk("get")];
 
 export const quorateDriver: Driver = {
-  prepare: async ({ endpoints }, keys) => {
-    await using client = await connect(endpoints);
+  prepare: async ({ endpoints, access }, keys) => {
+    await using client = await connect(endpoints, sdkOptionsOf(access));
     await Promise.all(Array.from({ length: keys }, (_, i) => client.put(keyAt(i), VALUE)));
   },
   ways: {

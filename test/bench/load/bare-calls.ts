@@ -13,10 +13,10 @@ export function bareCalls<Request extends Message>(
   requestOf: (call: number) => Request,
   { bytesMin = 1, callsPerConnection = STREAMS_MAX } = {},
 ): Scenario {
-  return async ({ leader }, size) => {
+  return async ({ leader, access }, size) => {
     const connections = Array.from(
       { length: Math.ceil(size / callsPerConnection) },
-      () => new UnaryConnection(leader, path),
+      () => new UnaryConnection(leader, path, access),
     );
     let calls = 0;
     return {

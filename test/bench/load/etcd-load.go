@@ -1,9 +1,11 @@
-// A load generator that uses etcd's Go client: etcd-load ENDPOINT SCENARIO SIZE. loop.ts describes the
-// protocol.
+// A load generator that uses etcd's Go client: etcd-load ENDPOINT SCENARIO SIZE [CA_FILE USER PASSWORD].
+// loop.ts describes the protocol.
 package main
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -46,7 +48,13 @@ func keyAt(index int) string {
 }
 
 func connect() *clientv3.Client {
-	return must(clientv3.New(clientv3.Config{Endpoints: os.Args[1:2]}))
+	config := clientv3.Config{Endpoints: os.Args[1:2]}
+	if access := os.Args[4:]; len(access) > 0 {
+		config.TLS = &tls.Config{RootCAs: x509.NewCertPool()}
+		config.TLS.RootCAs.AppendCertsFromPEM(must(os.ReadFile(access[0])))
+		config.Username, config.Password = access[1], access[2]
+	}
+	return must(clientv3.New(config))
 }
 
 func newSession() *concurrency.Session {

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { type ClientHttp2Stream, connect } from "node:http2";
 import { create } from "@bufbuild/protobuf";
 import {
@@ -14,6 +15,7 @@ import {
 } from "@quorate/proto";
 import { framed, MESSAGE_HEAD } from "./framing.js";
 import { forEach } from "./loop.js";
+import { type Access, tokenHeader } from "./scenario.js";
 
 const method = grpcServiceDefinition(SessionService).connect;
 const HEADERS = { ":method": "POST", ":path": method.path, "content-type": "application/grpc" };
@@ -38,6 +40,7 @@ interface Pending {
 export class LightSession {
   id = 0n;
   readonly #endpoints: readonly string[];
+  readonly #access: Access | undefined;
   readonly #pending = new Map<bigint, Pending>();
   #unsent: Operation[] = [];
   #stream: ClientHttp2Stream | undefined;
@@ -46,15 +49,20 @@ export class LightSession {
   #isExpired = false;
   readonly #opened: () => void;
 
-  private constructor(endpoints: readonly string[], opened: (session: LightSession) => void) {
+  private constructor(
+    endpoints: readonly string[],
+    access: Access | undefined,
+    opened: (session: LightSession) => void,
+  ) {
     this.#endpoints = endpoints;
+    this.#access = access;
     this.#opened = () => opened(this);
     this.#dial(undefined);
   }
 
   /** Opens a session on a random node. Its connection lasts as long as the process. */
-  static open(endpoints: readonly string[]): Promise<LightSession> {
-    return new Promise((resolve) => new LightSession(endpoints, resolve));
+  static open(endpoints: readonly string[], access?: Access): Promise<LightSession> {
+    return new Promise((resolve) => new LightSession(endpoints, access, resolve));
   }
 
   get inFlight(): number {
@@ -97,8 +105,14 @@ export class LightSession {
   #dial(avoided: string | undefined): void {
     const others = this.#endpoints.filter((each) => each !== avoided);
     const endpoint = others[Math.floor(Math.random() * others.length)] ?? avoided;
-    const connection = connect(`http://${endpoint}`).on("error", () => undefined);
-    const stream = connection.request(HEADERS).on("error", () => undefined);
+    const access = this.#access;
+    const connection =
+      access === undefined
+        ? connect(`http://${endpoint}`)
+        : connect(`https://${endpoint}`, { ca: readFileSync(access.caFile) });
+    connection.on("error", () => undefined);
+    const token = access && Object.fromEntries([tokenHeader(method.path, access)]);
+    const stream = connection.request({ ...HEADERS, ...token }).on("error", () => undefined);
     const hello = create(SessionRequestSchema, { hello: { sessionId: this.id } });
     stream.write(framed(method.requestSerialize(hello)));
     let rest: Buffer = Buffer.alloc(0);
@@ -151,10 +165,11 @@ export class LightSession {
 export async function openLightSessions(
   endpoints: readonly string[],
   count: number,
+  access?: Access,
 ): Promise<LightSession[]> {
   const sessions: LightSession[] = [];
   await forEach(Array.from({ length: count }), OPENING, async () =>
-    sessions.push(await LightSession.open(endpoints)),
+    sessions.push(await LightSession.open(endpoints, access)),
   );
   return sessions;
 }

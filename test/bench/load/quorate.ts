@@ -20,6 +20,7 @@ import {
   type Scenario,
   type Sdk,
   sdkOf,
+  sdkOptionsOf,
   type Target,
   VALUE,
   WHOLE_LIST,
@@ -33,7 +34,10 @@ const grant = create(GrantRequestSchema, { ttlMs: BigInt(LEASE_TTL_SECONDS * 1_0
 const list = (call: number) => create(ListRequestSchema, { path: DIRECTORY, after: beforeFirstKey(call) });
 
 const connect = async (target: Target): Promise<Quorate> =>
-  (await sdkOf(target)).connect(target.endpoints, { connectTimeoutMs: 60_000 });
+  (await sdkOf(target)).connect(target.endpoints, {
+    connectTimeoutMs: 60_000,
+    ...sdkOptionsOf(target.access),
+  });
 
 /** One client with one session, shared by all workers. */
 function shared(operation: (client: Quorate, sdk: Sdk) => Promise<unknown>): Scenario {
@@ -44,8 +48,8 @@ function shared(operation: (client: Quorate, sdk: Sdk) => Promise<unknown>): Sce
 }
 
 /** Gives each worker its own lightweight client, connected to the leader. */
-const fleet: Scenario = async ({ leader }, size) => {
-  const sessions = await openLightSessions([leader], size);
+const fleet: Scenario = async ({ leader, access }, size) => {
+  const sessions = await openLightSessions([leader], size, access);
   const put = { case: "put", value: create(PutRequestSchema, { path: KEY, value: VALUE }) } as const;
   return {
     workers: size,

@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import type { ConnectOptions } from "@quorate/sdk";
 import type { Work } from "./loop.js";
 
 /** The system that a scenario runs against. */
@@ -10,6 +12,26 @@ export interface Target {
   readonly byEtcd?: string | undefined;
   /** Module URL of the SDK. Defaults to this checkout's SDK. */
   readonly sdk?: string | undefined;
+  /** Set if the system requires TLS and authentication. */
+  readonly access?: Access | undefined;
+}
+
+/** An application's credentials. etcd's Go client logs in with the password; other clients send the token. */
+export interface Access {
+  readonly caFile: string;
+  readonly user: string;
+  readonly password: string;
+  readonly token: string;
+}
+
+/** Returns the SDK's options for a system that may be secured. */
+export function sdkOptionsOf(access: Access | undefined): ConnectOptions {
+  return access === undefined ? {} : { token: access.token, tls: { ca: readFileSync(access.caFile) } };
+}
+
+/** Returns the header that carries the token in a call of this gRPC method. */
+export function tokenHeader(path: string, { token }: Access): readonly [name: string, value: string] {
+  return path.startsWith("/etcdserverpb.") ? ["token", token] : ["authorization", `Bearer ${token}`];
 }
 
 export type Sdk = typeof import("@quorate/sdk");

@@ -1,5 +1,8 @@
+import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
+import { connect as connectSecurely } from "node:tls";
 import { framed } from "./framing.js";
+import { type Access, tokenHeader } from "./scenario.js";
 
 /** Length of the header of an HTTP/2 frame, in bytes. */
 const FRAME_HEAD = 9;
@@ -39,10 +42,13 @@ export class UnaryConnection {
   #rest: Buffer = Buffer.alloc(0);
   #unsent: Buffer[] = [];
 
-  constructor(endpoint: string, path: string) {
+  constructor(endpoint: string, path: string, access?: Access) {
     const [host = "", port] = endpoint.split(":");
-    this.#headers = headerBlock(endpoint, path);
-    this.#socket = connect(Number(port), host);
+    this.#headers = headerBlock(endpoint, path, access);
+    this.#socket =
+      access === undefined
+        ? connect(Number(port), host)
+        : connectSecurely(Number(port), host, { ca: readFileSync(access.caFile), ALPNProtocols: ["h2"] });
     this.#socket.setNoDelay(true);
     this.#socket.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
     // Use a window large enough that responses never wait for flow control.
@@ -143,12 +149,12 @@ function frame(type: number, flags: number, stream: number, payload: Buffer): Bu
  * Encodes the gRPC request headers in HPACK without the dynamic table, so that every call can reuse the same
  * bytes.
  */
-function headerBlock(authority: string, path: string): Buffer {
+function headerBlock(authority: string, path: string, access: Access | undefined): Buffer {
   const text = (value: string): Buffer => Buffer.from([value.length, ...Buffer.from(value)]);
   return Buffer.concat([
-    // ":method: POST" and ":scheme: http" are static table entries. The other headers use a literal or
+    // ":method: POST" and both schemes are static table entries. The other headers use a literal or
     // indexed name.
-    Buffer.from([0x83, 0x86, 0x04]),
+    Buffer.from([0x83, access === undefined ? 0x86 : 0x87, 0x04]),
     text(path),
     Buffer.from([0x01]),
     text(authority),
@@ -157,5 +163,6 @@ function headerBlock(authority: string, path: string): Buffer {
     Buffer.from([0x00]),
     text("te"),
     text("trailers"),
+    ...(access === undefined ? [] : [Buffer.from([0x00]), ...tokenHeader(path, access).map(text)]),
   ]);
 }

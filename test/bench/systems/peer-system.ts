@@ -7,13 +7,13 @@ import { eventually } from "../../eventually.js";
 import { spawnFollower } from "./follower.js";
 import type { System, SystemName } from "./system.js";
 
-/** The command and client endpoint of one node of a compared system (etcd or ZooKeeper). */
+/** The command and client endpoint of one node of a compared system. */
 export interface PeerNode {
   readonly command: readonly [program: string, ...args: string[]];
   readonly endpoint: string;
 }
 
-/** The system-specific parts of running etcd or ZooKeeper. */
+/** The system-specific parts of running etcd, ZooKeeper, or Quorate from a configuration file. */
 export interface Peer {
   readonly name: SystemName;
   readonly title: string;
@@ -21,9 +21,11 @@ export interface Peer {
   readonly nodes: (dir: string) => Promise<readonly PeerNode[]>;
   /** Fetches the status of the node at `endpoint`. May throw if the node does not respond. */
   readonly status: (endpoint: string) => Promise<PeerStatus>;
+  /** Closes the connections that `status` keeps. */
+  readonly close?: () => Promise<unknown>;
 }
 
-interface PeerStatus {
+export interface PeerStatus {
   readonly leads: boolean;
   readonly revision: number;
 }
@@ -31,9 +33,7 @@ interface PeerStatus {
 /** Maximum milliseconds for a peer to start or recover on a busy machine. */
 const START_MS_MAX = 60_000;
 
-/**
- * A cluster of a coordination service other than Quorate. Its processes always exit when this process does.
- */
+/** A cluster whose nodes are given as commands. Its processes always exit when this process does. */
 export class PeerSystem implements System {
   readonly name: SystemName;
   readonly title: string;
@@ -116,6 +116,7 @@ export class PeerSystem implements System {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    await this.#peer.close?.();
     await Promise.all(this.#processes.map((_, i) => this.end(i, "SIGKILL")));
     rmSync(this.#dir, { recursive: true, force: true });
   }

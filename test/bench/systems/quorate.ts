@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { LocalCluster, type LocalClusterOptions } from "../../cluster/local-cluster.js";
+import { startSecuredQuorate } from "./secured-quorate.js";
 import type { Installed, Security, System } from "./system.js";
 
 const DEFAULTS: LocalClusterOptions = { etcd: true };
@@ -18,6 +19,7 @@ export function baseline(checkout: string): Installed {
     title: basename(checkout),
     version: JSON.parse(readFileSync(resolve(checkout, "package.json"), "utf8")).version,
     start: (security) => startQuorate(security, { ...DEFAULTS, program }, sdk),
+    startSecured: () => startSecuredQuorate(resolve(checkout), sdk),
   };
 }
 

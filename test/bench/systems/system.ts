@@ -1,3 +1,5 @@
+import type { Access } from "../load/scenario.js";
+
 /**
  * A three-node cluster of a coordination service. It runs on free local ports in a temporary folder until it
  * is disposed of.
@@ -13,6 +15,8 @@ export interface System extends AsyncDisposable {
   readonly etcdEndpoints?: readonly string[];
   /** Module URL of the SDK. Set only for a Quorate build from another checkout. */
   readonly sdk?: string | undefined;
+  /** How the application connects, if the system was started with `startSecured`. */
+  readonly access?: Access;
   /** Process id of each running node. */
   readonly pids: readonly number[];
   /** Returns the index of the leader node and the store's revision, which counts its changes. */
@@ -44,4 +48,6 @@ export interface Installed extends Pick<System, "name" | "title"> {
   readonly version?: string | undefined;
   /** ZooKeeper ignores `security`. */
   readonly start: (security?: Security) => Promise<System>;
+  /** Starts a cluster with the protection that `quorate init` sets up. Absent for ZooKeeper. */
+  readonly startSecured?: () => Promise<System>;
 }

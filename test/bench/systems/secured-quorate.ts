@@ -1,0 +1,80 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { listenFlags } from "@quorate/common/launcher/node-ports";
+import { nodeFlags } from "@quorate/common/node-flags";
+import { connect, type Quorate } from "@quorate/sdk";
+import { eventuallyPasses } from "../../eventually.js";
+import type { Access } from "../load/scenario.js";
+import { APPLICATION, type InitNode, writeInitFolders } from "./init-folders.js";
+import { PeerSystem } from "./peer-system.js";
+import type { System } from "./system.js";
+
+/** Starts the servers of a built checkout on the folders that its `quorate init` writes. */
+export async function startSecuredQuorate(checkout: string, sdk?: string): Promise<System> {
+  const cli = join(checkout, "cli/bundle/main.js");
+  const server = [
+    process.execPath,
+    ...nodeFlags(process.env),
+    join(checkout, "server/bundle/main.js"),
+  ] as const;
+  let nodes: readonly InitNode[] = [];
+  let admin = "";
+  /** The administrator's client of each node. A handshake for each status would disturb the measurement. */
+  const clients = new Map<string, Quorate>();
+  const clientOf = async (endpoint: string): Promise<Quorate> => {
+    const client = clients.get(endpoint) ?? (await connectAsAdministrator(endpoint, admin));
+    clients.set(endpoint, client);
+    return client;
+  };
+  const system = await PeerSystem.start({
+    name: "quorate",
+    title: "Quorate",
+    nodes: async (dir) => {
+      admin = join(dir, "admin");
+      nodes = await writeInitFolders(cli, dir);
+      return nodes.map(({ folder, ports }) => {
+        const endpoint = `127.0.0.1:${ports.client}`;
+        const addresses = [...listenFlags(ports, true), "--client-advertise", endpoint];
+        return { endpoint, command: [...server, "--config", join(folder, "quorate.yaml"), ...addresses] };
+      });
+    },
+    status: async (endpoint) => {
+      const { role, revision } = await (await clientOf(endpoint)).status(endpoint);
+      return { leads: role === "leader", revision };
+    },
+    close: () => Promise.all([...clients.values()].map((client) => client.close())),
+  });
+  try {
+    const client = await clientOf(system.endpoints[0] ?? "");
+    await eventuallyPasses(() => client.get(APPLICATION.path));
+    const access = await addApplication(client, cli, admin);
+    const etcdEndpoints = nodes.map(({ ports }) => `127.0.0.1:${ports.etcd}`);
+    return Object.assign(system, { access, etcdEndpoints, sdk });
+  } catch (error) {
+    await system[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+function connectAsAdministrator(endpoint: string, admin: string): Promise<Quorate> {
+  return connect(endpoint, {
+    session: false,
+    followLeader: false,
+    token: readFileSync(join(admin, "root-token"), "utf8").trim(),
+    tls: { ca: readFileSync(join(admin, "ca.crt")) },
+  });
+}
+
+/** Runs `quorate credentials`, and adds the password that etcd's clients need. */
+async function addApplication(client: Quorate, cli: string, admin: string): Promise<Access> {
+  const { user, password, path } = APPLICATION;
+  const folder = join(admin, user);
+  execFileSync(process.execPath, [cli, "credentials", user, path, "--dir", folder], {
+    env: { ...process.env, QUORATE_CONTEXTS: join(admin, "contexts.json") },
+    stdio: "pipe",
+  });
+  await client.auth.setPassword(user, password);
+  const token = readFileSync(join(folder, "token"), "utf8").trim();
+  return { caFile: join(admin, "ca.crt"), user, password, token };
+}
