@@ -1,7 +1,9 @@
+import type { Http2Session } from "node:http2";
 import type { Metadata, ServerUnaryCall } from "@grpc/grpc-js";
 import { metadataNames } from "@quorate/proto";
 import { bearerToken, type Credentials } from "../../operations/auth/credentials.js";
 import { type PresentedSecret, presentedSecret } from "../../operations/session-secret.js";
+import { connectionOf } from "./direct-writes.js";
 
 /** The part of a gRPC call that carries credentials. */
 export type CallWithCredentials = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext">;
@@ -14,10 +16,22 @@ export function credentialsOf(call: CallWithCredentials): Credentials {
   };
 }
 
+/**
+ * The name in each connection's certificate, which takes longer to parse than a get takes to serve. HTTP/2
+ * forbids renegotiation, so the certificate cannot change. Its revocation closes the connection, and the
+ * user's permissions are looked up for each call.
+ */
+const certificateNames = new WeakMap<Http2Session, string | undefined>();
+
 /** Returns the common name from the client's certificate, or undefined if there is none. */
 export function certificateNameOf(call: CallWithCredentials): string | undefined {
-  const name: unknown = call.getAuthContext().sslPeerCertificate?.subject?.CN;
-  return typeof name === "string" ? name : undefined;
+  const connection = connectionOf(call);
+  if (connection === undefined) return undefined;
+  if (!certificateNames.has(connection)) {
+    const name: unknown = call.getAuthContext().sslPeerCertificate?.subject?.CN;
+    certificateNames.set(connection, typeof name === "string" ? name : undefined);
+  }
+  return certificateNames.get(connection);
 }
 
 /**

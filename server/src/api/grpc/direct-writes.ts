@@ -1,3 +1,4 @@
+import type { Http2Session } from "node:http2";
 import { Writable } from "node:stream";
 import { Metadata, type ServerUnaryCall } from "@grpc/grpc-js";
 import { writeInPieces } from "../../transport/piecewise-writes.js";
@@ -55,7 +56,12 @@ export function tolerateSlowReader(call: Call & Writable, holdsLittle: () => boo
 
 /** Calls `responded` if the call's client acknowledges a ping. */
 export function pingClient(call: Call, responded: () => void): void {
-  ping(sessionOf(streamOf(call)), responded);
+  ping(connectionOf(call), responded);
+}
+
+/** Returns the connection of a call, or undefined once the call has closed. */
+export function connectionOf(call: object): Http2Session | undefined {
+  return sessionOf(streamOf(call));
 }
 
 function responseStreamOf(call: Call): Writable {
@@ -63,7 +69,7 @@ function responseStreamOf(call: Call): Writable {
   return streamOf(call);
 }
 
-function streamOf(call: Call): Writable {
+function streamOf(call: object): Writable {
   const outer: object = Object(Reflect.get(call, "call"));
   // An interceptor may wrap the call.
   const stream: unknown = Reflect.get(Reflect.get(outer, "nextCall") ?? outer, "stream");

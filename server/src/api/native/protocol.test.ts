@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from "node:http2";
+import { Writable } from "node:stream";
 import { create } from "@bufbuild/protobuf";
 import {
   Server as GrpcServer,
@@ -97,7 +98,7 @@ it("a call with credentials that was rejected as anonymous gets a retryable erro
   const told: unknown[] = [];
   for (const credentials of [{}, { authorization: "Bearer quorate_1" }]) {
     const metadata = Metadata.fromHttp2Headers(credentials);
-    const call = { metadata, cancelled: false, getPeer: () => "", getAuthContext: () => ({}) };
+    const call = { metadata, cancelled: false, getPeer: () => "", call: { stream: new Writable() } };
     (handlers.keepAlive as Handler)(call, (error) => told.push(error));
   }
   expect(told).toMatchObject([refusal, { code: status.UNAVAILABLE }]);

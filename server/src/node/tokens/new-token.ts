@@ -1,4 +1,4 @@
-import { createHash, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import type { TokenRecord } from "../../state-machine/index.js";
 
 /** Number of random bytes in a token, and in the non-secret ID that is displayed in its place. */
@@ -28,5 +28,5 @@ export function newToken(user: string, userId: string, note: string, ttlMs: numb
 
 /** The SHA-256 under which the cluster stores a token. */
 export function hashOf(token: string): string {
-  return createHash("sha256").update(token).digest("hex");
+  return hash("sha256", token);
 }

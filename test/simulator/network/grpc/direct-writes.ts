@@ -17,3 +17,8 @@ export function tolerateSlowReader(): void {}
 export function pingClient(_call: unknown, responded: () => void): void {
   responded();
 }
+
+/** Only the names in certificates are stored by connection, and simulated connections have none. */
+export function connectionOf(): undefined {
+  return undefined;
+}
