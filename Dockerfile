@@ -38,9 +38,11 @@ ENV UV_THREADPOOL_SIZE=16 \
     TMPDIR=/data
 COPY --from=build /out /quorate
 COPY deploy/container/healthcheck deploy/container/quorate /usr/local/bin/
+COPY deploy/container/fill-compile-cache /quorate/
 RUN mkdir /data && chown 1000:1000 /data
 # The user `node`, as a number, so that Kubernetes can verify that it is not root.
 USER 1000:1000
+RUN /quorate/fill-compile-cache
 VOLUME /data
 # 7403 is for the etcd API, which is off unless QUORATE_ETCD_LISTEN=0.0.0.0:7403 is set.
 EXPOSE 7400 7401 7402 7403

@@ -67,7 +67,7 @@ async function run(
   if (argv[0] === "server") {
     // The server has its own options and help, and takes over the process, including signals and exit code.
     const { runServer } = await import("./commands/server.js");
-    await runServer(argv.slice(1));
+    runServer(argv.slice(1));
     return exitCode.ok;
   }
   const catalogue = await commandsFor(plainWords(argv)[0]);

@@ -15,11 +15,6 @@ export function serverMainPath(program: "main" | "memory" = "main"): string {
   return pathOf(program);
 }
 
-/** URL of the server's entry point, to run it in this process by importing it. See {@link serverMainPath}. */
-export function serverMainUrl(): string {
-  return pathToFileURL(serverMainPath()).href;
-}
-
 /**
  * Loads the code that reads and repairs data directories. It is part of the server, which owns their format.
  *

@@ -1,5 +1,6 @@
+import { createRequire } from "node:module";
 import { defineCommand } from "../command.js";
-import { serverMainPath, serverMainUrl } from "../server-main.js";
+import { serverMainPath } from "../server-main.js";
 
 /**
  * Lists `server` in the help. It never runs from here: main.ts hands the process over before the command line
@@ -21,7 +22,7 @@ export const server = defineCommand({
       "Start a single-node cluster",
     ],
   ],
-  run: () => runServer([]),
+  run: async () => runServer([]),
 });
 
 /**
@@ -29,8 +30,9 @@ export const server = defineCommand({
  *
  * @throws CommandFailure (usage) when it is not installed.
  */
-export async function runServer(argv: readonly string[]): Promise<void> {
-  const url = serverMainUrl();
-  process.argv = [process.execPath, serverMainPath(), ...argv];
-  await import(url);
+export function runServer(argv: readonly string[]): void {
+  const main = serverMainPath();
+  process.argv = [process.execPath, main, ...argv];
+  // The server is a CommonJS bundle, and `import` would first start the loader of ES modules.
+  createRequire(import.meta.url)(main);
 }
