@@ -201,3 +201,12 @@ describe("a cluster in the process of a test", () => {
     for (let n = 0; n < 20; n += 1) await cluster.changeLeader();
   });
 });
+
+it("expires a key with a TTL when the clock is advanced", async () => {
+  const [cluster, quorate] = await start();
+  await quorate.put("/cooldown", "", { ttlMs: 60_000 });
+  await cluster.advance(20_000);
+  expect(await quorate.get("/cooldown")).toBeDefined();
+  await cluster.advance(41_000);
+  expect(await quorate.get("/cooldown")).toBeUndefined();
+});

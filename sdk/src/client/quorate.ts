@@ -117,6 +117,7 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   readonly auth: Auth;
   /**
    * Writes one key. Throws CompareFailed if `ifModRevision` does not match, and Fenced if `fence` is stale.
+   * With `ttlMs`, the key expires.
    */
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
   /**

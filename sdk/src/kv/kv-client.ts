@@ -4,7 +4,7 @@ import { compare } from "./compare.js";
 import { CompareFailed } from "./compare-failed.js";
 import { type Entry, entryOf } from "./entry.js";
 import { op } from "./op.js";
-import type { DeleteOptions, GetOptions, ListOptions, MutationOptions, PutOptions } from "./options.js";
+import type { DeleteOptions, GetOptions, ListOptions, MutationOptions, SinglePutOptions } from "./options.js";
 import {
   type DeleteOutcome,
   deleteOutcome,
@@ -44,7 +44,7 @@ export class KvClient {
     return this.#runner.run({ case: "list", value: listRequest(path, options) }, toListing, options);
   }
 
-  put(path: string, value: string | Uint8Array, options: PutOptions): Promise<PutOutcome> {
+  put(path: string, value: string | Uint8Array, options: SinglePutOptions): Promise<PutOutcome> {
     if (options.ifModRevision !== undefined) return this.#putIf(path, value, options, options.ifModRevision);
     const request = putRequest(path, value, options, options.fence, this.#runner.sessionId);
     return this.#runner.run({ case: "put", value: request }, toPutOutcome, options);
@@ -53,7 +53,7 @@ export class KvClient {
   async #putIf(
     path: string,
     value: string | Uint8Array,
-    options: PutOptions,
+    options: SinglePutOptions,
     ifModRevision: number,
   ): Promise<PutOutcome> {
     if (options.sequential === true) {
@@ -89,7 +89,7 @@ export class KvClient {
   #txnIf(
     path: string,
     ifModRevision: number,
-    { fence, timeoutMs, signal }: PutOptions | DeleteOptions,
+    { fence, timeoutMs, signal }: SinglePutOptions | DeleteOptions,
     change: TxnOp,
   ): Promise<TxnOutcome> {
     const compares = [compare.modRevision(path).equals(ifModRevision)];

@@ -85,7 +85,18 @@ export interface MutationOptions extends CallOptions {
 export interface PutOptions extends PutFields, MutationOptions {
   /** Apply only if the key's mod revision is this one, 0 for "does not exist"; otherwise COMPARE_FAILED. */
   readonly ifModRevision?: number | undefined;
+  /**
+   * Delete the key after this many milliseconds, even if the client has gone. The maximum is 24 hours, and
+   * the servers raise a TTL below one second to that. Default: the key does not expire.
+   *
+   * The put first grants a lease for the key, so it cannot be combined with `lease`, and later writes can
+   * overtake it unless you await it. Transactions reject this option.
+   */
+  readonly ttlMs?: number | undefined;
 }
+
+/** Options of a put that is sent as one request. */
+export type SinglePutOptions = Omit<PutOptions, "ttlMs">;
 
 /** Options of a delete, inside or outside a transaction. */
 export interface DeleteFields {

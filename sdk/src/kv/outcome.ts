@@ -51,6 +51,8 @@ export interface PutOutcome {
   readonly path: string;
   /** The previous entry, if it was requested and existed. */
   readonly previous: Entry | undefined;
+  /** The ID of the lease that was granted for the key. Present only after a put with `ttlMs`. */
+  readonly lease?: number;
 }
 
 /** The result of a delete. */

@@ -5,7 +5,6 @@ import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { hasCode } from "../../errors/has-code.js";
 import { readInputFile } from "../../files/read-input.js";
 import { entryJson, PREVIOUS_NOTE } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
@@ -60,32 +59,24 @@ export const put = defineCommand({
       throw new CommandFailure(exitCode.usage, "put: give either --ttl or --lease, not both");
     }
     const ttlMs = argv.ttl === undefined ? undefined : parseDurationMs("ttl", argv.ttl);
-    const given = argv.lease === undefined ? undefined : leaseId(argv.lease, "lease");
+    const lease = argv.lease === undefined ? undefined : leaseId(argv.lease, "lease");
     const ifModRevision = wholeNumber("if-mod-revision", argv.ifModRevision, 0);
-    const { outcome, history, granted } = await withClient(context, { session: "brief" }, async (client) => {
-      const granted = ttlMs === undefined ? undefined : await client.grantLease(ttlMs);
-      const lease = granted?.id ?? given;
-      try {
-        const outcome = await client.put(argv.key, value, {
-          sequential: argv.sequential,
-          returnPrevious: argv.previous,
-          ...(lease === undefined ? {} : { lease }),
-          ...(ifModRevision === undefined ? {} : { ifModRevision }),
-          ...fenced,
-        });
-        return { outcome, granted, history: client.historyId };
-      } catch (error) {
-        // If the put may have been applied, revoking its lease would delete the key.
-        if (granted !== undefined && !hasCode(error, "OUTCOME_UNKNOWN")) {
-          await client.revokeLease(granted.id).catch(() => undefined);
-        }
-        throw error;
-      }
+    const { outcome, history } = await withClient(context, { session: "brief" }, async (client) => {
+      const outcome = await client.put(argv.key, value, {
+        sequential: argv.sequential,
+        returnPrevious: argv.previous,
+        lease,
+        ttlMs,
+        ifModRevision,
+        ...fenced,
+      });
+      return { outcome, history: client.historyId };
     });
     if (argv.previous && !context.output.structured) context.terminal.error(PREVIOUS_NOTE);
     const { path: key, revision } = outcome;
     const previous = outcome.previous === undefined ? null : entryJson(outcome.previous);
-    const written = { key, revision, ...(granted && { lease: granted.id }), ...historyJson(history) };
+    const granted = outcome.lease === undefined ? {} : { lease: outcome.lease };
+    const written = { key, revision, ...granted, ...historyJson(history) };
     context.output.document(
       argv.previous ? { ...written, previous } : written,
       () => `${key} at revision ${revision}\n`,

@@ -1,7 +1,7 @@
 import type { TimelineMark } from "../../cluster/cluster.js";
 import type { ErrorBoundary } from "../../errors/error-boundary.js";
 import type { QuorateError } from "../../errors/quorate-error.js";
-import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
+import type { ListOptions, MutationOptions, SinglePutOptions } from "../../kv/options.js";
 import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
 import type { RecipeTxn } from "../../kv/txn.js";
 import type { Leases } from "../../lease/leases.js";
@@ -19,7 +19,7 @@ export interface ContenderReader extends Pick<Leases, "leaseStatus" | "leases"> 
 /** The client methods and session state that locks, and the recipes built on them, use. */
 export interface QueueClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
-  put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
+  put(path: string, value: string | Uint8Array, options?: SinglePutOptions): Promise<PutOutcome>;
   txn(spec: RecipeTxn, options?: MutationOptions & WithdrawOptions): Promise<TxnOutcome>;
   watch(path: string, options?: RecipeWatchOptions): Watch;
   /**

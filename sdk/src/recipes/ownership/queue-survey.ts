@@ -38,7 +38,7 @@ const descriptions = new SharedReads<LockContender>();
  * oldest, unless an unread entry may be older.
  *
  * Invariant: the reads grow neither with the queue nor with the history, and a client has one survey of a
- * lock at a time.
+ * lock at a time. They count against the user's rate limit.
  */
 export function surveyQueues(client: ContenderReader, key: string, queues: string[], timeoutMs: number) {
   return surveys.join(client, queues.toSorted().join("\n"), () => survey(client, key, queues, timeoutMs));
