@@ -1,5 +1,6 @@
 import { clientWait } from "./client-wait.js";
 import { connections } from "./connections.js";
+import { expiringKeys } from "./expiring-keys.js";
 import { failover, partitioned } from "./failover.js";
 import { fleet } from "./fleet.js";
 import { growth } from "./growth.js";
@@ -30,6 +31,7 @@ export const trials = {
   growth,
   "large-values": largeValues,
   "resumed-watches": resumedWatches,
+  "expiring-keys": expiringKeys,
 } as const satisfies Readonly<Record<string, Trial>>;
 
 export type TrialName = keyof typeof trials;
