@@ -56,7 +56,14 @@ export const optionalTools: readonly OptionalTool[] = [
   tool("zsh", () => hasShell("zsh")),
   tool("fish", () => hasShell("fish")),
 
-  program("helm", { path: "test/deploy/helm.ci.test.ts" }, { path: "test/deploy/zones.ci.test.ts" }),
+  program(
+    "helm",
+    { path: "test/deploy/helm.ci.test.ts" },
+    { path: "test/deploy/zones.ci.test.ts" },
+    { path: "test/deploy/backup-upload.ci.test.ts", title: "chart" },
+  ),
+  program("rclone", { path: "test/deploy/backup-upload.ci.test.ts" }),
+  program("minio", { path: "test/deploy/backup-upload.ci.test.ts" }),
   tool(
     "kubectl",
     hasKubectl,

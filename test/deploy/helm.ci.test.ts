@@ -59,6 +59,7 @@ describe("the chart", () => {
     const chosen = {
       replicas: 4,
       podMonitor: true,
+      backup: { existingSecret: "bucket", schedule: "@daily", image: "mirror/rclone:1" },
       storage,
       machinesApart: false,
       tlsSecret: "quorate-tls",

@@ -1,5 +1,6 @@
 import { PodMonitor } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1/PodMonitor";
 import { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
+import { CronJob } from "kubernetes-models/batch/v1/CronJob";
 import { Job } from "kubernetes-models/batch/v1/Job";
 import { NetworkPolicy } from "kubernetes-models/networking.k8s.io/v1/NetworkPolicy";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1/PodDisruptionBudget";
@@ -26,6 +27,7 @@ export function found<Kind extends KubernetesObject>(objects: KubernetesObject[]
 
 const kinds = [
   ConfigMap,
+  CronJob,
   Job,
   NetworkPolicy,
   Pod,

@@ -24,3 +24,12 @@ it("the systemd unit is valid and tightly sandboxed", ({ skip }) => {
     rmSync(folder, { recursive: true });
   }
 });
+
+it("the units that upload backups are valid", ({ skip }) => {
+  if (!hasSystemdAnalyze()) skip(`systemd-analyze ${SYSTEMD_MIN} or newer is not installed`);
+  const units = ["service", "timer"].map((kind) => deployed(`systemd/quorate-upload.${kind}`));
+  const { stderr } = spawnSync("systemd-analyze", ["verify", ...units], { encoding: "utf8" });
+  const problems = stderr.split("\n").filter((line) => line.includes("quorate-upload"));
+  // rclone need not be installed here.
+  expect(problems.filter((line) => !line.includes("Command rclone is not executable"))).toEqual([]);
+});

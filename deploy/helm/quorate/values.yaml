@@ -53,6 +53,15 @@ affinity: {}
 # Spread constraints for the nodes' pods. One for topology.kubernetes.io/zone replaces the chart's own. labelSelector defaults to the nodes.
 topologySpreadConstraints: []
 
+# A CronJob that uploads backups with rclone. See "Object storage" in docs/backup.md.
+backup:
+  # A secret with the file rclone.conf, which defines the remote `backups`. Without it, there is no CronJob.
+  existingSecret: ""
+  # Defaults to every six hours.
+  schedule: ""
+  # Defaults to a fixed version of docker.io/rclone/rclone.
+  image: ""
+
 # Additional volumes, for example for backups:
 # - volume: { name: backups, persistentVolumeClaim: { claimName: backups } }
 #   mount: { name: backups, mountPath: /backups }
