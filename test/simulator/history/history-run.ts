@@ -27,8 +27,8 @@ const NOTIFY_MAX_MS = 80_000;
 /** Maximum number of saved watch positions that clients try to resume from after a data loss. */
 const BOOKMARKS_MAX = 3;
 /**
- * The promise in docs/guarantees.md: from `afterMs` after its cluster was replaced, an idle client tries each
- * endpoint at most once in `intervalMs`. It is observed for `windowMs`.
+ * The limit in sdk/src/connection/README.md: from `afterMs` after its cluster was replaced, an idle client
+ * tries each endpoint at most once in `intervalMs`. It is observed for `windowMs`.
  */
 const IDLE_SEARCHES = { afterMs: 30_000, intervalMs: 9_000, windowMs: 18_000 };
 /** The share of data losses after which the run is long enough for that check. */

@@ -3,7 +3,7 @@ import type { ClientEvent } from "../observation.js";
 import { HANDSHAKE_MS } from "./progress.js";
 import { violated } from "./violation.js";
 
-/** What the limits in docs/guarantees.md allow in one outage. These do not come from the code under test. */
+/** What sdk/src/connection/README.md allows in one outage. These do not come from the code under test. */
 const DIALS = { countMax: 8 + 2 * 20, windowMs: 2_000 };
 const HANDSHAKES = { countMax: 20, windowMs: 20_000 };
 /** The share of a time that a client with a fast clock waits at least. */
