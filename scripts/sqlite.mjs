@@ -42,6 +42,7 @@ function compilerEnvironment() {
     // node-gyp compiles one file at a time otherwise.
     JOBS: "max",
     ...process.env,
+    // -O1 compiles faster, and the storage benchmark is no slower for it. CFLAGS=-O3 CXXFLAGS=-O3 overrides it.
     CFLAGS: ["-O1", ...unusedExtensions.map((name) => `-USQLITE_ENABLE_${name}`), CFLAGS].join(" "),
     CXXFLAGS: `-O1 ${CXXFLAGS}`,
   };
