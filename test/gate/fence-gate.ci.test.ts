@@ -43,7 +43,7 @@ describe("the gate on SQLite", () => {
 const programs = postgresPrograms();
 if (programs === undefined) console.warn("PostgreSQL is not installed: the gate is not tested on it");
 
-const manual = readFileSync(join(root, "docs/recipes/locks.md"), "utf8");
+const manual = readFileSync(join(root, "docs/recipes/database-fencing.md"), "utf8");
 
 /** Returns the manual's code block that contains `text`. */
 function blockWith(text: string): string {
