@@ -1,4 +1,3 @@
-import { op } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
 import { scenario } from "../simulator/scripts/scenario.js";
 
@@ -252,16 +251,4 @@ it("rounds a TTL up, and rejects invalid options without leaving a lease", () =>
       const { lease } = await client.put("/key", "", { ttlMs });
       expect((await client.leaseStatus(lease)).ttlMs).toBe(grantedMs);
     }
-  }));
-
-it("transactions reject a TTL instead of writing a key that never expires", () =>
-  scenario(async ({ connect }) => {
-    const client = await connect();
-    const options = { ttlMs: TTL_MS };
-    const message = "ttlMs: not supported in a transaction";
-    expect(() => op.put("/key", "", options)).toThrow(message);
-    const literal = client.txn({ then: [{ kind: "put", path: "/key", value: "", options }] });
-    await expect(literal).rejects.toThrow(message);
-    const transact = client.run((quorate) => quorate.transact(async (tx) => tx.put("/key", "", options)));
-    await expect(transact).rejects.toThrow(message);
   }));

@@ -1,5 +1,5 @@
 import { BadArgument, unexpected } from "../arguments/bad-argument.js";
-import { consistent, fieldsOf, type OptionReader, optionsOf } from "../arguments/option-reader.js";
+import { consistent, fieldsOf, optionsOf } from "../arguments/option-reader.js";
 import { callOptions } from "../arguments/parameters.js";
 import {
   duration,
@@ -83,24 +83,8 @@ export const mutationOptions = optionsOf<MutationOptions>({
   fence: seenUndefined(ownership),
 });
 
-/**
- * Makes the options of a put in a transaction reject `ttlMs`. Other unknown options only cause a warning, but
- * ignoring this one would write a key that never expires.
- */
-export function withoutTtl<Options extends object>(reader: OptionReader<Options>): OptionReader<Options> {
-  const read = (value: unknown): Options => {
-    if (typeof value === "object" && value !== null && "ttlMs" in value && value.ttlMs !== undefined) {
-      const problem =
-        "not supported in a transaction; call `grantLease` first, and pass its result as `lease`";
-      throw new BadArgument(problem, { place: ".ttlMs" });
-    }
-    return reader(value);
-  };
-  return Object.assign(read, { readers: reader.readers });
-}
-
 const putting = { lease: leaseChoice, sequential: flag, returnPrevious: flag };
-export const putFields = withoutTtl(optionsOf<PutFields>(putting));
+export const putFields = optionsOf<PutFields>(putting);
 export const putOptions = consistent(
   optionsOf<PutOptions>({
     ...mutationOptions.readers,

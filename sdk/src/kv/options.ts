@@ -90,7 +90,7 @@ export interface PutOptions extends PutFields, MutationOptions {
    * the servers raise a TTL below one second to that. Default: the key does not expire.
    *
    * The put first grants a lease for the key, so it cannot be combined with `lease`, and later writes can
-   * overtake it unless you await it. Transactions reject this option.
+   * overtake it unless you await it. A put in a transaction does not have this option.
    */
   readonly ttlMs?: number | undefined;
 }
