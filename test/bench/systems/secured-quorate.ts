@@ -46,9 +46,10 @@ export async function startSecuredQuorate(checkout: string, sdk?: string): Promi
     close: () => Promise.all([...clients.values()].map((client) => client.close())),
   });
   try {
-    const client = await clientOf(system.endpoints[0] ?? "");
+    const [endpoint = ""] = system.endpoints;
+    const client = await clientOf(endpoint);
     await eventuallyPasses(() => client.get(APPLICATION.path));
-    const access = await addApplication(client, cli, admin);
+    const access = await addApplication(client, cli, admin, endpoint);
     const etcdEndpoints = nodes.map(({ ports }) => `127.0.0.1:${ports.etcd}`);
     return Object.assign(system, { access, etcdEndpoints, sdk });
   } catch (error) {
@@ -61,20 +62,35 @@ function connectAsAdministrator(endpoint: string, admin: string): Promise<Quorat
   return connect(endpoint, {
     session: false,
     followLeader: false,
-    token: readFileSync(join(admin, "root-token"), "utf8").trim(),
+    token: rootTokenIn(admin),
     tls: { ca: readFileSync(join(admin, "ca.crt")) },
   });
 }
 
+function rootTokenIn(admin: string): string {
+  return readFileSync(join(admin, "root-token"), "utf8").trim();
+}
+
 /** Runs `quorate credentials`, and adds the password that etcd's clients need. */
-async function addApplication(client: Quorate, cli: string, admin: string): Promise<Access> {
+async function addApplication(
+  client: Quorate,
+  cli: string,
+  admin: string,
+  endpoint: string,
+): Promise<Access> {
   const { user, password, path } = APPLICATION;
   const folder = join(admin, user);
+  const caFile = join(admin, "ca.crt");
   execFileSync(process.execPath, [cli, "credentials", user, path, "--dir", folder], {
-    env: { ...process.env, QUORATE_CONTEXTS: join(admin, "contexts.json") },
+    env: {
+      ...process.env,
+      QUORATE_ENDPOINTS: endpoint,
+      QUORATE_TLS_CA: caFile,
+      QUORATE_TOKEN: rootTokenIn(admin),
+    },
     stdio: "pipe",
   });
   await client.auth.setPassword(user, password);
   const token = readFileSync(join(folder, "token"), "utf8").trim();
-  return { caFile: join(admin, "ca.crt"), user, password, token };
+  return { caFile, user, password, token };
 }
