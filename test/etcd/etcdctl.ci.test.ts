@@ -62,7 +62,7 @@ const commands: readonly (readonly [command: string, written: RegExp, input?: st
   ["lease revoke LEASE", /requested lease not found/],
   ["lock /lock echo held", /held/],
   ["member list", /n1.*\n.*n2.*\n.*n3/],
-  ["endpoint status --cluster --write-out table", /(3\.5\.\d+[\s\S]*){3}/],
+  ["endpoint status --cluster --write-out table", /(3\.7\.\d+[\s\S]*){3}/],
   ["endpoint health --cluster", /(is healthy[\s\S]*){3}/],
   ["endpoint hashkv", /(, \d+[\s\S]*){3}/],
   ["alarm list", /^$/],

@@ -88,6 +88,11 @@ it("keeps an idle HTTP/1.1 connection for an hour", async () => {
   expect(headers["keep-alive"]).toBe("timeout=3600");
 });
 
+it("reports a version that etcd's Go client 3.7 does not reject as old", async () => {
+  const { body } = await byHttp1({ path: "/version" });
+  expect(JSON.parse(body)).toEqual({ etcdserver: "3.7.1", etcdcluster: "3.7.0", storage: "3.7.0" });
+});
+
 it("says that WebSocket is not supported", async () => {
   const { body } = await byHttp1({
     path: "/v3/watch",
