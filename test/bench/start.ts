@@ -3,17 +3,23 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { CLI, root } from "../cli/cli-run.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { importCosts } from "./import-cost.js";
 import { median } from "./statistics.js";
 import { table } from "./table.js";
 
 const USAGE = `npm run bench -- start [options]
-  --runs 20           starts of each command, in turns; the median is shown`;
+  --runs 20           starts of each command, in turns; the median is shown
+  --baseline DIR      also import the SDK of this built checkout`;
 
-/** Measures the run time of short commands, compared with an empty Node.js process. */
+/** Measures the run time of short commands, compared with an empty Node.js process, and the SDK's import. */
 export async function benchStart(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
-    options: { runs: { type: "string", default: "20" }, help: { type: "boolean", default: false } },
+    options: {
+      runs: { type: "string", default: "20" },
+      baseline: { type: "string" },
+      help: { type: "boolean", default: false },
+    },
   });
   if (values.help) {
     process.stdout.write(`${USAGE}\n`);
@@ -44,4 +50,5 @@ export async function benchStart(args: string[]): Promise<void> {
   const [, emptyMs = Number.NaN] = medians[0] ?? [];
   const rows = medians.map(([name, ms]) => [name, ms.toFixed(0), (ms / emptyMs).toFixed(1)]);
   process.stdout.write(`${table([["command", "ms", "× node"], ...rows])}\n`);
+  process.stdout.write(`\n${table(importCosts(Number(values.runs), values.baseline))}\n`);
 }
