@@ -79,11 +79,14 @@ const projects = Object.entries(groups).flatMap(([name, settings]) => {
   ];
 });
 
+/** Tests import the SDK's compiled modules, which `tsc -b` keeps current, instead of its bundle. */
+const ssr = { resolve: { conditions: ["quorate-workspace", "node"] } };
+
 export default defineConfig({
   test: {
     reporters: ["./test/ci/quiet-reporter.ts"],
     silent: "passed-only",
     globalSetup: ["scripts/sqlite.mjs", "test/ci/state-worker.setup.ts"],
-    projects: [...projects, exclusive].map((test) => ({ test })),
+    projects: [...projects, exclusive].map((test) => ({ test, ssr })),
   },
 });

@@ -25,8 +25,8 @@ import {
   serverApart,
   withSlashes,
 } from "./bundle-plugins.mjs";
-import "./commonjs.mjs";
 import { noticesOf } from "./notices.mjs";
+import "./sdk-builds.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 
@@ -167,6 +167,8 @@ async function write(program, main) {
       platform: program.platform ?? "node",
       // grpc-js loads proto-loader only for a debugging service that Quorate does not expose.
       external: ["@grpc/proto-loader"],
+      // The SDK's own bundle has a copy of the protobuf library, which the plugins could not replace.
+      resolve: { alias: { "@quorate/sdk": join(root, "sdk/dist/index.js") } },
       plugins,
       // yargs needs `import.meta.resolve` only for a feature that the CLI does not use.
       transform: {

@@ -57,7 +57,7 @@ function copy(from, to) {
   for (const name of folders) {
     cpSync(join(from, name), join(to, name), {
       recursive: true,
-      filter: (path) => !/\.(map|tsbuildinfo)$|\.test-/.test(path),
+      filter: (path) => name !== "dist" || !/\.(map|tsbuildinfo)$|\.test-/.test(path),
     });
   }
   writeFileSync(join(to, "package.json"), `${JSON.stringify({ version, type })}\n`);

@@ -1,20 +1,39 @@
-// Builds `@quorate/sdk` and `@quorate/testing` as CommonJS, for loaders that cannot `require` an ES module,
-// such as Jest's. Both builds use the declarations that this writes, because TypeScript treats two copies
-// of a class as different types. The workspaces compile before these exist, so they select the compiler's
-// own output with the condition `quorate-workspace`.
+// Bundles `@quorate/sdk` as ES modules, so that `import` does not load hundreds of files. Also builds it and
+// `@quorate/testing` as CommonJS, for loaders that cannot `require` an ES module, such as Jest's. The ES
+// modules do not re-export that build, because an application's bundler would then have to convert CommonJS.
+//
+// Both builds use the declarations that this writes, because TypeScript treats two copies of a class as
+// different types. The workspaces select the compiler's own output with the condition `quorate-workspace`.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
+import { asciiOnly } from "./bundle-plugins.mjs";
 import { commonJsExternals } from "./commonjs-externals.mjs";
 import { noticesOf } from "./notices.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
-const scripts = ["commonjs.mjs", "commonjs-externals.mjs"].map((name) => join(root, "scripts", name));
+const scripts = ["sdk-builds.mjs", "bundle-plugins.mjs", "commonjs-externals.mjs"].map((name) =>
+  join(root, "scripts", name),
+);
+
+const esModules = { dir: "bundle", format: "esm" };
+// Jest rejects `import()` without a flag.
+const commonJs = { dir: "commonjs", format: "cjs", esModule: true, dynamicImportInCjs: false };
+
+/** Makes a bundle's source map lead to the TypeScript sources instead of the compiler's output. */
+const compilerMaps = {
+  name: "compiler-maps",
+  load(id) {
+    if (id.includes("node_modules") || !existsSync(`${id}.map`)) return null;
+    return { code: readFileSync(id, "utf8"), map: readFileSync(`${id}.map`, "utf8") };
+  },
+};
 
 const packages = [
   {
     folder: "sdk",
+    builds: [esModules, commonJs],
     /** Loaded by file name, so it must be next to the code that starts it. */
     workers: ["dist/lease/thread/lease-thread-worker.js"],
     /** Dependencies that the application also loads, as it does the peer dependencies. */
@@ -26,6 +45,8 @@ const packages = [
   },
   {
     folder: "sdk/testing",
+    // `import` loads the compiler's output, which is only a few files.
+    builds: [commonJs],
     workers: [],
     shared: ["@quorate/sdk"],
     declarations: { "sdk/testing/dist": "types" },
@@ -39,35 +60,41 @@ async function buildOutdated() {
   for (const each of packages) {
     // The Docker image is built without the testing package.
     if (!existsSync(join(root, each.folder, "dist"))) continue;
-    const dir = join(root, each.folder, "commonjs");
+    const dir = join(root, each.folder, commonJs.dir);
     const marker = join(dir, "package.json");
     const compiled = Object.keys(each.declarations).flatMap((folder) => filesIn(join(root, folder)));
     const newestMs = Math.max(...[...scripts, ...compiled].map((path) => statSync(path).mtimeMs));
-    if (existsSync(marker) && statSync(marker).mtimeMs >= newestMs) continue;
-    rmSync(dir, { recursive: true, force: true });
-    await writeCode(each, dir);
+    const isComplete = each.builds.every((build) => existsSync(join(root, each.folder, build.dir)));
+    if (isComplete && existsSync(marker) && statSync(marker).mtimeMs >= newestMs) continue;
+    for (const build of each.builds) await writeCode(each, build);
     writeDeclarations(each, dir);
     writeModuleDeclarations(each);
     writeFileSync(marker, '{ "type": "commonjs" }\n');
   }
 }
 
-async function writeCode({ folder, workers, shared }, dir) {
+async function writeCode({ folder, workers, shared }, build) {
+  const dir = join(root, folder, build.dir);
+  rmSync(dir, { recursive: true, force: true });
   const manifest = JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
-  const entries = [...Object.values(manifest.exports).map((entry) => entry.default), ...workers];
+  const exported = Object.values(manifest.exports).map((entry) => entry["quorate-workspace"].import);
+  const entries = [...exported, ...workers];
+  const externals = commonJsExternals([...shared, ...Object.keys(manifest.peerDependencies ?? {})]);
   const bundle = await rolldown({
     input: Object.fromEntries(entries.map((path) => [basename(path, ".js"), join(root, folder, path)])),
     platform: "node",
-    plugins: [commonJsExternals([...shared, ...Object.keys(manifest.peerDependencies ?? {})])],
+    plugins: [compilerMaps, externals, asciiOnly],
     logLevel: "warn",
   });
   const { output } = await bundle.write({
+    ...build,
     dir,
-    format: "cjs",
-    esModule: true,
     keepNames: true,
-    // Jest rejects `import()` without a flag.
-    dynamicImportInCjs: false,
+    // V8 keeps the source in memory, and editors read the declarations. The code is not minified, because
+    // Node.js prints the whole line that threw an uncaught error.
+    comments: { jsdoc: false },
+    sourcemap: true,
+    sourcemapExcludeSources: true,
   });
   await bundle.close();
   const moduleIds = output.flatMap((chunk) => chunk.moduleIds ?? []);

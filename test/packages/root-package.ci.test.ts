@@ -74,14 +74,14 @@ describe("the package quorate", () => {
       ["CHANGELOG.md", "LICENSE", "README.md", "docs", "package.json", "packages"].sort(),
     );
     const files = readdirSync(join(installed, "packages"), { recursive: true, encoding: "utf8" });
-    expect(files.filter((path) => /\.map$|\.tsbuildinfo$|\.test[.-]/.test(path))).toEqual([]);
+    expect(files.filter((path) => /\bdist\b.*\.map$|\.tsbuildinfo$|\.test[.-]/.test(path))).toEqual([]);
   });
 
   it("the quorate package re-exports every entry point of its components", () => {
     const offered = (part: keyof typeof parts): Manifest["exports"] =>
       JSON.parse(
         JSON.stringify(manifestOf(parts[part]).exports).replace(
-          /"\.\/(?=dist|commonjs)/g,
+          /"\.\/(?=dist|bundle|commonjs)/g,
           `"./packages/${part}/`,
         ),
       );

@@ -1,0 +1,47 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { connect } from "@quorate/sdk";
+import { expect, it } from "vitest";
+import { connect as compiledConnect } from "../../sdk/dist/index.js";
+
+const entryPoints = ["", "/grpc-resolver", "/openfeature", "/opentelemetry"].map(
+  (path) => `@quorate/sdk${path}`,
+);
+
+/** Runs a program in a new process, and returns what it prints. */
+async function outputOf(program: string, ...flags: string[]): Promise<string> {
+  const args = [...flags, "-e", program];
+  return (await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname })).stdout;
+}
+
+it.each(entryPoints)("import of %s loads no separate module of the SDK or of protobuf-es", async (name) => {
+  const program = `import("${name}").then(() => {
+    const session = new (require("node:inspector").Session)();
+    session.connect();
+    session.on("Debugger.scriptParsed", ({ params }) => console.log(params.url));
+    session.post("Debugger.enable");
+  })`;
+  const loaded = (await outputOf(program)).split("\n");
+  expect(loaded).toContainEqual(expect.stringContaining("/sdk/bundle/"));
+  expect(loaded.filter((url) => /\/(sdk|proto)\/dist\/|\/@bufbuild\//.test(url))).toEqual([]);
+});
+
+it.each(entryPoints)("the bundle of %s exports the names of the compiled module", async (name) => {
+  const program = `import("${name}").then((exported) => console.log(Object.keys(exported).join()))`;
+  expect(await outputOf(program)).toBe(await outputOf(program, "--conditions=quorate-workspace"));
+});
+
+it.each(["await import", "require"])("a stack trace names the function and its source: %s", async (load) => {
+  const program = `(async () => {
+    const { connect } = ${load}("@quorate/sdk");
+    await connect("localhost").catch(({ stack }) => console.log(stack));
+  })()`;
+  expect(await outputOf(program)).toMatch(/at connect \(/);
+  expect(await outputOf(program, "--enable-source-maps")).toMatch(
+    /at connect \(.*src.client.connect\.ts:\d+/,
+  );
+});
+
+it("tests import the compiled modules, which are current without bundling", () => {
+  expect(connect).toBe(compiledConnect);
+});
