@@ -2,7 +2,6 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { connect } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { connect as compiledConnect } from "../../sdk/dist/index.js";
 
 const entryPoints = ["", "/grpc-resolver", "/openfeature", "/opentelemetry"].map(
   (path) => `@quorate/sdk${path}`,
@@ -42,6 +41,7 @@ it.each(["await import", "require"])("a stack trace names the function and its s
   );
 });
 
-it("tests import the compiled modules, which are current without bundling", () => {
-  expect(connect).toBe(compiledConnect);
+it("tests import the compiled modules, which are current without bundling", async () => {
+  const stack = await connect("localhost").catch((error) => error.stack);
+  expect(stack).toMatch(/dist.client.connect\.js:/);
 });
