@@ -4,14 +4,15 @@ import { parseArgs } from "node:util";
 import { CLI, root } from "../cli/cli-run.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { importCosts } from "./import-cost.js";
+import { nodeStartCosts } from "./node-start.js";
 import { median } from "./statistics.js";
 import { table } from "./table.js";
 
 const USAGE = `npm run bench -- start [options]
   --runs 20           starts of each command, in turns; the median is shown
-  --baseline DIR      also import the SDK of this built checkout`;
+  --baseline DIR      also start a node and import the SDK of this built checkout`;
 
-/** Measures the run time of short commands, compared with an empty Node.js process, and the SDK's import. */
+/** Measures the run time of short commands, compared with an empty Node.js process, the SDK's import and a node's start. */
 export async function benchStart(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
@@ -26,7 +27,7 @@ export async function benchStart(args: string[]): Promise<void> {
     return;
   }
   await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
-  await using client = await cluster.connect();
+  await using client = await cluster.connect({ session: false });
   await client.put("/bench/start", "x");
   const commands: readonly (readonly [name: string, argv: readonly string[]])[] = [
     ["node -e 0", ["-e", "0"]],
@@ -51,4 +52,5 @@ export async function benchStart(args: string[]): Promise<void> {
   const rows = medians.map(([name, ms]) => [name, ms.toFixed(0), (ms / emptyMs).toFixed(1)]);
   process.stdout.write(`${table([["command", "ms", "× node"], ...rows])}\n`);
   process.stdout.write(`\n${table(importCosts(Number(values.runs), values.baseline))}\n`);
+  process.stdout.write(`\n${table(await nodeStartCosts(Number(values.runs), values.baseline))}\n`);
 }

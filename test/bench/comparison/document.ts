@@ -5,10 +5,11 @@ import { markdownTable } from "../../docs/markdown-table.js";
 import { trials } from "../trials/trials.js";
 import { plot } from "./plot.js";
 import { figures, memory, throughput, trial } from "./report.js";
-import type { Results, TrialRow } from "./results.js";
+import type { Results, Row, TrialRow } from "./results.js";
 
 const DOCUMENT = join(root, "docs/performance.md");
 const LOADS = "## Side by side";
+const SECURED = "## With TLS and authentication";
 const DETAILS = join(root, "docs/benchmark-results.md");
 const LATENCY = "## Latency, CPU time and memory";
 const TIMEOUT_NOTE = "Waits of 5 s and 10 s are the trial's request timeout, after which the client retries.";
@@ -16,7 +17,7 @@ const PLOT = join(root, "docs/performance.svg");
 
 /**
  * Updates the docs from a results file written with `--output`: throughput and its plot in
- * docs/performance.md, latency and trials in docs/benchmark-results.md. The tables of other trials stay.
+ * docs/performance.md, and the rest in docs/benchmark-results.md. The tables of other trials stay.
  */
 export function documentResults([file, ...others]: string[]): void {
   if (file === undefined || file.startsWith("-") || others.length > 0) {
@@ -37,6 +38,7 @@ export function documentResults([file, ...others]: string[]): void {
     details = withSection(details, LATENCY, aboutLatency(results));
     writeFileSync(PLOT, plot(results));
   }
+  if (results.secured?.length) details = withSection(details, SECURED, aboutSecured(results));
   for (const row of results.trials) {
     const heading = `### ${capitalized(trials[row.trial].title)}`;
     if (details.includes(`\n${heading}\n`)) details = withSection(details, heading, aboutTrial(results, row));
@@ -49,10 +51,12 @@ export function documentResults([file, ...others]: string[]): void {
 /** Removes the baseline builds from the results, because the docs describe only the current version. */
 function withoutBaselines(results: Results): Results {
   const systems = results.systems.filter(({ name }, index) => index === 0 || name !== "quorate");
+  const trimmed = (row: Row): Row => ({ ...row, outcomes: row.outcomes.slice(0, systems.length) });
   return {
     ...results,
     systems,
-    rows: results.rows.map((row) => ({ ...row, outcomes: row.outcomes.slice(0, systems.length) })),
+    rows: results.rows.map(trimmed),
+    secured: results.secured?.map(trimmed) ?? [],
     trials: results.trials.map((row) => ({ ...row, outcomes: row.outcomes.slice(0, systems.length) })),
   };
 }
@@ -63,6 +67,15 @@ function aboutLoads(results: Results): string {
     `${measuredOn(results)}: ${results.rounds} rounds of ${results.measuredMs / 1_000} s.`,
     markdownTable(throughput(results)),
   ].join("\n\n");
+}
+
+/** Formats the throughput of the secured systems as Markdown. ZooKeeper is not among them. */
+function aboutSecured(results: Results): string {
+  const etcd = results.systems.findIndex(({ name }) => name === "etcd");
+  const compared = <Item>(items: readonly Item[]): Item[] => items.filter((_, i) => i === 0 || i === etcd);
+  const rows = (results.secured ?? []).map((row) => ({ ...row, outcomes: compared(row.outcomes) }));
+  const table = throughput({ ...results, systems: compared(results.systems), rows });
+  return `${measuredOn(results)}, in the same run, with \`--secure\`.\n\n${markdownTable(table)}`;
 }
 
 /** Formats each system's latency, CPU time and memory usage as Markdown. */

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { LocalCluster, type LocalClusterOptions } from "../../cluster/local-cluster.js";
@@ -13,7 +13,9 @@ const DEFAULTS: LocalClusterOptions = { etcd: true };
  */
 export function baseline(checkout: string): Installed {
   const program = resolve(checkout, "server/bundle/main.js");
-  const sdk = pathToFileURL(resolve(checkout, "sdk/dist/index.js")).href;
+  // Releases before 0.7.0 have no bundle for `import`.
+  const build = existsSync(resolve(checkout, "sdk/bundle")) ? "bundle" : "dist";
+  const sdk = pathToFileURL(resolve(checkout, "sdk", build, "index.js")).href;
   return {
     name: "quorate",
     title: basename(checkout),

@@ -13,9 +13,9 @@ export function processorSeconds(pids: readonly number[]): number {
   return sum(pids, (pid) => statSeconds(pid, 14));
 }
 
-/** Total CPU time of this process's exited children, in seconds. */
-export function endedChildrenSeconds(): number {
-  return statSeconds(process.pid, 16);
+/** Total CPU time of a process's exited children, in seconds. */
+export function endedChildrenSeconds(pid = process.pid): number {
+  return statSeconds(pid, 16);
 }
 
 /**
