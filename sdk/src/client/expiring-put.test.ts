@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { Cancelled, LeaseNotFound, NoQuorum } from "../errors/quorate-error.js";
+import { Cancelled, LeaseNotFound, NoQuorum, OutcomeUnknown } from "../errors/quorate-error.js";
 import { putWithTtl } from "./expiring-put.js";
 
 // test/scenarios/expiring-keys.slow.test.ts covers the usual cases and faults against simulated servers.
@@ -22,6 +22,15 @@ it("gives up after its second lease has expired too, even without a timeout", as
     outcome: "did-not-happen",
   });
   expect(client.grantLease).toHaveBeenCalledTimes(2);
+});
+
+it("does not say that the put may have been applied if the leader changes during the grant", async () => {
+  const cause = new OutcomeUnknown("the leader changed: the mutation may or may not have been applied");
+  const client = clientWith({ grantLease: () => Promise.reject(new OutcomeUnknown("unknown", { cause })) });
+  await expect(putWithTtl(client, "/a", "", 1_000, {})).rejects.toMatchObject({
+    code: "UNAVAILABLE",
+    message: "put: not applied, because its lease was not confirmed",
+  });
 });
 
 it("does not renew the lease of a prompt put", async () => {

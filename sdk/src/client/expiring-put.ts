@@ -100,7 +100,9 @@ async function grant(client: LeaseClient, ttlMs: number, options: CallOptions): 
     if (!(error instanceof OutcomeUnknown)) throw error;
     const reason = error.cause instanceof Error ? error.cause : error;
     const Definite = interruptions.find((each) => reason instanceof each) ?? Unavailable;
-    const message = `put: not applied, because its lease was not confirmed: ${reason.message}`;
+    // The message of an OutcomeUnknown says "may have been applied", which would be read as about the put.
+    const detail = reason instanceof OutcomeUnknown ? "" : `: ${reason.message}`;
+    const message = `put: not applied, because its lease was not confirmed${detail}`;
     throw new Definite(message, { cause: reason.cause });
   }
 }
