@@ -1,7 +1,15 @@
 import { currentProcess } from "../world/world.js";
 
 // Replaces node:crypto: randomness comes from the seed, hashes are the real ones.
-export { createHash, createHmac, type Hash, scrypt, timingSafeEqual, X509Certificate } from "node:crypto";
+export {
+  createHash,
+  createHmac,
+  type Hash,
+  hash,
+  scrypt,
+  timingSafeEqual,
+  X509Certificate,
+} from "node:crypto";
 
 export function randomBytes(size: number): Buffer {
   const { random } = currentProcess();
