@@ -1,6 +1,6 @@
 import type { StateChange } from "@quorate/sdk";
 import type { HardState, LogEntry, LogPosition, Role } from "../../server/src/raft/index.js";
-import type { Applied, Command, StateMachine } from "../../server/src/state-machine/index.js";
+import type { Applied, Checkpoint, Command, StateMachine } from "../../server/src/state-machine/index.js";
 import type { Addition, ProbePlan } from "./workload/probe-plan.js";
 import type { Dial } from "./world/footprint.js";
 
@@ -120,6 +120,8 @@ export interface Observer {
   readConfirmed(leaderId: number, nodeId: number, context: number, index: number, trueMs: number): void;
   /** Called when a node serves a read. `committedIndex` is the commit index at the time of the request. */
   readServed(node: NodeView, committedIndex: number, trueMs: number): void;
+  /** Called when a leader proposes to record or to reset the remaining time of leases. */
+  checkpointProposed(checkpoint: Checkpoint, trueMs: number): void;
   /** A node processed a response, or a message from its leader, that contains `term`. */
   termReceived(node: NodeView, term: number, trueMs: number): void;
   /** The node's removal was acknowledged to an administrator. */

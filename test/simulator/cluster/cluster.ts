@@ -18,7 +18,7 @@ import { checkDecisions } from "./decision-taps.js";
 import { describeNodes } from "./description.js";
 import { DirectoryCopies, type DirectoryCopiesParts } from "./directory-copies.js";
 import { LeaderContactCheck } from "./leader-contact-check.js";
-import { observeExpiries } from "./lease-taps.js";
+import { observeCheckpoints, observeExpiries } from "./lease-taps.js";
 import { isDisowned, isFault, isRemoval, isRollback, isTooNew } from "./node-end.js";
 import { NodeReports } from "./node-reports.js";
 import { RemovalCheck } from "./removal-check.js";
@@ -110,6 +110,7 @@ export class SimulatedCluster {
     this.copies = new DirectoryCopies(outsiders);
     this.strangers = new Strangers(outsiders, random);
     observeExpiries((process, lease, underWayMs) => this.#expires(process.host, lease, underWayMs));
+    observeCheckpoints((checkpoint) => observer.checkpointProposed(checkpoint, world.nowMs));
     captureWatches();
     this.decisions = new Decisions(options);
     checkDecisions({

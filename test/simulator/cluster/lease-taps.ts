@@ -1,6 +1,7 @@
 import { Lessor } from "../../../server/src/node/leases/lessor.js";
 import { PeerOutbox } from "../../../server/src/node/peer-outbox.js";
 import { Requests } from "../../../server/src/node/requests/requests.js";
+import type { Checkpoint } from "../../../server/src/state-machine/index.js";
 import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 
@@ -59,11 +60,17 @@ type ExpiryListener = (process: Process, lease: number, underWayMs: number) => v
 
 let renewals = new WeakMap<Process, Renewals>();
 let told: ExpiryListener = () => undefined;
+let onCheckpoint: (checkpoint: Checkpoint) => void = () => undefined;
 
 /** Registers a listener for expiries that are proposed while a renewal is pending. */
 export function observeExpiries(then: ExpiryListener): void {
   renewals = new WeakMap();
   told = then;
+}
+
+/** Registers a listener for the checkpoints that leaders propose. */
+export function observeCheckpoints(listener: typeof onCheckpoint): void {
+  onCheckpoint = listener;
 }
 
 function here(): { readonly renewals: Renewals; readonly nowMs: number } {
@@ -110,6 +117,7 @@ Lessor.prototype.leaderChanged = function (this: Lessor): void {
 
 const plainPropose = Requests.prototype.proposeOfLeases;
 Requests.prototype.proposeOfLeases = function (this: Requests, command, settled): void {
+  if (command.kind === "checkpoint") onCheckpoint(command);
   if (command.kind === "expire") {
     const { renewals: mine, nowMs } = here();
     for (const id of command.leases) {

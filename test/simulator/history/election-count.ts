@@ -22,6 +22,7 @@ export class ElectionCount implements Observer {
   readonly readBegan = nothing;
   readonly readConfirmed = nothing;
   readonly readServed = nothing;
+  readonly checkpointProposed = nothing;
   readonly termReceived = nothing;
   readonly committedIndex = 0;
 

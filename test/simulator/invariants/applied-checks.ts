@@ -10,7 +10,6 @@ import { Fencing } from "./fencing.js";
 import { Jobs } from "./jobs.js";
 import { LeaseKeys } from "./lease-keys.js";
 import { type LeaseBounds, LeaseTimes } from "./lease-times.js";
-import type { LogMatching } from "./log-matching.js";
 import { Messages } from "./messages.js";
 import { OwnershipQueues } from "./ownership-queue.js";
 import { Partitions } from "./partitions.js";
@@ -48,8 +47,8 @@ export class AppliedChecks {
   readonly #leaseKeys = new LeaseKeys();
   readonly #sessionRights = new SessionRights(this.rights);
 
-  constructor(bounds: LeaseBounds, elections: ElectionSafety, logs: LogMatching) {
-    this.leases = new LeaseTimes(bounds, elections, logs);
+  constructor(bounds: LeaseBounds, elections: ElectionSafety) {
+    this.leases = new LeaseTimes(bounds, elections);
   }
 
   /** Checks an entry that a node has applied. */

@@ -263,6 +263,16 @@ describe("LEASE", () => {
     expect(run.observer.summary).toMatchObject({ leasesRenewedInLog: 0, leasesExpired: 1 });
   });
 
+  it("accepts a lease expiry if the preceding renewal reached a disk only after its keepalive timed out", () => {
+    const run = new HandMadeRun();
+    const lease = run.grant();
+    run.persistMs = 4_500;
+    run.run(renewal(lease));
+    run.persistMs = 0;
+    run.run(expiry(lease));
+    expect(run.observer.summary).toMatchObject({ leasesRenewedInLog: 0, leasesExpired: 1 });
+  });
+
   it("reports a lease that expires right after a renewal entry, even before the renewal is acknowledged", () => {
     const run = new HandMadeRun();
     const lease = run.grant();

@@ -74,6 +74,8 @@ export class HandMadeRun {
   });
   readonly nodes: readonly [HandMadeNode, HandMadeNode, HandMadeNode];
   trueMs = 1_000;
+  /** Delay between a proposal and its entry reaching any log, in milliseconds. */
+  persistMs = 0;
   /** Delay between an entry reaching all logs and being committed, in milliseconds. */
   commitMs = 0;
   #operations = 0;
@@ -145,7 +147,9 @@ export class HandMadeRun {
   runFalsified(commands: readonly Command[], falsify?: (outcome: Applied) => Applied): Applied {
     const [first, second, third] = this.nodes;
     if (first.term === 0) this.elect(first, 1);
-    this.trueMs += 1;
+    for (const { body } of commands)
+      if (body.kind === "checkpoint") this.observer.checkpointProposed(body, this.trueMs);
+    this.trueMs += 1 + this.persistMs;
     const index = first.lastIndex + 1;
     const entry = this.entry(index, first.term, JSON.stringify(commands));
     for (const node of this.nodes) this.append(node, entry);

@@ -1,11 +1,10 @@
 import type { LogEntry } from "../../../server/src/raft/index.js";
-import type { Applied } from "../../../server/src/state-machine/index.js";
+import type { Applied, Checkpoint } from "../../../server/src/state-machine/index.js";
 import type { ClientEvent } from "../observation.js";
 import type { CommandEffect } from "./command-effect.js";
 import type { ElectionSafety } from "./election-safety.js";
 import { LeaseOwners } from "./lease-owners.js";
 import { LogRenewals } from "./lease-renewals.js";
-import type { LogMatching } from "./log-matching.js";
 import { violated } from "./violation.js";
 
 /** Bounds for clock drift, and for how late a lease may end. */
@@ -33,7 +32,7 @@ export interface LeaseBounds {
 const ROUNDING_MS = 1;
 
 /**
- * Minimum number of election timeouts for which a persisted renewal entry prevents its lease from expiring.
+ * Minimum number of election timeouts for which a proposed renewal entry prevents its lease from expiring.
  * After four election timeouts, the keepalive fails with an unknown outcome, and the lease may expire.
  */
 const RENEWAL_HELD_TIMEOUTS_MIN = 2;
@@ -81,7 +80,6 @@ type LeaseEvent = Extract<ClientEvent, { lease: number }>;
 export class LeaseTimes {
   readonly #bounds: LeaseBounds;
   readonly #elections: ElectionSafety;
-  readonly #logs: LogMatching;
   readonly #records = new Map<number, LeaseRecord>();
   readonly #alive = new Set<number>();
   readonly #owners = new LeaseOwners();
@@ -92,10 +90,9 @@ export class LeaseTimes {
   #checkpoints = 0;
   #sharedKeepalives = 0;
 
-  constructor(bounds: LeaseBounds, elections: ElectionSafety, logs: LogMatching) {
+  constructor(bounds: LeaseBounds, elections: ElectionSafety) {
     this.#bounds = bounds;
     this.#elections = elections;
-    this.#logs = logs;
   }
 
   /** Number of expired leases. */
@@ -133,6 +130,11 @@ export class LeaseTimes {
     return this.#alive.has(id) && this.#records.get(id)?.session === true;
   }
 
+  /** Processes a checkpoint when a leader proposes it. */
+  proposed(checkpoint: Checkpoint, trueMs: number): void {
+    this.#renewals.proposed(checkpoint, trueMs);
+  }
+
   /** Processes a command when its entry is first applied on any node. */
   applied({ command, result }: CommandEffect, entry: LogEntry, trueMs: number): void {
     if (result.kind === "error") return;
@@ -164,7 +166,7 @@ export class LeaseTimes {
           const record = this.#records.get(Number(id));
           if (record === undefined || record.end !== undefined || record.grantedIndex > body.asOfIndex)
             continue;
-          if (remainingMs === 0 && this.#isAwaited(entry, trueMs))
+          if (remainingMs === 0 && this.#isAwaited(body, trueMs))
             this.#renewals.applied(Number(id), this.#mayEndMs(record, entry.term), trueMs);
           this.#checkpoint(record, entry.term, remainingMs === 0 ? record.ttlMs : remainingMs);
         }
@@ -290,11 +292,12 @@ export class LeaseTimes {
   }
 
   /**
-   * Whether a renewal entry was persisted so recently that the leader must still be waiting for it to commit.
+   * Whether a renewal entry was proposed so recently that the leader must still be waiting for it to commit.
+   * The leader's timeout also runs while the entry is on no disk yet, which can take seconds on slow nodes.
    */
-  #isAwaited(entry: LogEntry, trueMs: number): boolean {
+  #isAwaited(renewal: Checkpoint, trueMs: number): boolean {
     const waitsMs = RENEWAL_HELD_TIMEOUTS_MIN * this.#bounds.electionTimeoutMs;
-    return trueMs - (this.#logs.sinceMs(entry) ?? trueMs) < waitsMs;
+    return trueMs - this.#renewals.proposedMs(renewal) < waitsMs;
   }
 
   #grant(id: number, ttlMs: number, session: boolean, grantedIndex: number, trueMs: number): void {

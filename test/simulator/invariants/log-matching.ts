@@ -6,7 +6,6 @@ interface Known {
   readonly entry: LogEntry;
   readonly previousTerm: number;
   readonly nodeId: number;
-  readonly sinceMs: number;
 }
 
 /** Exceeds any index, so that a term and an index can be packed into one number below 2^53. */
@@ -21,7 +20,7 @@ export class LogMatching {
   readonly #known = new Map<number, Known>();
 
   /** Checks entries written to a disk, whose log must hold the entry that precedes them. */
-  persisted(disk: DurableDisk, entries: readonly LogEntry[], trueMs: number): void {
+  persisted(disk: DurableDisk, entries: readonly LogEntry[]): void {
     const first = entries[0];
     if (first === undefined) return;
     let previousTerm = disk.termAt(first.index - 1);
@@ -44,22 +43,17 @@ export class LogMatching {
           previousTerm,
         });
       }
-      this.#compare(disk.nodeId, entry, previousTerm, trueMs);
+      this.#compare(disk.nodeId, entry, previousTerm);
       previousTerm = entry.term;
       previousIndex = entry.index;
     }
   }
 
-  /** Returns the simulation time at which an entry was first written to any disk. */
-  sinceMs({ index, term }: LogEntry): number | undefined {
-    return this.#known.get(term * INDEX_SPAN + index)?.sinceMs;
-  }
-
-  #compare(nodeId: number, entry: LogEntry, previousTerm: number, sinceMs: number): void {
+  #compare(nodeId: number, entry: LogEntry, previousTerm: number): void {
     const name = entry.term * INDEX_SPAN + entry.index;
     const known = this.#known.get(name);
     if (known === undefined) {
-      this.#known.set(name, { entry, previousTerm, nodeId, sinceMs });
+      this.#known.set(name, { entry, previousTerm, nodeId });
       return;
     }
     const contents = sameContents(known.entry, entry);

@@ -1,5 +1,5 @@
 import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.js";
-import type { Applied, Command, StateMachine } from "../../../server/src/state-machine/index.js";
+import type { Applied, Checkpoint, Command, StateMachine } from "../../../server/src/state-machine/index.js";
 import type { PermissionHistory } from "../access/permission-history.js";
 import { ClientChecks, type ClientSummary } from "../checkers/client-checks.js";
 import type { Judged } from "../faults/outage-log.js";
@@ -115,7 +115,7 @@ export class RunObserver implements Observer {
     this.#calm = new CalmCheck(options);
     this.#progress = new Progress(options);
     this.#promises = new ClientPromises(progressBounds(options));
-    this.#applied = new AppliedChecks(options, this.#elections, this.#logMatching);
+    this.#applied = new AppliedChecks(options, this.#elections);
     this.rights = this.#applied.rights;
     this.#clients = new ClientChecks(this.#applied);
   }
@@ -185,7 +185,7 @@ export class RunObserver implements Observer {
       // Process the entries before the new term, since the node may have accepted them while still in the old
       // term.
       if (entries.length > 0) {
-        this.#logMatching.persisted(disk, entries, trueMs);
+        this.#logMatching.persisted(disk, entries);
         const held = this.#durability.lastCountedOn(disk);
         disk.write(entries);
         this.#durability.checkKept(disk, held, "a write to the log");
@@ -297,6 +297,10 @@ export class RunObserver implements Observer {
       node.id,
       this.#applied.history.entry(node.appliedIndex)?.trueMs ?? 0,
     );
+  }
+
+  checkpointProposed(checkpoint: Checkpoint, trueMs: number): void {
+    this.#applied.leases.proposed(checkpoint, trueMs);
   }
 
   termReceived(node: NodeView, term: number, trueMs: number): void {
