@@ -124,9 +124,9 @@ it("the administrator of a new cluster keeps access after a restore, and can tel
   ];
   expect(spare.stderr).toContain(`quorate token rm ${ids[2]}`);
   const [heading, ...rows] = (await succeeds(cluster.admin("token", "ls"))).trim().split("\n");
-  expect(heading).toMatch(/^ID +USER +EXPIRES +CREATED +NOTE$/);
+  expect(heading).toMatch(/^ID +USER +EXPIRES +NOTE +CREATED$/);
   const fields = rows.map((row) => row.split(/ +/));
   expect(fields.map(([id]) => id).sort()).toEqual(ids.toSorted());
-  const created = fields.map((row) => Date.parse(row[3]));
+  const created = fields.map((row) => Date.parse(row.at(-1)));
   expect(created).toEqual(created.toSorted());
 });

@@ -68,19 +68,20 @@ const list = defineCommand({
   name: "token ls",
   summary: "List tokens, oldest first; secrets are never shown",
   details: "`quorate auth whoami` shows the ID of the token that it is given.",
-  examples: [["quorate token ls", "Show each token's ID, user, expiry, time of creation and note"]],
+  examples: [["quorate token ls", "Show each token's ID, user, expiry, note and time of creation"]],
   async run(_, context) {
     const listed = await withClient(context, single, (client) => client.auth.listTokens());
     const tokens = listed.toSorted((a, b) => a.createdAt.getTime() - b.createdAt.getTime());
-    const columns = ["ID", "USER", "EXPIRES", "CREATED", "NOTE"].map(
+    // CREATED comes last, because scripts for 0.6.0 read the note from the fourth column.
+    const columns = ["ID", "USER", "EXPIRES", "NOTE", "CREATED"].map(
       (heading) => ({ heading, align: "left" }) as const,
     );
     const rows = tokens.map(({ id, user, expiresAt, createdAt, note }) => [
       id,
       user,
       expiresAt?.toISOString() ?? "never",
-      createdAt.toISOString(),
       note,
+      createdAt.toISOString(),
     ]);
     context.output.document({ tokens }, () => `${tableLines(columns, rows).join("\n")}\n`, tokens);
   },
