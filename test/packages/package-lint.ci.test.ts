@@ -25,7 +25,8 @@ it.each([".", "proto", "sdk", "sdk/testing", "server", "cli", "jepsen-style"])(
   async (source) => {
     const archive = new Uint8Array(readFileSync(await (source === "." ? quorateArchive() : pack(source))));
     const { messages, pkg } = await publint({ pack: { tarball: archive.buffer }, level: "warning" });
-    expect.soft(messages).toEqual([]);
+    // Only a checkout has the files of the condition `quorate-workspace`.
+    expect.soft(messages.filter(({ path }) => !path.includes("quorate-workspace"))).toEqual([]);
     const analysis = await checkPackage(createPackageFromTarballData(archive));
     // An entry point without a `require` condition is only for ES modules, and so for current resolvers.
     const problems = (analysis.types === false ? [] : analysis.problems).filter(

@@ -63,7 +63,11 @@ afterAll(() => {
 describe("the package quorate", () => {
   it("the quorate package contains exactly its components' folders and the files in its manifest", () => {
     const { bin, exports } = manifestOf("");
-    const named = [...Object.values(bin), ...(JSON.stringify(exports).match(/\.\/packages\/[^"]+/g) ?? [])];
+    // Only a checkout has the files of the condition `quorate-workspace`.
+    const published = JSON.stringify(exports, (key, value) =>
+      key === "quorate-workspace" ? undefined : value,
+    );
+    const named = [...Object.values(bin), ...(published.match(/\.\/packages\/[^"]+/g) ?? [])];
     const folders = Object.entries(parts).flatMap(([name, source]) =>
       manifestOf(source)
         .files.filter((file) => !/^!|\.md$/.test(file))

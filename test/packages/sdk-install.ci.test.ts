@@ -78,6 +78,10 @@ describe("the SDK in a project of its own", () => {
     expect(readFileSync(join(at, "README.md"), "utf8")).toMatch(new RegExp(`^# @quorate/${name}\n\n.+`));
   });
 
+  it("the SDK leaves out the compiler's output, which no application loads", () => {
+    expect(readdirSync(join(folder, "node_modules/@quorate/sdk"))).not.toContain("dist");
+  });
+
   it("the SDK's README uses its own package name", () => {
     for (const name of ["sdk", "testing"]) {
       const text = readFileSync(join(folder, "node_modules/@quorate", name, "README.md"), "utf8");
