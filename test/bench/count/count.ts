@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { root } from "../../cli/cli-run.js";
 import { compileLibraries } from "./counted-process.js";
-import { measure, shipped } from "./measure.js";
+import { measure, SERVER } from "./measure.js";
 import { callNames, roles } from "./plan.js";
 import { countTable, functionList } from "./report.js";
 
@@ -54,7 +54,6 @@ function chosen<Name extends string>(kind: string, list: string, known: readonly
 }
 
 function requireBuilt(checkout: string): void {
-  const missing = Object.values(shipped).find((file) => !existsSync(resolve(checkout, file)));
-  if (missing !== undefined)
-    throw new Error(`${checkout} has no ${missing}: run node scripts/prepare.mjs there`);
+  if (!existsSync(resolve(checkout, SERVER)))
+    throw new Error(`${checkout} has no ${SERVER}: run node scripts/prepare.mjs there`);
 }

@@ -2,14 +2,15 @@ import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 import { freePorts } from "../../cluster/free-ports.js";
+import { sdkUrlOf } from "../systems/sdk-url.js";
 import { CountedProcess, ring } from "./counted-process.js";
 import type { CallName, ClientTask, Plan, Role } from "./plan.js";
 import type { Profile } from "./profile.js";
 
-/** The files of a checkout that are counted. */
-export const shipped = { server: "server/bundle/main.js", sdk: "sdk/dist/index.js" };
+/** The server's program in a checkout. */
+export const SERVER = "server/bundle/main.js";
 
 const CLIENT = fileURLToPath(import.meta.resolve("./client.js"));
 const nodes = ring.filter((name) => name !== "client");
@@ -36,13 +37,13 @@ export async function measure(checkout: string, plan: Plan, signal: AbortSignal)
       ...["--initial-cluster", nodes.map((each) => `${each}=${address(each, "peer")}`).join(",")],
       ...listeners.flatMap((listener) => [`--${listener}-listen`, address(name, listener)]),
     ];
-    return new CountedProcess(name, [resolve(checkout, shipped.server), ...flags], dir, plan);
+    return new CountedProcess(name, [resolve(checkout, SERVER), ...flags], dir, plan);
   };
   await using leader = start("leader");
   await using follower = start("follower");
   await using other = start("other-follower");
   const task: ClientTask = {
-    sdk: pathToFileURL(resolve(checkout, shipped.sdk)).href,
+    sdk: sdkUrlOf(checkout),
     leaderEndpoint: address("leader", "client"),
     serverPids: [leader.pid, follower.pid, other.pid],
     calls: plan.calls,

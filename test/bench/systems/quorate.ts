@@ -1,7 +1,7 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import { LocalCluster, type LocalClusterOptions } from "../../cluster/local-cluster.js";
+import { sdkUrlOf } from "./sdk-url.js";
 import { startSecuredQuorate } from "./secured-quorate.js";
 import type { Installed, Security, System } from "./system.js";
 
@@ -13,9 +13,7 @@ const DEFAULTS: LocalClusterOptions = { etcd: true };
  */
 export function baseline(checkout: string): Installed {
   const program = resolve(checkout, "server/bundle/main.js");
-  // Releases before 0.7.0 have no bundle for `import`.
-  const build = existsSync(resolve(checkout, "sdk/bundle")) ? "bundle" : "dist";
-  const sdk = pathToFileURL(resolve(checkout, "sdk", build, "index.js")).href;
+  const sdk = sdkUrlOf(checkout);
   return {
     name: "quorate",
     title: basename(checkout),
