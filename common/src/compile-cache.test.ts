@@ -40,6 +40,22 @@ it("the compile cache uses a private folder in the user's cache directory", () =
   expect(statSync(join(home, "quorate")).mode & 0o777).toBe(0o700);
 });
 
+it("saving the compile cache removes the temporary files of failed writes", () => {
+  const folder = join(home, "quorate");
+  const save = enableCompileCache(
+    { XDG_CACHE_HOME: home },
+    {
+      enableCompileCache: () => undefined,
+      getCompileCacheDir: () => folder,
+      flushCompileCache: () => {
+        for (const name of ["0104f89a", "5747b32b.QePo1w"]) writeFileSync(join(folder, name), "");
+      },
+    },
+  );
+  save();
+  expect(readdirSync(folder)).toEqual(["0104f89a"]);
+});
+
 it("the compile cache stays off when disabled or without a usable folder", () => {
   expect(folderIn({ HOME: home, NODE_DISABLE_COMPILE_CACHE: "1" })).toBeUndefined();
   expect(folderIn({})).toBeUndefined();

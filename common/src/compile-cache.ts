@@ -1,4 +1,4 @@
-import { statSync } from "node:fs";
+import { readdirSync, rmSync, statSync } from "node:fs";
 import module from "node:module";
 import { join } from "node:path";
 import { cacheChunks } from "./chunk-cache.js";
@@ -8,6 +8,7 @@ import { makePrivateDirectory } from "./make-directory.js";
 interface Runtime extends Partial<Pick<typeof module, "builtinModules">> {
   readonly enableCompileCache?: (folder: string) => unknown;
   readonly flushCompileCache?: () => void;
+  readonly getCompileCacheDir?: () => string | undefined;
 }
 
 /** The write permissions of the group and of all users. */
@@ -29,10 +30,25 @@ export function enableCompileCache(env: NodeJS.ProcessEnv, runtime: Runtime = mo
     if (folder === undefined) return saveNothing;
     if (runtime.enableCompileCache === undefined) return cacheChunks(folder);
     runtime.enableCompileCache(folder);
-    return () => runtime.flushCompileCache?.();
+    return () => flush(runtime);
   } catch {
     // Programs work without the cache.
     return saveNothing;
+  }
+}
+
+/**
+ * Writes the cache. On a full disk, Node.js leaves a temporary file for each module, so a node that keeps
+ * restarting would use up the inodes. Only those files have a dot in their names.
+ */
+function flush(runtime: Runtime): void {
+  runtime.flushCompileCache?.();
+  const folder = runtime.getCompileCacheDir?.();
+  if (folder === undefined) return;
+  try {
+    for (const name of readdirSync(folder)) if (name.includes(".")) rmSync(join(folder, name));
+  } catch {
+    // Another process may have renamed its file, or deleted the cache.
   }
 }
 
