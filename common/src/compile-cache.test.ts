@@ -56,6 +56,15 @@ it("saving the compile cache removes the temporary files of failed writes", () =
   expect(readdirSync(folder)).toEqual(["0104f89a"]);
 });
 
+it("saving the compile cache deletes nothing in a directory that the user chose", () => {
+  writeFileSync(join(home, "notes.txt"), "");
+  enableCompileCache(
+    { XDG_CACHE_HOME: home },
+    { enableCompileCache: () => undefined, getCompileCacheDir: () => home },
+  )();
+  expect(readdirSync(home)).toContain("notes.txt");
+});
+
 it("the compile cache stays off when disabled or without a usable folder", () => {
   expect(folderIn({ HOME: home, NODE_DISABLE_COMPILE_CACHE: "1" })).toBeUndefined();
   expect(folderIn({})).toBeUndefined();

@@ -30,7 +30,7 @@ export function enableCompileCache(env: NodeJS.ProcessEnv, runtime: Runtime = mo
     if (folder === undefined) return saveNothing;
     if (runtime.enableCompileCache === undefined) return cacheChunks(folder);
     runtime.enableCompileCache(folder);
-    return () => flush(runtime);
+    return () => flush(runtime, folder);
   } catch {
     // Programs work without the cache.
     return saveNothing;
@@ -41,10 +41,11 @@ export function enableCompileCache(env: NodeJS.ProcessEnv, runtime: Runtime = mo
  * Writes the cache. On a full disk, Node.js leaves a temporary file for each module, so a node that keeps
  * restarting would use up the inodes. Only those files have a dot in their names.
  */
-function flush(runtime: Runtime): void {
+function flush(runtime: Runtime, own: string): void {
   runtime.flushCompileCache?.();
   const folder = runtime.getCompileCacheDir?.();
-  if (folder === undefined) return;
+  // NODE_COMPILE_CACHE takes precedence, and its directory belongs to the user.
+  if (folder === undefined || !folder.startsWith(own)) return;
   try {
     for (const name of readdirSync(folder)) if (name.includes(".")) rmSync(join(folder, name));
   } catch {
