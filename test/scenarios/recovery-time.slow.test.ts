@@ -153,3 +153,37 @@ it.each([
       await Promise.all(clients.map((client) => client.put("/a", "1", { timeoutMs })));
     }),
 );
+
+it("endpoints that drop all packets do not delay a patient client more than any other", () =>
+  scenario(
+    async ({ cluster, connect, advance, now }) => {
+      const clients = [];
+      const options = { at: cluster.names, session: false, followLeader: false };
+      for (let i = 0; i < 8; i++) clients.push(await connect(options));
+      await Promise.all(clients.map((client) => client.get("/a")));
+      cluster.freeze(cluster.names);
+      await Promise.allSettled(clients.map((client) => client.get("/a", { timeoutMs: 8_000 })));
+      cluster.kill(cluster.names);
+      cluster.start(cluster.names);
+      await advance(5_000);
+      cluster.cut(cluster.followers, "clients");
+      const calledMs = now();
+      await Promise.all(clients.map((client) => client.get("/a")));
+      expect(now() - calledMs).toBeLessThan(1_000);
+    },
+    { nodes: 5 },
+  ));
+
+it("a read without a session dials its only address four times, since each dial may reach a hung node", () =>
+  scenario(async ({ cluster, connect, advance, countTraffic }) => {
+    const options = { path: "balancer", session: false, followLeader: false, backoff: { maxMs: 20 } };
+    const client = await connect(options);
+    await client.get("/a");
+    await advance(1_000);
+    const thaw = cluster.freeze(cluster.names);
+    const traffic = countTraffic();
+    await expect(client.get("/a")).rejects.toThrow("gave up");
+    thaw();
+    await advance(100);
+    expect(traffic().handshakes).toBe(4);
+  }));

@@ -88,6 +88,11 @@ export class Patience {
     return this.#waitMs(bounds.dialHeadStartMs);
   }
 
+  /** The head start without any timeouts, in milliseconds. */
+  get usualHeadStartMs(): number {
+    return bounds.dialHeadStartMs + this.#pacing.reconnectWindowMs;
+  }
+
   /** After how many milliseconds without any response to a ping its connection is assumed to be lost. */
   get silenceMs(): number {
     return this.#waitMs(bounds.silenceTimeoutMs);
