@@ -13,4 +13,4 @@ labels:
     includeSelectors: true
 images:
   - name: quorate
-    newTag: 0.6.0
+    newTag: 0.7.0
