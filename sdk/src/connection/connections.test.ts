@@ -69,6 +69,30 @@ describe("dials", () => {
     expect(network.dials.length).toBeLessThanOrEqual(max);
   });
 
+  it.each([
+    { step: "request", headStartMs: 200, waitMs: 1_000 },
+    { step: "request", headStartMs: 800, waitMs: 1_000 },
+    { step: "request", headStartMs: 3_200, waitMs: 3_200 },
+    { step: "handshake", headStartMs: 200, waitMs: 1_800 },
+    { step: "handshake", headStartMs: 800, waitMs: 1_800 },
+  ])(
+    "dials a balancer at 400 ms again after $waitMs ms, if a $step with a head start of $headStartMs ms hangs",
+    async ({ step, headStartMs, waitMs }) => {
+      const { network, connections, get } = owner([BALANCER]);
+      Object.assign(network, { roundTripMs: 400, dialMs: step === "request" ? 1_200 : 19_000 });
+      const connection = get(BALANCER);
+      if (step === "request") await run(5_000);
+      const attempts = new Map([[connection, { sinceMs: performance.now(), headStartMs }]]);
+      await run(waitMs - 10);
+      connections.get(BALANCER, traffic.smallCalls, { attempts });
+      await run(20);
+      expect(network.dials).toHaveLength(1);
+      connections.get(BALANCER, traffic.smallCalls, { attempts });
+      await run(1);
+      expect(network.dials).toHaveLength(2);
+    },
+  );
+
   it("does not dial again for a renewal that a call has joined", async () => {
     const { network, connections, get } = owner();
     const connection = get(NODE, traffic.renewals);
