@@ -146,14 +146,15 @@ async function trial(template: DataDirectory, damage: (file: string) => void) {
     await node.stateCopies.copyTo(directory.outgoingFile);
     return { seen, copy: directory.outgoingFile, entries: Object(contentOf(node.machine)).entries };
   } catch (error) {
-    if (fatal.length === 0) throw error;
+    // Damage to the pages that `TruncationGuard` reads looks like a truncation, which stops only writes.
+    if (fatal.length === 0 && !node.hasLostFiles) throw error;
     return { seen };
   } finally {
     await node.stop();
   }
 }
 
-it("a flipped bit in any table or index of a running node is harmless, or stops the node", async () => {
+it("a flipped bit in any table or index of a running node is harmless, or stops the node or its writes", async () => {
   const template = temporaryDirectory();
   await fill(template);
   const intact = await trial(template, () => undefined);
