@@ -300,6 +300,21 @@ describe("in a large fleet", () => {
     expect(new Set(network.dials).size).toBe(MEMBERS.length);
     expect(network.dials.length).toBeLessThanOrEqual(6 * dialsPerTtlMax);
   });
+
+  it.each([0, 300, 600, 900])(
+    "a dark node does not keep a session from one that returns a second before its expiry (fault at %i ms)",
+    async (faultAtMs) => {
+      const { network, session, fail } = await opened({ sessions: 1_000 });
+      // This leaves out the random part of the pauses.
+      vi.spyOn(Math, "random").mockReturnValue(0);
+      await run(faultAtMs);
+      fail("down", "dark", "down");
+      await run(network.ttlMs - faultAtMs - 1_000);
+      fail("healthy", "dark", "down");
+      await run(950);
+      expect(session.state).toBe("connected");
+    },
+  );
 });
 
 it.each([
