@@ -61,10 +61,17 @@ export async function checkCopy(original: Installation, copy: Installation): Pro
   assert.throws(() => original.quorate("get", "/drill"), /no such key/);
 }
 
-function deleteVolumes(installation: Installation, ordinals: readonly number[]): void {
+async function deleteVolumes(installation: Installation, ordinals: readonly number[]): Promise<void> {
   const claims = ordinals.map((ordinal) => `data-quorate-${ordinal}`);
   installation.kubectl("delete", "persistentvolumeclaim", ...claims, "--wait=false");
-  installation.kubectl("delete", "pod", ...ordinals.map((ordinal) => `quorate-${ordinal}`));
+  const names = ordinals.map((ordinal) => `quorate-${ordinal}`);
+  const uids = () => installation.pods().map(({ metadata }) => metadata?.uid);
+  const uidOf = (name: string) =>
+    installation.pods().find(({ metadata }) => metadata?.name === name)?.metadata?.uid;
+  const deleted = names.map(uidOf);
+  // With several pods, kubectl 1.34 can wait forever for a successor of the same name.
+  installation.kubectl("delete", "pod", ...names, "--wait=false");
+  await retry(() => assert.ok(!uids().some((uid) => deleted.includes(uid)), "a deleted pod still exists"));
 }
 
 /** Waits until a pod has logged why it forms no cluster. */
@@ -77,7 +84,7 @@ export async function recoverTwice(installation: Installation, manual: Manual): 
   installation.quorate("put", "/recovered", "yes");
   // Passes once the survivor has that write.
   installation.quorate("member", "check", "--wait", "1m");
-  deleteVolumes(installation, [1, 2]);
+  await deleteVolumes(installation, [1, 2]);
   const killed = `quorate recover --from /data --to /data --in-place --name quorate-0 --peer-address a:1 --yes &
     until [ -e /data/new.partial/log ]; do kill -0 $! || exit 1; done; kill -KILL $!; ! wait $!`;
   installation.shell(
@@ -99,7 +106,7 @@ export async function restoreSnapshot(installation: Installation, manual: Manual
   installation.quorate("put", "/saved", "yes");
   manual.follow("Backups", installation);
   installation.shell("kubectl exec quorate-0 -- quorate backup create - >nightly.quorate", manual.directory);
-  deleteVolumes(installation, ORDINALS);
+  await deleteVolumes(installation, ORDINALS);
   await awaitWaiting(installation, /--initial-cluster-state existing forbids a new cluster/);
   // A failed backup must leave the snapshot intact.
   assert.throws(() => manual.follow("Backups", installation));
