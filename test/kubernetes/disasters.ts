@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { awaitVoters } from "./events.js";
+import { assertGone, awaitVoters } from "./events.js";
 import { type Installation, retry } from "./installation.js";
 import type { Manual } from "./manual.js";
 
@@ -65,13 +65,10 @@ async function deleteVolumes(installation: Installation, ordinals: readonly numb
   const claims = ordinals.map((ordinal) => `data-quorate-${ordinal}`);
   installation.kubectl("delete", "persistentvolumeclaim", ...claims, "--wait=false");
   const names = ordinals.map((ordinal) => `quorate-${ordinal}`);
-  const uids = () => installation.pods().map(({ metadata }) => metadata?.uid);
-  const uidOf = (name: string) =>
-    installation.pods().find(({ metadata }) => metadata?.name === name)?.metadata?.uid;
-  const deleted = names.map(uidOf);
+  const deleted = installation.pods().filter(({ metadata }) => names.includes(metadata?.name ?? ""));
   // With several pods, kubectl 1.34 can wait forever for a successor of the same name.
   installation.kubectl("delete", "pod", ...names, "--wait=false");
-  await retry(() => assert.ok(!uids().some((uid) => deleted.includes(uid)), "a deleted pod still exists"));
+  await retry(() => assertGone(deleted, installation.pods()));
 }
 
 /** Waits until a pod has logged why it forms no cluster. */

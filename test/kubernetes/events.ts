@@ -25,7 +25,7 @@ export async function awaitVoters(
 ): Promise<string[]> {
   const ids = await retry(() => {
     const pods = installation.pods();
-    assert(!uids(pods).some((uid) => uids(deleted).includes(uid)), "a deleted pod still runs");
+    assertGone(deleted, pods);
     assert.deepEqual(
       pods.map((pod) => readiness(pod)?.status),
       Array(count).fill("True"),
@@ -44,6 +44,11 @@ export async function awaitVoters(
     assert.equal(exitCode, 0, `${metadata?.name} has crashed`);
   }
   return ids;
+}
+
+/** Checks that `pods` includes none of the deleted pods. A successor has the same name, but another UID. */
+export function assertGone(deleted: readonly IPod[], pods: readonly IPod[]): void {
+  assert(!uids(pods).some((uid) => uids(deleted).includes(uid)), "a deleted pod still runs");
 }
 
 function secondsUntilReady(pod: IPod): number {
