@@ -2,6 +2,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
+import { unusedPort } from "../../test/free-ports.js";
 import type { ScriptedNode } from "./scripted-node.js";
 
 /** A network path to a scripted node, which lasts until the end of the test. */
@@ -23,14 +24,14 @@ export class FakeLink {
   static async to(node: ScriptedNode, delayMs = 0): Promise<FakeLink> {
     const link = Object.assign(new FakeLink(), { delayMs });
     const sockets: Socket[] = [];
+    const port = await unusedPort();
     const server = createServer({ noDelay: true }, (client) => {
       const upstream = connect({ port: node.port, host: "127.0.0.1", noDelay: true });
       sockets.push(client, upstream);
       link.#join(client, upstream);
-    }).listen(0, "127.0.0.1");
+    }).listen(port, "127.0.0.1");
     await once(server, "listening");
-    const address = server.address();
-    link.endpoint = `127.0.0.1:${typeof address === "object" ? address?.port : 0}`;
+    link.endpoint = `127.0.0.1:${port}`;
     const onDial = (message: unknown): void => link.#delayHandshake((message as { socket: Socket }).socket);
     if (delayMs > 0) subscribe("net.client.socket", onDial);
     onTestFinished(() => {

@@ -10,6 +10,7 @@ import {
   SessionService,
   WatchService,
 } from "@quorate/proto";
+import { unusedPort } from "../../test/free-ports.js";
 import { bind } from "../../test/memory-node.test-support.js";
 import type { RealStore } from "./real-store.js";
 import { addUnaryCalls } from "./scripted-calls.js";
@@ -130,7 +131,7 @@ export class ScriptedNode {
       },
     );
     addUnaryCalls(server, this);
-    this.port = await bind(server, this.port);
+    this.port = await bind(server, this.port || (await unusedPort()));
     this.#server = server;
     return this;
   }

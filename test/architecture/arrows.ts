@@ -213,6 +213,7 @@ const insiders = [
 const sharedTestModules = [
   "test/eventually.js",
   "test/file-steps.js",
+  "test/free-ports.js",
   "test/memory-node.test-support.js",
   "test/volume.js",
   "test/warnings.js",

@@ -5,8 +5,8 @@ import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { areOwnPorts, freePorts } from "../cluster/free-ports.js";
 import { eventually } from "../eventually.js";
+import { areOwnPorts, freePorts } from "../free-ports.js";
 import { CliProcess, cli } from "./cli-run.js";
 
 let dir: string;

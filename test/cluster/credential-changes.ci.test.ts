@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { startInProcess } from "../../server/src/in-process.js";
 import { operationBounds } from "../../server/src/operations/bounds.js";
 import type { RunningServer } from "../../server/src/server.js";
-import { freePorts } from "./free-ports.js";
+import { freePorts } from "../free-ports.js";
 
 let dir: string;
 let server: RunningServer;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connect, type Quorate } from "@quorate/sdk";
 import { type CliEnd, cli } from "../cli/cli-run.js";
 import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { freePorts } from "./free-ports.js";
+import { freePorts } from "../free-ports.js";
 import { longClientTimeouts } from "./long-timeouts.js";
 import { ServerRun } from "./server-run.js";
 

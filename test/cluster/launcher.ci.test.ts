@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { LaunchedProcess } from "@quorate/common/launcher/launched-process";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { eventually } from "../eventually.js";
-import { freePorts } from "./free-ports.js";
+import { freePorts } from "../free-ports.js";
 import { accepts } from "./local-cluster.js";
 
 /** Stands in for a server. It ignores SIGTERM, and its port shows whether it is still there. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { assignPorts, listenFlags, PORTS_PER_NODE } from "@quorate/common/launcher/node-ports";
 import { type ConnectOptions, connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorate/sdk";
 import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { freePorts } from "./free-ports.js";
+import { freePorts } from "../free-ports.js";
 import { LocalNode } from "./local-node.js";
 import { longClientTimeouts, longNodeFlags, longTimeoutEndpoints } from "./long-timeouts.js";
 import { PeerProxy } from "./peer-proxy.js";

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createWriteStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "../cluster/free-ports.js";
 import { eventually } from "../eventually.js";
+import { freePorts } from "../free-ports.js";
 
 /** A series, as returned by a query. */
 export interface Series {

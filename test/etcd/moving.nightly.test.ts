@@ -3,9 +3,9 @@ import { connect, type Quorate } from "@quorate/sdk";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { CliProcess, cliProcess } from "../cli/cli-run.js";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { freePorts } from "../cluster/free-ports.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
+import { freePorts } from "../free-ports.js";
 import { EtcdClient } from "./etcd-client.js";
 import { type Source, startSource } from "./move-source.js";
 

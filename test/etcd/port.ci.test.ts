@@ -5,9 +5,9 @@ import { buffer, text } from "node:stream/consumers";
 import { connect as openTls } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { freePorts } from "../cluster/free-ports.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
+import { freePorts } from "../free-ports.js";
 
 let certificates: CertificateFolder;
 let cluster: LocalCluster;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { freePorts } from "../cluster/free-ports.js";
+import { freePorts } from "../free-ports.js";
 import { runCommand, SingleNode } from "./node.js";
 
 /** Name of the file in an archive that lists the data stored through the etcd API. */

@@ -8,9 +8,9 @@ import {
 } from "@quorate/common/launcher/node-ports";
 import { probeReadiness } from "@quorate/common/launcher/readiness";
 import { CLI } from "../cli/cli-run.js";
-import { freePorts } from "../cluster/free-ports.js";
 import { SERVER, ServerRun } from "../cluster/server-run.js";
 import { eventually } from "../eventually.js";
+import { freePorts } from "../free-ports.js";
 
 /** Startup timeout in milliseconds, generous enough for busy test machines. */
 const START_MS = 120_000;

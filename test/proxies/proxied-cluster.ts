@@ -6,10 +6,10 @@ import { TcpProxy } from "@quorate/testing/network";
 import type { TestContext } from "vitest";
 import { spawnFollower } from "../bench/systems/follower.js";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { freePorts } from "../cluster/free-ports.js";
 import { accepts, LocalCluster } from "../cluster/local-cluster.js";
 import { SERVER } from "../cluster/server-run.js";
 import { eventually } from "../eventually.js";
+import { freePorts } from "../free-ports.js";
 import { haproxyConfiguration, haproxyHttpConfiguration, nginxConfiguration } from "./configurations.js";
 import { proxyProgram } from "./proxy-programs.js";
 

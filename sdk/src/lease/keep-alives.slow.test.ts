@@ -2,6 +2,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
+import { unusedPort } from "../../../test/free-ports.js";
 import { expectWarnings } from "../../../test/warnings.js";
 import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../test-support/scripted-node.js";
@@ -28,14 +29,13 @@ afterEach(() => {
 async function silent(): Promise<{ endpoint: string; connections: () => number }> {
   const sockets: Socket[] = [];
   const server: Server = createServer((socket) => sockets.push(socket));
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const port = await unusedPort();
+  await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
   ends.push(() => {
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  const address = server.address();
-  if (address === null || typeof address === "string") throw new Error("no port");
-  return { endpoint: `127.0.0.1:${address.port}`, connections: () => sockets.length };
+  return { endpoint: `127.0.0.1:${port}`, connections: () => sockets.length };
 }
 
 /** The endpoints are tried in their order. */

@@ -1,11 +1,12 @@
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { create } from "@bufbuild/protobuf";
 import { Server } from "@grpc/grpc-js";
 import { PeerMessageSchema } from "@quorate/proto";
 import { pino } from "pino";
 import { afterEach, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
+import { unusedPort } from "../../../test/free-ports.js";
 import { bounds } from "../bounds.js";
 import { transportBounds } from "../transport/bounds.js";
 import { FramedCall } from "../transport/frames/framed-call.js";
@@ -29,10 +30,7 @@ afterEach(() => {
 
 /** Starts the peer port of member 2 without a node. Framed connections go to `proxy`, if given. */
 async function peerPort(proxy?: (frames: Socket) => void) {
-  const holder = createServer().listen(0, "127.0.0.1");
-  await once(holder, "listening");
-  const at = (holder.address() as AddressInfo).port;
-  await new Promise((resolve) => holder.close(resolve));
+  const at = await unusedPort();
   const seen = { calls: 0, received: [] as unknown[], framed: [] as Socket[], isRemoved: false };
   const admission: AdmissionState = {
     clusterId: 9,

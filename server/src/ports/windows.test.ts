@@ -1,29 +1,21 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
-import { createServer } from "node:net";
 import { Server } from "@grpc/grpc-js";
 import { pino } from "pino";
 import { afterEach, expect, it } from "vitest";
+import { unusedPort } from "../../../test/free-ports.js";
 import { ConnectionBounds } from "./connection-bounds.js";
 import { PlainPort } from "./plain-port.js";
 
 const server = new Server();
 afterEach(() => server.forceShutdown());
 
-async function freePort(): Promise<number> {
-  const holder = createServer().listen(0, "127.0.0.1");
-  await once(holder, "listening");
-  const bound = holder.address();
-  holder.close();
-  return typeof bound === "object" && bound !== null ? bound.port : 0;
-}
-
 it.each([
   ["client", 1_048_576],
   ["peer", 131_072],
 ] as const)("gives the streams of a new %s a flow control window of %i bytes", async (name, bytes) => {
   const port = new PlainPort(name, new ConnectionBounds(pino({ level: "silent" })));
-  const at = await freePort();
+  const at = await unusedPort();
   await port.listen(server, "127.0.0.1", at);
   const session = connect(`http://127.0.0.1:${at}`);
   try {

@@ -1,7 +1,6 @@
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
+import { unusedPort } from "../../../test/free-ports.js";
 import { plainDialling } from "./dialling.js";
 import { requestJoin } from "./join-call.js";
 
@@ -20,10 +19,7 @@ it("a join reports an address that is not a client port, such as the peer port",
 });
 
 it("a join reports a readable reason for a connection failure", async () => {
-  const taken = createServer().listen(0, "127.0.0.1");
-  await once(taken, "listening");
-  const { port } = taken.address() as AddressInfo;
-  await new Promise((resolve) => taken.close(resolve));
+  const port = await unusedPort();
   const reason = "connection refused: nothing is listening on that port";
   expect(await requestJoin(`127.0.0.1:${port}`, request, plainDialling)).toEqual({ kind: "failed", reason });
 });

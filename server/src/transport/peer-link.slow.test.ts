@@ -15,6 +15,7 @@ import {
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { eventually, eventuallyPasses } from "../../../test/eventually.js";
+import { unusedPort } from "../../../test/free-ports.js";
 import { transportBounds } from "./bounds.js";
 import { type Lookup, plainDialling } from "./dialling.js";
 import { ACK, FRAMES_KEY } from "./frames/frames.js";
@@ -262,14 +263,8 @@ it("a link redials on a new connection when its call is not accepted in time", a
 });
 
 it("a link skips its backoff and redials when the peer makes contact", async () => {
-  // Find an unused port.
+  const port = await unusedPort();
   const server = createServer();
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = server.address();
-  if (address === null || typeof address === "string") throw new Error("no port");
-  server.close();
-  await once(server, "close");
   // Freeze the backoff timers of both the link and its connection.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   const sockets: Socket[] = [];
@@ -278,11 +273,11 @@ it("a link skips its backoff and redials when the peer makes contact", async () 
     lost = resolve;
   });
   const listener = { ...unheard, onMessagesLost: () => lost() };
-  const link = new PeerLink([`127.0.0.1:${address.port}`], handshake, pino({ level: "silent" }), listener);
+  const link = new PeerLink([`127.0.0.1:${port}`], handshake, pino({ level: "silent" }), listener);
   try {
     await broken;
     server.on("connection", (socket) => sockets.push(socket.on("error", () => undefined)));
-    server.listen(address.port, "127.0.0.1");
+    server.listen(port, "127.0.0.1");
     await once(server, "listening");
     const called = once(server, "connection");
     link.wake();

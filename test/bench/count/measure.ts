@@ -3,7 +3,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePorts } from "../../cluster/free-ports.js";
+import { freePorts } from "../../free-ports.js";
 import { sdkUrlOf } from "../systems/sdk-url.js";
 import { CountedProcess, ring } from "./counted-process.js";
 import type { CallName, ClientTask, Plan, Role } from "./plan.js";

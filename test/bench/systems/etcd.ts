@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { CLI } from "../../cli/cli-run.js";
-import { freePorts } from "../../cluster/free-ports.js";
+import { freePorts } from "../../free-ports.js";
 import { APPLICATION, writeInitFolders } from "./init-folders.js";
 import { type PeerNode, type PeerStatus, PeerSystem } from "./peer-system.js";
 import type { Installed, Security, System } from "./system.js";

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { assignPorts, type NodePorts, PORTS_PER_NODE } from "@quorate/common/launcher/node-ports";
-import { freePorts } from "../../cluster/free-ports.js";
+import { freePorts } from "../../free-ports.js";
 
 const run = promisify(execFile);
 

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { freePorts } from "../../cluster/free-ports.js";
+import { freePorts } from "../../free-ports.js";
 import { type Peer, PeerSystem } from "./peer-system.js";
 import type { Installed } from "./system.js";
 

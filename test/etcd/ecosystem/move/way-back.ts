@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { freePorts } from "../../../cluster/free-ports.js";
 import { eventually } from "../../../eventually.js";
+import { freePorts } from "../../../free-ports.js";
 import { EtcdProcess } from "../../etcd-process.js";
 import { must } from "../checks.js";
 import { Running } from "../running.js";

@@ -3,8 +3,8 @@ import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { freePorts } from "../../../cluster/free-ports.js";
 import { eventually } from "../../../eventually.js";
+import { freePorts } from "../../../free-ports.js";
 import { CLUSTER, environment } from "./configuration.js";
 import { Member, type Seen } from "./member.js";
 
