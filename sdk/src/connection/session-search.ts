@@ -1,5 +1,6 @@
 import type { Patience } from "../endpoints/patience.js";
 import { isUnservedCode } from "../errors/classification.js";
+import { mostInformativeError } from "../errors/most-informative-error.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 
 /** A search that waits for the session's. */
@@ -39,7 +40,7 @@ export class SessionSearch {
     return this.#isRunning;
   }
 
-  /** The latest error of the running search. */
+  /** The most informative error of the running search. */
   get lastError(): QuorateError | undefined {
     return this.#lastError;
   }
@@ -57,7 +58,7 @@ export class SessionSearch {
   failed(error: QuorateError): void {
     if (!isUnservedCode(error.code)) this.ended();
     if (!this.#isRunning) return;
-    this.#lastError = error;
+    this.#lastError = mostInformativeError(this.#lastError, error);
     for (const follower of this.#followers) follower.onError(error);
   }
 

@@ -21,7 +21,7 @@ export type StreamRenewal = Renewal | QuorateError | "busy" | "disconnected";
 interface PendingRenewalOptions {
   readonly pacing: FleetPacing;
   readonly backoff: BackoffOptions;
-  readonly sessionSearch: Pick<SessionSearch, "isRunning" | "retryIntervalMs">;
+  readonly sessionSearch: Pick<SessionSearch, "isRunning" | "lastError" | "retryIntervalMs">;
   /** Undefined for a client without a session. */
   readonly onStream: (() => Promise<StreamRenewal>) | undefined;
   /** Returns a function that cancels the call. */
@@ -110,11 +110,15 @@ export class PendingRenewal {
   }
 
   #callAfter(delayMs: number): void {
-    const { ownNodeOnly, hedgeDelayMs } = this.#limits;
-    this.#hedge = setTimeout(
-      () => (ownNodeOnly?.() ? this.#callAfter(hedgeDelayMs / 2) : this.#call()),
-      delayMs,
-    );
+    const { ownNodeOnly } = this.#limits;
+    this.#hedge = setTimeout(() => (ownNodeOnly?.() ? this.#postponeCall() : this.#call()), delayMs);
+  }
+
+  /** The session's search takes the place of the call, so its error is the renewal's too. */
+  #postponeCall(): void {
+    this.#callAfter(this.#limits.hedgeDelayMs / 2);
+    const { lastError } = this.#options.sessionSearch;
+    if (lastError !== undefined) this.#failed(lastError);
   }
 
   #call(): void {

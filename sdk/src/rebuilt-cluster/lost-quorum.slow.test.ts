@@ -83,3 +83,22 @@ it("calls fail with HistoryChanged if all endpoints lead to a new cluster and th
   expect(await waitUpTo(2 * TTL_MS, () => client.state === "expired")).toBe(true);
   await expect(client.put("/a", "1")).rejects.toMatchObject({ code: "HISTORY_CHANGED" });
 });
+
+it("calls on a lapsed session report a lost quorum, although the session's own node is silent", async () => {
+  const { client, own, others } = await registeredClient();
+  own.link.darken();
+  loseQuorum(others[0]);
+  others[1].node.stop();
+  await pause(2 * TTL_MS);
+  await expect(client.get("/a", { timeoutMs: 1_000 })).rejects.toMatchObject({ code: "NO_QUORUM" });
+});
+
+it("a keepalive of a lease that is pending when the session expires does not report a closed client", async () => {
+  expectWarnings("QUORATE_SESSION_EXPIRED");
+  const { client, own, others } = await registeredClient();
+  const { id } = await client.grantLease(10 * TTL_MS);
+  for (const { node } of others) node.refuseHello = ErrorCode.SESSION_EXPIRED;
+  own.node.stop();
+  await expect(client.keepLeaseAlive(id)).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
+  for (const { node } of others) node.refuseHello = undefined;
+});
