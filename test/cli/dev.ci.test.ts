@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { eventually } from "../eventually.js";
-import { areOwnPorts, freePorts } from "../free-ports.js";
+import { areOwnPorts, unusedPort } from "../free-ports.js";
 import { CliProcess, cli } from "./cli-run.js";
 
 let dir: string;
@@ -41,7 +41,7 @@ function listen(on: number): Promise<Server | undefined> {
 /** A base port for which all the ports that `dev` needs are free. */
 async function freeRange(): Promise<number> {
   for (;;) {
-    const [base = 0] = await freePorts(1);
+    const base = await unusedPort();
     if (!areOwnPorts(base, base + 22)) continue;
     const servers = await Promise.all(portsOf(base).map(listen));
     for (const server of servers) server?.close();

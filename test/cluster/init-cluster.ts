@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connect, type Quorate } from "@quorate/sdk";
 import { type CliEnd, cli } from "../cli/cli-run.js";
 import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 import { longClientTimeouts } from "./long-timeouts.js";
 import { ServerRun } from "./server-run.js";
 
@@ -30,7 +30,7 @@ export class InitCluster implements AsyncDisposable {
 
   /** Writes the folders, and starts no node. */
   static async write(size = 1): Promise<InitCluster> {
-    const [peerPort = 0] = await freePorts(1);
+    const peerPort = await unusedPort();
     const cluster = new InitCluster(size, peerPort);
     const nodes = cluster.names.map((name) => `${name}=${cluster.address(name, "peer")}`);
     const { code, stderr } = await cli(["init", ...nodes, "--dir", cluster.dir]);

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { LaunchedProcess } from "@quorate/common/launcher/launched-process";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { eventually } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 import { accepts } from "./local-cluster.js";
 
 /** Stands in for a server. It ignores SIGTERM, and its port shows whether it is still there. */
@@ -39,7 +39,7 @@ test.each([
   ["a server ends when its parent is killed", (parent) => parent.kill("SIGKILL")],
   ["a paused server ends when its parent exits", (parent) => parent.stdin.end()],
 ])("%s", async (_, endParent) => {
-  const [port] = await freePorts(1);
+  const port = await unusedPort();
   const args = ["--input-type=module", "-e", PARENT, join(dir, "server.cjs"), String(port)];
   const parent = spawn(process.execPath, args, { cwd: import.meta.dirname });
   const [pid] = await once(parent.stdout, "data");

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 
 /** A private MinIO server on the loopback interface, with one bucket. It contacts no other host. */
 export class ObjectStore implements AsyncDisposable {
@@ -44,7 +44,7 @@ export class ObjectStore implements AsyncDisposable {
 
   /** @throws Error with the server's log if it fails to start. */
   static async start(): Promise<ObjectStore> {
-    const [port = 0] = await freePorts(1);
+    const port = await unusedPort();
     const store = new ObjectStore(port);
     try {
       await eventually(

@@ -4,7 +4,7 @@ import { createWriteStream, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 
 /** A series, as returned by a query. */
 export interface Series {
@@ -47,7 +47,7 @@ export class PrometheusProcess implements AsyncDisposable {
     const configuration = { global: every, rule_files: ["rules.yml"], scrape_configs: scrapes };
     writeFileSync(join(dir, "prometheus.yml"), JSON.stringify(configuration));
     writeFileSync(join(dir, "rules.yml"), rules);
-    const [port = 0] = await freePorts(1);
+    const port = await unusedPort();
     const prometheus = new PrometheusProcess(dir, port);
     try {
       await eventually(

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { onFastMachine } from "../cli/doctor-report.js";
 import { eventually, eventuallyPasses } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 import { examplesOf } from "../readme/code-block.js";
 import { Page } from "../runbooks/page.js";
 import { ProductionSite } from "./production-site.js";
@@ -47,7 +47,7 @@ function dial(address: string, trusted: Buffer) {
 }
 
 beforeAll(async () => {
-  const [peerPort] = await freePorts(1);
+  const peerPort = await unusedPort();
   site = new ProductionSite(peerPort);
 });
 beforeEach(({ onTestFailed }) => onTestFailed(() => console.log(site.log)));

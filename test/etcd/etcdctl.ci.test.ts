@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 
 const version = /etcdctl version: (\S+)/.exec(
   spawnSync("etcdctl", ["version"], { encoding: "utf8", env: { ...process.env, ETCDCTL_API: "3" } }).stdout ??
@@ -120,7 +120,7 @@ describe(version === undefined ? "without etcdctl on PATH, nothing" : `etcdctl $
     const leader = idIn(await etcdctl("endpoint status"), /true, false/, 1);
     expect(await etcdctl(`move-leader ${leader}`)).toMatch(/^Leadership transferred/);
     expect(await etcdctl(`member promote ${leader}`)).toMatch(/can only promote a learner member$/);
-    const [port = 0] = await freePorts(1);
+    const port = await unusedPort();
     expect(await cli(["member", "add", "n4", `127.0.0.1:${port}`], cluster)).toMatchObject({ code: 0 });
     let learner = "";
     await eventually(async () => {

@@ -5,7 +5,7 @@ import { CliProcess, cliProcess } from "../cli/cli-run.js";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 import { EtcdClient } from "./etcd-client.js";
 import { type Source, startSource } from "./move-source.js";
 
@@ -139,7 +139,7 @@ describe("quorate import etcd", () => {
     "connects over TLS without a warning, and verifies the certificate's host name",
     async () => {
       using folder = await CertificateFolder.make(["n1"], ["ann"]);
-      const [port = 0] = await freePorts(1);
+      const port = await unusedPort();
       const flags = [...folder.flagsOf("n1"), "--etcd-listen", `127.0.0.2:${port}`];
       await using _secured = await LocalCluster.start({
         nodes: 1,

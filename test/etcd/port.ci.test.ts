@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 
 let certificates: CertificateFolder;
 let cluster: LocalCluster;
@@ -16,7 +16,7 @@ let session: ClientHttp2Session;
 
 beforeAll(async () => {
   certificates = await CertificateFolder.make(["n1"], ["ann"]);
-  const [port = 0] = await freePorts(1);
+  const port = await unusedPort();
   const host = "127.0.0.1";
   const flags = [...certificates.flagsOf("n1"), "--etcd-listen", `${host}:${port}`];
   cluster = await LocalCluster.start({ nodes: 1, flags, tls: certificates.clientTls("ann") });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 import { runCommand, SingleNode } from "./node.js";
 
 /** Name of the file in an archive that lists the data stored through the etcd API. */
@@ -32,7 +32,7 @@ export async function withNode<T>(
   flags: readonly string[],
   work: (post: Post, node: SingleNode) => Promise<T>,
 ): Promise<T> {
-  const etcd = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const etcd = `127.0.0.1:${await unusedPort()}`;
   const node = await SingleNode.start(dataDir, [...flags, "--etcd-listen", etcd]);
   const post: Post = async (call, request) => {
     const response = await fetch(`http://${etcd}/v3/${call}`, {
@@ -106,7 +106,7 @@ export async function brokenEtcdData(folder: string, flags: readonly string[]): 
   }
   if (physical !== undefined) {
     const to = join(folder, `restored-${physical}`);
-    const member = ["--name", "one", "--peer-address", `127.0.0.1:${(await freePorts(1))[0]}`];
+    const member = ["--name", "one", "--peer-address", `127.0.0.1:${await unusedPort()}`];
     await runCommand("snapshot", "restore", join(folder, physical), "--to", to, ...member);
     checkRestored(physical, await withNode(to, flags, allKeys));
   }

@@ -12,7 +12,7 @@ import { type ConnectOptions, connect, type Quorate } from "@quorate/sdk";
 import { expect } from "vitest";
 import { installCommand } from "../cli/cli-run.js";
 import { eventually, eventuallyPasses } from "../eventually.js";
-import { freePorts } from "../free-ports.js";
+import { unusedPort } from "../free-ports.js";
 import { Machine } from "./machine.js";
 import { Page, type PageCommand } from "./page.js";
 import { installStandIns } from "./stand-ins.js";
@@ -97,7 +97,7 @@ export class Machines implements AsyncDisposable {
     isFromInit: boolean,
     setUp: (machines: Machines) => Promise<void>,
   ): Promise<Machines> {
-    const [peerPort = 0] = await freePorts(1);
+    const peerPort = await unusedPort();
     const machines = new Machines(peerPort, isFromInit);
     try {
       await machines.#installPrograms();

@@ -1,10 +1,12 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
+import { eventually } from "../../../test/eventually.js";
 import { expectWarnings } from "../../../test/warnings.js";
 import { FakeLink } from "../../test-support/fake-link.js";
 import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
+import { elapsedMs } from "../process/elapsed.js";
 import { pause } from "../process/retry.js";
 
 steadyClock();
@@ -50,12 +52,6 @@ async function rebuild(sites: readonly Site[]) {
   return store;
 }
 
-async function waitUpTo(limitMs: number, condition: () => boolean): Promise<boolean> {
-  const untilMs = performance.now() + limitMs;
-  while (!condition() && performance.now() < untilMs) await pause(100);
-  return condition();
-}
-
 const losses: [string, (site: Site) => void][] = [
   ["refuse connections", ({ node }) => node.stop()],
   ["are silent", ({ link }) => link.darken()],
@@ -71,7 +67,9 @@ describe.each(losses)("after a recovery from one survivor, when the lost machine
     for (const site of lost) lose(site);
     await pause(TTL_MS);
     const store = await rebuild([survivor]);
-    expect(await waitUpTo(MOVE_MS, () => store.entries.size > 0)).toBe(true);
+    const rebuiltAtMs = performance.now();
+    await eventually(() => store.entries.size > 0);
+    expect(elapsedMs(rebuiltAtMs)).toBeLessThan(MOVE_MS);
   });
 });
 
@@ -80,7 +78,9 @@ it("calls fail with HistoryChanged if all endpoints lead to a new cluster and th
   const { client, own, others } = await registeredClient();
   own.link.forget();
   await rebuild([own, ...others]);
-  expect(await waitUpTo(2 * TTL_MS, () => client.state === "expired")).toBe(true);
+  const rebuiltAtMs = performance.now();
+  await eventually(() => client.state === "expired");
+  expect(elapsedMs(rebuiltAtMs)).toBeLessThan(2 * TTL_MS);
   await expect(client.put("/a", "1")).rejects.toMatchObject({ code: "HISTORY_CHANGED" });
 });
 

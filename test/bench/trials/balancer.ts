@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { pipeline } from "node:stream";
-import { freePorts } from "../../free-ports.js";
+import { unusedPort } from "../../free-ports.js";
 
 /** One address for all nodes of any system. It forwards TCP round-robin, and skips nodes that refuse. */
 export class Balancer implements Disposable {
@@ -23,7 +23,7 @@ export class Balancer implements Disposable {
 
   /** Listens on a free port, and forwards to these local ports. */
   static async open(ports: readonly number[]): Promise<Balancer> {
-    const [port] = await freePorts(1);
+    const port = await unusedPort();
     const balancer = new Balancer(`127.0.0.1:${port}`, ports);
     await once(balancer.#server.listen(port, "127.0.0.1"), "listening");
     return balancer;

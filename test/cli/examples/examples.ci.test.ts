@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { InitCluster } from "../../cluster/init-cluster.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
 import { eventually, eventuallyPasses } from "../../eventually.js";
-import { freePorts } from "../../free-ports.js";
+import { unusedPort } from "../../free-ports.js";
 import { cli, root } from "../cli-run.js";
 import { onFastMachine } from "../doctor-report.js";
 import { hasShell } from "../screen.js";
@@ -43,7 +43,7 @@ beforeAll(async () => {
   sandbox = new Sandbox(cluster.env);
   process.chdir(sandbox.dir);
   await numberedAsPrinted();
-  const [freePort = 0] = await freePorts(1);
+  const freePort = await unusedPort();
   runs = exampleRuns({
     endpoints: cluster.address("n1", "client"),
     newEndpoints: empty.address("n1", "client"),

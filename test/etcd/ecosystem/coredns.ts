@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { eventually } from "../../eventually.js";
-import { freePorts } from "../../free-ports.js";
+import { unusedPort } from "../../free-ports.js";
 import type { Checks } from "./checks.js";
 import { Keys } from "./keys.js";
 import { condaForge, type Needed } from "./programs.js";
@@ -15,7 +15,7 @@ export const needed: readonly Needed[] = [{ program: "coredns", from: condaForge
 
 /** Checks that CoreDNS serves DNS records from the store. */
 export async function tryCoreDns(store: Store, checks: Checks): Promise<void> {
-  const [port = 0] = await freePorts(1);
+  const port = await unusedPort();
   const keys = new Keys(store);
   const file = join(tmpdir(), "Corefile");
   const zone = `etcd example.test {\n path /skydns\n endpoint ${store.urls.join(" ")}\n}`;

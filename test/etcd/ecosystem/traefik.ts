@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "../../eventually.js";
-import { freePorts } from "../../free-ports.js";
+import { unusedPort } from "../../free-ports.js";
 import type { Checks } from "./checks.js";
 import { Keys } from "./keys.js";
 import { condaForge, type Needed } from "./programs.js";
@@ -22,7 +22,7 @@ async function service(name: string): Promise<{ readonly server: Server; readonl
 
 /** Checks that Traefik loads its routes from the store, and picks up changes. */
 export async function tryTraefik(store: Store, checks: Checks): Promise<void> {
-  const [port = 0] = await freePorts(1);
+  const port = await unusedPort();
   const keys = new Keys(store);
   const [blue, green] = await Promise.all([service("blue"), service("green")]);
   const root = "traefik/http";
