@@ -4,7 +4,8 @@ import { hideBin } from "yargs/helpers";
 import { leaveNothing } from "../bench/leave-nothing.js";
 import { table } from "../bench/table.js";
 import { root } from "../cli/cli-run.js";
-import { checkoutOf, previousRelease } from "../promises/checkout.js";
+import { checkoutOf } from "../promises/checkout.js";
+import { previousRelease } from "../promises/released.js";
 import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.js";
 import { Random } from "../simulator/world/random.js";
 import { compare } from "./comparison/compare.js";
@@ -59,7 +60,7 @@ async function run(): Promise<number> {
     process.stderr.write(`${((performance.now() - startedMs) / 1_000).toFixed(1).padStart(7)} s  ${line}\n`);
   };
   if (given.compare !== undefined) {
-    const [older = previousRelease(), newer = root] = given.compare;
+    const [older = previousRelease().version, newer = root] = given.compare;
     say(`old: ${older}, new: ${newer}`);
     const findings = await compare(checkoutOf(older), checkoutOf(newer), ttlMs, say);
     for (const finding of findings) console.log(finding);

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { root } from "../cli/cli-run.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
-import { releasedVersions, unpack } from "../promises/released.js";
+import { previousRelease, unpack } from "../promises/released.js";
 import { expectCommandsToWork, HANG_MS } from "../readme/commands.js";
 import {
   compileExamples,
@@ -18,7 +18,6 @@ import {
   writeExample,
 } from "../readme/examples.js";
 import { readmeExample } from "../readme/readme-example.js";
-import { volume } from "../volume.js";
 import { loaders } from "./loaders.js";
 import { installQuorate } from "./quorate-package.js";
 import { sqlitePackages } from "./sqlite.js";
@@ -106,30 +105,16 @@ it.each(loaders)(
 );
 
 describe("the manuals' examples", () => {
-  /** The releases before 0.3.0, of which only the recipes run. Those of the first were fragments. */
-  const early = ["057742e", "019a62ce", "c312833f", "eb7a5f3c", "ca53b418"];
   const programsOf = (readme: string, docs: string) =>
     [readmeExample(readme), tourExample(join(docs, "sdk.md")), recipesExample(docs)].flatMap((example) =>
       loaders.map((loader) => ({ example, loader })),
     );
-  const versions = releasedVersions().filter(({ version }) => version !== early[0]);
-  // The manual lists the newest release first. A shallow clone has no history to ask.
-  const table = readFileSync(join(root, "docs/compatibility.md"), "utf8").split("### Releases")[1];
-  const listedAt = ({ version }) => table.indexOf(`\`${version}\``);
-  const listed = versions.filter((each) => listedAt(each) >= 0).sort((a, b) => listedAt(a) - listedAt(b));
-  const sample = [listed[0], listed.at(-1)];
-  const released = volume(sample, versions).map(({ version, folder }) => {
-    unpack(join(folder, "interface.tar.gz"), join(project, version));
-    const docs = join(project, version, "docs");
-    if (!early.includes(version)) return { version, programs: programsOf(join(docs, "README.md"), docs) };
-    // This release had no package `quorate`, so its recipes get the checkout's workspaces.
-    const isScoped = version === "019a62ce";
-    if (isScoped) symlinkSync(join(root, "node_modules"), join(project, version, "node_modules"));
-    const example = recipesExample(docs, isScoped ? "@quorate/sdk" : "quorate");
-    return { version, programs: loaders.slice(0, 1).map((loader) => ({ example, loader })) };
-  });
+  const { version, folder } = previousRelease();
+  unpack(join(folder, "interface.tar.gz"), join(project, version));
+  const docs = join(project, version, "docs");
+  const previous = { version, programs: programsOf(join(docs, "README.md"), docs) };
   const current = { version: "today", programs: programsOf(join(root, "README.md"), join(root, "docs")) };
-  const cases = [current, ...released].flatMap(({ version, programs }) =>
+  const cases = [current, previous].flatMap(({ version, programs }) =>
     programs.map(({ example, loader }) => ({
       version,
       example,

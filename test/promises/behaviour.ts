@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { commandLine } from "../cli/cli-run.js";
 import { sdkOf, serverOf } from "./checkout.js";
 import { SingleNode } from "./node.js";
-import { type Probe, probes, type Subject } from "./probes.js";
+import { probes, type Subject } from "./probes.js";
 import { type Broken, placeOf } from "./released.js";
 
 /** Name of the file that stores a release's probe results. */
@@ -43,7 +43,7 @@ export async function behaviourOf(root: string, work: string): Promise<Behaviour
       },
     };
     const results: Record<string, unknown> = {};
-    for (const [name, { observe }] of Object.entries(probes)) results[name] = await observe(subject);
+    for (const [name, probe] of Object.entries(probes)) results[name] = await probe(subject);
     return JSON.parse(JSON.stringify(results));
   } finally {
     await node.stop();
@@ -51,16 +51,9 @@ export async function behaviourOf(root: string, work: string): Promise<Behaviour
 }
 
 /** Reports the behaviour recorded for a release that the current code no longer matches. */
-export function brokenBehaviour(
-  version: string,
-  before: Behaviour,
-  now: Behaviour,
-  known: Readonly<Record<string, Pick<Probe, "except">>> = probes,
-): Broken[] {
+export function brokenBehaviour(version: string, before: Behaviour, now: Behaviour): Broken[] {
   return Object.entries(before)
-    .filter(
-      ([name, result]) => known[name]?.except?.version !== version && !isDeepStrictEqual(now[name], result),
-    )
+    .filter(([name, result]) => !isDeepStrictEqual(now[name], result))
     .map(([name, result]) => ({
       what: `${name}: ${JSON.stringify(now[name])} instead of ${JSON.stringify(result)}`,
       promised: placeOf(version, BEHAVIOUR_FILE),

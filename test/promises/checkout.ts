@@ -29,20 +29,6 @@ export function taggedReleases(): string[] {
     .filter((version) => !version.startsWith("v") || git("tag", "--list", version) !== "");
 }
 
-/** Returns the newest release in the git history. */
-export function previousRelease(): string {
-  const commit = git(
-    "rev-list",
-    "-1",
-    "--abbrev-commit",
-    "--ignore-missing",
-    ...taggedReleases(),
-    "--",
-  ).trim();
-  if (commit === "") throw new Error("the git history has no release: run `git fetch --unshallow --tags`");
-  return commit;
-}
-
 /**
  * Returns the path of a built checkout. A commit or tag is built in a temporary folder, which is removed on
  * exit.

@@ -1,6 +1,10 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { root } from "../cli/cli-run.js";
 import { brokenBehaviour } from "./behaviour.js";
-import { linesOf } from "./released.js";
+import { deliberateBreaks, withoutDeliberate } from "./deliberate-breaks.js";
+import { linesOf, previousRelease, releasedVersions } from "./released.js";
 import { brokenSurface, type Surface } from "./surface.js";
 import { causesIn } from "./types.js";
 
@@ -65,24 +69,58 @@ types.ts(9,1): error TS1360: Type 'PutEvent' is not assignable to type 'WatchEve
 });
 
 it("reports an incompatibility with several releases on a single line", () => {
-  const what = "the command stat is gone";
+  const what = "stored data cannot be read";
   expect(
     linesOf([
-      { what, promised: "v1.json" },
-      { what, promised: "v2.json" },
+      { what, promised: "v1" },
+      { what, promised: "v2" },
     ]),
-  ).toEqual(["the command stat is gone (promised in v1.json, v2.json)"]);
+  ).toEqual(["stored data cannot be read (promised in v1, v2)"]);
 });
 
-it("reports released behaviour that changed or is no longer tested, unless releases disagree on it", () => {
-  const known = { listed: { except: { version: "v1", because: "v2 differs" } } };
-  const recorded = { same: [1], changed: { runs: 1 }, dropped: 0, listed: "old" };
-  const now = { same: [1], changed: { runs: 2 }, listed: "new" };
-  const broken = (version: string): string[] =>
-    brokenBehaviour(version, recorded, now, known).map(({ what }) => what);
-  expect(broken("v1")).toEqual([
+it("reports released behaviour that changed or is no longer tested", () => {
+  const recorded = { same: [1], changed: { runs: 1 }, dropped: 0 };
+  const now = { same: [1], changed: { runs: 2 } };
+  expect(brokenBehaviour("v1", recorded, now).map(({ what }) => what)).toEqual([
     'changed: {"runs":2} instead of {"runs":1}',
     "dropped: undefined instead of 0",
   ]);
-  expect(broken("v2")).toContain('listed: "new" instead of "old"');
+});
+
+describe("a deliberate break", () => {
+  const changelog = `# Changes
+
+## Unreleased
+
+- Use \`ls\` instead of \`stat\`. <!-- breaks: the command stat is gone -->
+
+## 1.0.0
+
+- Use \`history\`. <!-- breaks: get: --revision is gone -->
+`;
+  const reported = (...found: string[]) =>
+    withoutDeliberate(
+      found.map((what) => ({ what, promised: "surface.json" })),
+      deliberateBreaks(changelog, "1.0.0"),
+    ).map(({ what }) => what);
+
+  it("is accepted only if the changelog names it after the previous release", () => {
+    expect(reported("the command stat is gone", "get: --revision is gone")).toEqual([
+      "get: --revision is gone",
+    ]);
+  });
+
+  it("is reported if it does not occur", () => {
+    expect(reported()).toEqual(["this break does not occur: the command stat is gone"]);
+  });
+});
+
+it("keeps only the data of the releases before the previous one", () => {
+  const withPrograms = releasedVersions()
+    .filter(({ folder }) => readdirSync(folder).some((file) => !file.startsWith("data")))
+    .map(({ version }) => version);
+  // The version that is about to be released is already recorded.
+  const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  expect(withPrograms).toContain(previousRelease().version);
+  expect([previousRelease().version, `v${version}`]).toEqual(expect.arrayContaining(withPrograms));
 });

@@ -1,17 +1,27 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { root } from "../cli/cli-run.js";
-import { BEHAVIOUR_FILE, type Behaviour, behaviourOf, brokenBehaviour } from "./behaviour.js";
+import { BEHAVIOUR_FILE, behaviourOf, brokenBehaviour } from "./behaviour.js";
 import { brokenData } from "./data.js";
+import { deliberateBreaks, withoutDeliberate } from "./deliberate-breaks.js";
 import { SingleNode } from "./node.js";
 import { record } from "./record.js";
-import { type Broken, linesOf, placeOf, type Released, releasedVersions, unpack } from "./released.js";
+import {
+  type Broken,
+  linesOf,
+  placeOf,
+  previousRelease,
+  type Released,
+  releasedVersions,
+  unpack,
+} from "./released.js";
 import { brokenSurface, type Surface, surfaceOf } from "./surface.js";
 import { brokenTypes } from "./types.js";
 import { brokenWire } from "./wire.js";
 
-// Prints one line for each incompatibility with a released version, and where the old behaviour is recorded.
+// Prints one line for each incompatibility with the programs of the previous release or the data of any
+// release, and where the old behaviour is recorded.
 // `--record VERSION` records the current interface, and data that the current code writes.
 // `--record-behaviour VERSION CHECKOUT` runs the probes in a built checkout of that version, and records
 // their results.
@@ -27,24 +37,27 @@ async function presentSurface(): Promise<Surface> {
   }
 }
 
-async function brokenOf(
-  { version, folder }: Released,
-  surface: Surface,
-  behaviour: Behaviour,
-): Promise<Broken[]> {
-  const released = join(work, version);
+async function brokenPrograms(): Promise<Broken[]> {
+  const { number, version, folder } = previousRelease();
+  const recorded = (file: string) => JSON.parse(readFileSync(join(folder, file), "utf8"));
+  const released = join(work, "interface");
   unpack(join(folder, "interface.tar.gz"), released);
   const broken = [
     ...(await brokenWire(version, join(released, "proto"))),
     ...(await brokenTypes(version, released)),
-    ...brokenSurface(version, JSON.parse(readFileSync(join(folder, "surface.json"), "utf8")), surface),
+    ...brokenSurface(version, recorded("surface.json"), await presentSurface()),
+    ...brokenBehaviour(version, recorded(BEHAVIOUR_FILE), await behaviourOf(root, join(work, "behaviour"))),
   ];
-  const recorded = join(folder, BEHAVIOUR_FILE);
-  if (existsSync(recorded)) {
-    broken.push(...brokenBehaviour(version, JSON.parse(readFileSync(recorded, "utf8")), behaviour));
-  }
+  return withoutDeliberate(
+    broken,
+    deliberateBreaks(readFileSync(join(root, "CHANGELOG.md"), "utf8"), number),
+  );
+}
+
+async function brokenArchives({ version, folder }: Released): Promise<Broken[]> {
+  const broken: Broken[] = [];
   for (const file of readdirSync(folder).filter((name) => name.startsWith("data"))) {
-    broken.push(...(await brokenData(version, file, join(folder, file), join(released, file))));
+    broken.push(...(await brokenData(version, file, join(folder, file), join(work, version, file))));
   }
   return broken;
 }
@@ -64,14 +77,14 @@ try {
   } else if (option !== undefined) {
     throw new Error("usage: npm run promises [-- --record VERSION | --record-behaviour VERSION CHECKOUT]");
   } else {
-    const surface = await presentSurface();
-    const behaviour = await behaviourOf(root, join(work, "behaviour"));
     const versions = releasedVersions();
-    const broken = (await Promise.all(versions.map((each) => brokenOf(each, surface, behaviour)))).flat();
+    const broken = [...(await brokenPrograms()), ...(await Promise.all(versions.map(brokenArchives))).flat()];
     for (const line of linesOf(broken)) console.error(`broken promise: ${line}`);
     if (broken.length > 0) process.exitCode = 1;
     else
-      console.log(`programs and data of ${versions.map(({ version }) => version).join(", ")} keep working`);
+      console.log(
+        `programs of ${previousRelease().number} and data of ${versions.length} releases keep working`,
+      );
   }
 } finally {
   rmSync(work, { recursive: true });

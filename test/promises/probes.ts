@@ -10,17 +10,10 @@ export interface Subject {
 }
 
 /**
- * A short program whose result must match the results recorded for released versions. It must not depend on
+ * A short program whose result must match the one recorded for the previous release. It must not depend on
  * time.
  */
-export interface Probe {
-  readonly observe: (subject: Subject) => Promise<unknown>;
-  /** A release whose recorded result is ignored because another release contradicts it, and the reason. */
-  readonly except?: { readonly version: string; readonly because: string };
-}
-
-const regression = { version: "c312833f", because: "it broke what worked in 019a62ce" };
-const documented = { version: "019a62ce", because: "docs/compatibility.md lists the change" };
+type Probe = (subject: Subject) => Promise<unknown>;
 
 /** Returns the call's error code, or "ok" if it succeeds. */
 function outcome(call: () => Promise<unknown>): Promise<unknown> {
@@ -34,7 +27,7 @@ function outcome(call: () => Promise<unknown>): Promise<unknown> {
  * Probes how `runWhileLocked` ends when its callback fails. If it is retried, the callback returns
  * immediately.
  */
-function afterFailingWork(fail: (client: Quorate) => Promise<unknown>): Probe["observe"] {
+function afterFailingWork(fail: (client: Quorate) => Promise<unknown>): Probe {
   return async ({ client }) => {
     let runs = 0;
     const end = await outcome(() =>
@@ -45,7 +38,7 @@ function afterFailingWork(fail: (client: Quorate) => Promise<unknown>): Probe["o
 }
 
 /** Runs `config publish` on a file, and reports the exit code and the stored `shop` document. */
-function published(name: string, text: string): Probe["observe"] {
+function published(name: string, text: string): Probe {
   return async ({ client, run, file }) => {
     const { code } = await run("config", "publish", `/${name}`, file(name, text));
     return { code, stored: JSON.parse((await client.get(`/${name}/shop`))?.text() ?? "null") };
@@ -54,113 +47,77 @@ function published(name: string, text: string): Probe["observe"] {
 
 /** The probes, by name. They run in this order on one new cluster. */
 export const probes: Readonly<Record<string, Probe>> = {
-  "runWhileLocked, when the work throws": {
-    observe: afterFailingWork(() => Promise.reject(new Error("own"))),
+  "runWhileLocked, when the work throws": afterFailingWork(() => Promise.reject(new Error("own"))),
+  "runWhileLocked, when the work's until times out": afterFailingWork((client) =>
+    client.until("/never", (entry) => entry !== undefined, { timeoutMs: 50 }),
+  ),
+  "runWhileLocked, when the work uses a stale fence": afterFailingWork((client) =>
+    client.put("/a", "1", { fence: { key: "/stale", token: 1 } }),
+  ),
+  "errors of the SDK": async ({ client }) => [
+    await outcome(() => client.put("/exists", "1", { ifModRevision: 0 })),
+    await outcome(() => client.put("/exists", "2", { ifModRevision: 0 })),
+    await outcome(() => client.put("/leased", "1", { lease: 123_456 })),
+    await outcome(() => client.put("/large", new Uint8Array(1_048_576))),
+    await outcome(() => client.put("/larger", new Uint8Array(2_000_000))),
+    await outcome(() => client.get("/a//b")),
+    await outcome(() => client.delete("/missing")),
+  ],
+  "tryLock, when the lock is taken": async ({ client }) => {
+    const lock = await client.lock("/taken");
+    const second = await client.tryLock("/taken");
+    await lock.release();
+    return second === undefined;
   },
-  "runWhileLocked, when the work's until times out": {
-    observe: afterFailingWork((client) =>
-      client.until("/never", (entry) => entry !== undefined, { timeoutMs: 50 }),
-    ),
-    except: regression,
+  "the events of a watch from a past revision": async ({ client }) => {
+    const { revision } = await client.put("/events/a", "1");
+    await client.put("/events/a", "2");
+    await client.delete("/events/a");
+    const events: unknown[] = [];
+    for await (const event of client.watch("/events", { recursive: true, fromRevision: revision })) {
+      if (events.push([event.kind, event.entry?.text(), event.revision - revision]) === 3) break;
+    }
+    return events;
   },
-  "runWhileLocked, when the work uses a stale fence": {
-    observe: afterFailingWork((client) => client.put("/a", "1", { fence: { key: "/stale", token: 1 } })),
-    except: regression,
+  "the first event of a watch from revision 0": async ({ client }) => {
+    await client.put("/zero", "old");
+    const writer = setInterval(() => client.put("/zero", "new").catch(() => undefined), 100);
+    try {
+      for await (const event of client.watch("/zero", { fromRevision: 0 })) return event.entry?.text();
+      return undefined;
+    } finally {
+      clearInterval(writer);
+    }
   },
-  "errors of the SDK": {
-    observe: async ({ client }) => [
-      await outcome(() => client.put("/exists", "1", { ifModRevision: 0 })),
-      await outcome(() => client.put("/exists", "2", { ifModRevision: 0 })),
-      await outcome(() => client.put("/leased", "1", { lease: 123_456 })),
-      await outcome(() => client.put("/large", new Uint8Array(1_048_576))),
-      await outcome(() => client.put("/larger", new Uint8Array(2_000_000))),
-      await outcome(() => client.get("/a//b")),
-      await outcome(() => client.delete("/missing")),
-    ],
+  "config publish of JSON": published("plain.json", '{"shop": {"price": 9.90, "tags": ["a"]}}'),
+  "config publish of JSON with a trailing comma": published("comma.json", '{"shop": {"a": 1,},}'),
+  "config publish of YAML": published("plain.yaml", "shop:\n  open: no\n  urls: [http://a/b, /c/*]\n"),
+  "config publish of YAML numbers": published(
+    "numbers.yaml",
+    "shop:\n  price: 9.90\n  mask: 0xFF\n  mode: 0644\n",
+  ),
+  "import of an empty file": ({ run, file }) => run("import", file("empty", "")),
+  "txn of an empty file": async ({ run, file }) => (await run("txn", file("empty", ""))).code,
+  "txn of a value that ends in blanks": async ({ client, run, file }) => {
+    await run("txn", file("blanks", "then put /blanks text  \n"));
+    return (await client.get("/blanks"))?.text();
   },
-  "tryLock, when the lock is taken": {
-    observe: async ({ client }) => {
-      const lock = await client.lock("/taken");
-      const second = await client.tryLock("/taken");
-      await lock.release();
-      return second === undefined;
-    },
+  "ls as text": async ({ client, run }) => {
+    await client.put("/listed/a", "1");
+    await client.put("/listed/b/c", "2");
+    return [
+      await run("ls", "/listed"),
+      await run("ls", "/listed", "--recursive"),
+      await run("get", "/listed/a"),
+    ];
   },
-  "the events of a watch from a past revision": {
-    observe: async ({ client }) => {
-      const { revision } = await client.put("/events/a", "1");
-      await client.put("/events/a", "2");
-      await client.delete("/events/a");
-      const events: unknown[] = [];
-      for await (const event of client.watch("/events", { recursive: true, fromRevision: revision })) {
-        if (events.push([event.kind, event.entry?.text(), event.revision - revision]) === 3) break;
-      }
-      return events;
-    },
-  },
-  "the first event of a watch from revision 0": {
-    observe: async ({ client }) => {
-      await client.put("/zero", "old");
-      const writer = setInterval(() => client.put("/zero", "new").catch(() => undefined), 100);
-      try {
-        for await (const event of client.watch("/zero", { fromRevision: 0 })) return event.entry?.text();
-        return undefined;
-      } finally {
-        clearInterval(writer);
-      }
-    },
-    except: documented,
-  },
-  "config publish of JSON": { observe: published("plain.json", '{"shop": {"price": 9.90, "tags": ["a"]}}') },
-  "config publish of JSON with a trailing comma": {
-    observe: published("comma.json", '{"shop": {"a": 1,},}'),
-  },
-  "config publish of YAML": {
-    observe: published("plain.yaml", "shop:\n  open: no\n  urls: [http://a/b, /c/*]\n"),
-  },
-  "config publish of YAML numbers": {
-    observe: published("numbers.yaml", "shop:\n  price: 9.90\n  mask: 0xFF\n  mode: 0644\n"),
-    except: regression,
-  },
-  "import of an empty file": {
-    observe: ({ run, file }) => run("import", file("empty", "")),
-    except: regression,
-  },
-  "txn of an empty file": {
-    observe: async ({ run, file }) => (await run("txn", file("empty", ""))).code,
-    except: regression,
-  },
-  "txn of a value that ends in blanks": {
-    observe: async ({ client, run, file }) => {
-      await run("txn", file("blanks", "then put /blanks text  \n"));
-      return (await client.get("/blanks"))?.text();
-    },
-    except: documented,
-  },
-  "ls as text": {
-    observe: async ({ client, run }) => {
-      await client.put("/listed/a", "1");
-      await client.put("/listed/b/c", "2");
-      return [
-        await run("ls", "/listed"),
-        await run("ls", "/listed", "--recursive"),
-        await run("get", "/listed/a"),
-      ];
-    },
-  },
-  "ls --values as text": { observe: ({ run }) => run("ls", "/listed", "--values"), except: documented },
-  "role set with a star in the path": {
-    observe: ({ run }) => run("role", "set", "starred", "--allow", "read:/a/*"),
-    except: regression,
-  },
+  "ls --values as text": ({ run }) => run("ls", "/listed", "--values"),
+  "role set with a star in the path": ({ run }) => run("role", "set", "starred", "--allow", "read:/a/*"),
   // Last, because it enables authentication.
-  "a context with only a token, and QUORATE_ENDPOINTS": {
-    observe: async ({ client, run }) => {
-      const { token } = await client.auth.enable();
-      await run("context", "set", "me", "--token", token);
-      await run("context", "use", "me");
-      return (await run("get", "/listed/a")).code;
-    },
-    except: regression,
+  "a context with only a token, and QUORATE_ENDPOINTS": async ({ client, run }) => {
+    const { token } = await client.auth.enable();
+    await run("context", "set", "me", "--token", token);
+    await run("context", "use", "me");
+    return (await run("get", "/listed/a")).code;
   },
 };

@@ -1,12 +1,13 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../cli/cli-run.js";
 
 const folder = join(root, "test", "promises", "released");
 
-/** A released version, whose client programs and stored data must remain compatible. */
+/** A released version, whose stored data must remain readable. */
 export interface Released {
+  /** Its commit or tag. */
   readonly version: string;
   /** The version's folder under `test/promises/released`. */
   readonly folder: string;
@@ -34,6 +35,18 @@ export function placeOf(version: string, file: string): string {
 
 export function releasedVersions(): Released[] {
   return readdirSync(folder).map((version) => ({ version, folder: join(folder, version) }));
+}
+
+/**
+ * Returns the release whose programs must keep working: the first in the manual's table that has a commit or
+ * tag. A shallow clone has no history to ask.
+ */
+export function previousRelease(): Released & { readonly number: string } {
+  const [, table = ""] = readFileSync(join(root, "docs", "compatibility.md"), "utf8").split("### Releases");
+  const [, number, version] = /^\| (\S+) \| `(\S+)` \|/m.exec(table) ?? [];
+  if (number === undefined || version === undefined)
+    throw new Error("docs/compatibility.md lists no release");
+  return { number, version, folder: join(folder, version) };
 }
 
 /** Unpacks an archive into a new folder. */

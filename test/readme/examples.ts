@@ -35,16 +35,16 @@ export function tourExample(page: string): Example {
  * The recipes, which run one after the other with one client of the package `sdk`. They show their output in
  * trailing comments: `console.log(a, b); // 1 2`.
  */
-export function recipesExample(docs: string, sdk = "quorate"): Example {
+export function recipesExample(docs: string): Example {
   const recipes = examplesOf(recipesText(docs), "ts");
   if (recipes.length === 0) throw new Error(`${docs} has no recipes`);
   const modules = recipes.map((code, at) => {
     const { imports, body } = split(code);
-    const start = `export async function run(quorate: import("${sdk}").Quorate) {`;
+    const start = 'export async function run(quorate: import("quorate").Quorate) {';
     return [`recipe-${at}`, `${imports}\n${start}\n${body}\n}`];
   });
   const main = [
-    `import { connect } from "${sdk}";`,
+    'import { connect } from "quorate";',
     ...recipes.map((_, at) => `import { run as run${at} } from "./recipe-${at}.js";`),
     `const quorate = await connect(${ENDPOINTS}, { requestTimeoutMs: 120_000, sessionTtlMs: 120_000 });`,
     ...recipes.map((_, at) => `await run${at}(quorate);`),

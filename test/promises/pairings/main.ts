@@ -1,5 +1,6 @@
 import { root } from "../../cli/cli-run.js";
-import { checkoutOf, previousRelease } from "../checkout.js";
+import { checkoutOf } from "../checkout.js";
+import { previousRelease } from "../released.js";
 import { failures, regressions } from "./comparison.js";
 import { etcdScenarios } from "./etcd-scenarios.js";
 import { nativeScenarios } from "./native-scenarios.js";
@@ -16,7 +17,7 @@ if (args.length > 2 || args.some((arg) => arg.startsWith("-"))) {
   );
   process.exit(2);
 }
-const checkouts = { old: checkoutOf(args[0] ?? previousRelease()), new: checkoutOf(args[1] ?? root) };
+const checkouts = { old: checkoutOf(args[0] ?? previousRelease().version), new: checkoutOf(args[1] ?? root) };
 const scenarios = { ...nativeScenarios, ...etcdScenarios };
 const before = await resultsOf(scenarios, { client: checkouts.old, server: checkouts.old });
 console.log(
