@@ -19,6 +19,8 @@ import { parseDurationMs } from "./duration.js";
 import { areAmong, defaultEndpoints, parseEndpoints, requiresTls } from "./endpoints.js";
 import { type ArgumentValue, flagOf, type Options } from "./option.js";
 
+const tlsChoices = ["on", "off"] as const;
+
 /**
  * The options of every command that talks to a cluster. Each can also be set in the environment, as
  * `QUORATE_TIMEOUT` for `--timeout`, which is why the command line has no defaults for them.
@@ -49,6 +51,13 @@ export const globalOptions = {
     value: "ID",
     describe:
       "Exit with 7 without doing anything unless the cluster has this history ID (shown by `status` and in JSON output)",
+  },
+  tls: {
+    type: "string",
+    value: "on|off",
+    choices: tlsChoices,
+    describe:
+      "Whether to use TLS, which the options below also turn on. Tokens and passwords go to another machine without TLS only if this is off, as behind a service mesh",
   },
   tlsCa: {
     type: "string",
@@ -115,8 +124,8 @@ export interface GlobalOptions {
   readonly history: string | undefined;
   /** When to colour text. */
   readonly color: ColorChoice;
-  /** Reads the current TLS settings; undefined for plaintext. */
-  readonly tls: (() => TlsOptions) | undefined;
+  /** Reads the current TLS settings. Undefined for plaintext, and false if the user has asked for that. */
+  readonly tls: (() => TlsOptions) | false | undefined;
   /** The token to authenticate with, or a function that reads the current one; undefined for none. */
   readonly token: string | (() => string) | undefined;
   /** The files from which the private key and the token are read. */
@@ -137,6 +146,11 @@ export interface Reserved extends Pick<GlobalOptions, "endpoints" | "token" | "t
   readonly flags: readonly string[];
 }
 
+/** Reads the current TLS settings; undefined for plaintext. */
+export function currentTls({ tls }: Pick<GlobalOptions, "tls">): TlsOptions | undefined {
+  return tls ? tls() : undefined;
+}
+
 /** Returns the environment variable for an option, such as `QUORATE_TIMEOUT` for `timeout`. */
 export function environmentVariable(name: string): string {
   return variableNameOf(flagOf(name));
@@ -149,6 +163,7 @@ export const contextualOptions = [
   "output",
   "history",
   "color",
+  "tls",
   "tlsCa",
   "tlsCert",
   "tlsKey",
@@ -160,7 +175,7 @@ export const contextualOptions = [
 const tlsNames = ["tlsCa", "tlsCert", "tlsKey", "tlsServerName"] as const;
 
 /** Options that apply only to the context's own cluster, unless the context is selected with `--context`. */
-export const reservedOptions = [...tlsNames, "token"] as const;
+export const reservedOptions = ["tls", ...tlsNames, "token"] as const;
 
 /** An option's value and its source, which error messages mention. */
 interface Given {
@@ -216,7 +231,7 @@ export function readGlobalOptions(
       heeded,
     ),
     tls: tlsNames.every((name) => read(name, (text) => text, heeded) === undefined)
-      ? undefined
+      ? read("tls", (text) => choiceOf("tls", tlsChoices, text) === "on" && systemTls, heeded)
       : rereading(readPem, (pem) =>
           tlsOf({
             ca: read(
@@ -244,7 +259,10 @@ export function readGlobalOptions(
     context !== undefined && isOtherCluster
       ? { context: context.name, flags, endpoints: own, ...identity(inContext) }
       : undefined;
-  const who = identity(reserved === undefined ? inContext : () => []);
+  const applicable = reserved === undefined ? inContext : () => [];
+  const who = identity(applicable);
+  const tls = who.tls || (read("endpoints", requiresTls) === true ? systemTls : who.tls);
+  if (tls) read("tls", requireTlsOn, applicable);
   return {
     endpoints,
     isTimeoutDefault: read("timeout", (text) => text) === undefined,
@@ -255,8 +273,7 @@ export function readGlobalOptions(
     history: read("history", (text) => text),
     color: read("color", (text) => choiceOf("color", colorChoices, text)) ?? globalOptions.color.usual,
     token: who.token,
-    // Use the system's trusted CAs unless others are configured.
-    tls: who.tls ?? (read("endpoints", requiresTls) === true ? () => ({}) : undefined),
+    tls,
     secretFiles: [
       read("tlsKey", (path) => path),
       read("token", (text, isPath) => (isPath ? text : undefined)),
@@ -268,6 +285,19 @@ export function readGlobalOptions(
 
 function endpointsOf(text: string): string[] {
   return parseEndpoints([text]);
+}
+
+/** The settings that verify servers with the machine's trusted CAs. */
+function systemTls(): TlsOptions {
+  return {};
+}
+
+function requireTlsOn(text: string): void {
+  if (choiceOf("tls", tlsChoices, text) === "on") return;
+  throw new CommandFailure(
+    exitCode.usage,
+    "an https endpoint or an option such as --tls-ca needs TLS: remove it, or pass --tls on instead of --tls off",
+  );
 }
 
 function tlsOf({

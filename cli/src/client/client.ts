@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Quorate } from "@quorate/sdk";
-import type { GlobalOptions } from "../arguments/global-options.js";
+import { currentTls, type GlobalOptions } from "../arguments/global-options.js";
 import type { Terminal } from "../terminal.js";
 import type { ClientPool } from "./client-pool.js";
 import { warnIfNotListening } from "./connection-warning.js";
@@ -56,7 +56,7 @@ export async function withClient<T>(
       shared === undefined
         ? await open(options, needs)
         : await shared.take(
-            JSON.stringify([needs.session, needs.uploads, options, options.tls?.()]),
+            JSON.stringify([needs.session, needs.uploads, options, currentTls(options)]),
             (signal) => open(options, { session: needs.session, uploads: needs.uploads === true, signal }),
           );
     return await use(client);

@@ -26,14 +26,12 @@ async function areMembers(endpoints: readonly string[], reserved: Reserved): Pro
   const { connect } = await import("@quorate/sdk");
   const { token, tls } = reserved;
   const limits = { requestTimeoutMs: MEMBERS_TIMEOUT_MS, connectTimeoutMs: MEMBERS_TIMEOUT_MS };
-  const client = await connect(reserved.endpoints, { session: false, token, tls, ...limits });
   try {
+    await using client = await connect(reserved.endpoints, { session: false, token, tls, ...limits });
     const members = (await client.members()).map(({ clientEndpoint }) => clientEndpoint);
     return areAmong(endpoints, [...members, ...reserved.endpoints]);
   } catch {
     return false;
-  } finally {
-    await client.close();
   }
 }
 

@@ -1,3 +1,5 @@
+import { isLoopbackHost } from "@quorate/common/loopback";
+
 /** Returns the host of `host:port`. An IPv6 address keeps its brackets. */
 export function hostOf(address: string): string {
   return address.replace(/:\d+$/, "");
@@ -10,7 +12,7 @@ export function portOf(address: string): number {
 
 /** Whether only its own machine can reach `host:port`. */
 export function isLoopback(address: string): boolean {
-  return /^(127\.|localhost:|\[::1\])/.test(address);
+  return isLoopbackHost(hostOf(address));
 }
 
 /**

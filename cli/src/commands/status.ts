@@ -1,5 +1,6 @@
 import { startingProblem } from "@quorate/common/health/starting-checks";
 import { parseDurationMs } from "../arguments/duration.js";
+import { currentTls } from "../arguments/global-options.js";
 import { resolveConnection, withheldSettings } from "../client/reserved.js";
 import { clusterStatus } from "../cluster/cluster-status.js";
 import { hasResponded, waitForLeader } from "../cluster/leader-wait.js";
@@ -32,7 +33,7 @@ export const status = defineCommand({
     const options = await resolveConnection(given);
     const cluster = await waitForLeader(() => clusterStatus(options), waitMs);
     const { strangers, leadership, membersProblem } = cluster;
-    const starting = await startingNodes(cluster, options.tls?.());
+    const starting = await startingNodes(cluster, currentTls(options));
     const ifStarting = (endpoint: string): string | undefined => {
       const found = starting.get(endpoint);
       return found && startingProblem(found);

@@ -92,6 +92,7 @@ export function cleanAdviceOf(
     ...["npx", "quorate-jepsen", "clean", id],
     ...(native.length > 0 ? ["--endpoints", native.join()] : ["--api", "etcd", "--endpoints", etcd.join()]),
     ...(below === OWN_PATH ? [] : ["--below", below]),
+    ...(args.tls === undefined ? [] : ["--tls", args.tls]),
     ...tls,
   ];
   const token = args.token === undefined ? "" : ", with the run's token in QUORATE_TOKEN";

@@ -14,7 +14,7 @@ export const TLS_FLAGS = ["tls-ca", "tls-cert", "tls-key", "tls-server-name"] as
 type TlsFlag = (typeof TLS_FLAGS)[number];
 
 /** The flags with which clients authenticate to an existing cluster, and verify it. */
-export type CredentialArguments = Readonly<Record<TlsFlag | "token", string | undefined>>;
+export type CredentialArguments = Readonly<Record<TlsFlag | "tls" | "token", string | undefined>>;
 
 /** What the file of each flag holds. */
 const PEM_KINDS: Readonly<Record<TlsFlag, PemKind | undefined>> = {
@@ -27,6 +27,12 @@ const PEM_KINDS: Readonly<Record<TlsFlag, PemKind | undefined>> = {
 /** Adds the flags of {@link CredentialArguments} to a command. */
 export function withCredentialOptions<Others>(yargs: Argv<Others>) {
   return yargs
+    .option("tls", {
+      type: "string",
+      choices: ["on", "off"],
+      describe:
+        "With --endpoints: whether to use TLS. A token goes to another machine without TLS only if this is off (default: QUORATE_TLS)",
+    })
     .option("tls-ca", {
       type: "string",
       describe:
@@ -67,7 +73,11 @@ export function credentialsOf(args: CredentialArguments, env: Environment): Omit
     settings.set(flag, settingOf(flag, variable.text, variable.name));
     tlsVariables.push(variable.name);
   }
-  const credentials = { tls: tlsOf(settings), token: args.token ?? tokenOf(env) };
+  const choice = args.tls ?? variableOf("tls", env)?.text;
+  const credentials = {
+    tls: tlsOf(settings) ?? (choice === undefined ? undefined : choice !== "off"),
+    token: args.token ?? tokenOf(env),
+  };
   return { credentials, tlsVariables: tlsVariables.length === settings.size ? tlsVariables : [] };
 }
 

@@ -150,7 +150,7 @@ function optionsOf(args: RunArguments, custom: readonly Workload[]): RunOptions 
       "--nemesis-command requires --endpoints; use --nemesis for servers that the run starts",
     );
   }
-  for (const flag of ["token", ...TLS_FLAGS] as const) {
+  for (const flag of ["token", "tls", ...TLS_FLAGS] as const) {
     if (args[flag] === undefined || endpoints !== undefined) continue;
     throw new InputError(
       `--${flag}: requires --endpoints; servers that the run starts are configured automatically`,

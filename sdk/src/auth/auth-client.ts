@@ -56,7 +56,7 @@ export class AuthClient implements Auth {
     const [user = "", { token, ...options }] = authCalls.enable(...args);
     const tokenHash = token === undefined ? "" : createHash("sha256").update(token).digest("hex");
     const request = { $typeName: "quorate.v1.EnableRequest", user, tokenHash } as const;
-    const response = await this.#change(service.enable, request, options);
+    const response = await this.#changeSecret(service.enable, request, options);
     // An older server ignores the supplied token and generates its own.
     return { user: response.user, token: response.token || (token ?? "") };
   }
@@ -130,7 +130,7 @@ export class AuthClient implements Auth {
       ...({ $typeName: "quorate.v1.CreateTokenRequest", user, note } as const),
       ttlMs: BigInt(Math.ceil(ttlMs)),
     };
-    const { token, secret } = await this.#change(service.createToken, request, options);
+    const { token, secret } = await this.#changeSecret(service.createToken, request, options);
     if (token === undefined) throw new Internal("auth.createToken: the response has no token");
     return { ...tokenOf(token), secret };
   }
@@ -154,7 +154,7 @@ export class AuthClient implements Auth {
   async setPassword(...args: Parameters<Auth["setPassword"]>): Promise<void> {
     const [user, password = "", { currentPassword = "", ...options }] = authCalls.setPassword(...args);
     const request = { $typeName: "quorate.v1.SetPasswordRequest", user, password, currentPassword } as const;
-    await this.#change(service.setPassword, request, options);
+    await this.#changeSecret(service.setPassword, request, options);
   }
 
   async login(...args: Parameters<Auth["login"]>): ReturnType<Auth["login"]> {
@@ -214,6 +214,15 @@ export class AuthClient implements Auth {
     options: CallOptions,
   ): Promise<Response> {
     return this.#unary.call({ method, request, mutation: true }, options);
+  }
+
+  /** Makes a change whose request or response contains a token or a password. */
+  #changeSecret<Request extends Message, Response extends Message>(
+    method: GrpcMethod<Request, Response>,
+    request: Request,
+    options: CallOptions,
+  ): Promise<Response> {
+    return this.#unary.call({ method, request, mutation: true, hasSecret: true }, options);
   }
 }
 

@@ -82,7 +82,7 @@ export function loginCall(
     ttlMs: BigInt(Math.ceil(ttlMs)),
   };
   const { login: method } = grpcServiceDefinition(AuthService);
-  return { method, request, mutation: false, expensive: true };
+  return { method, request, mutation: false, expensive: true, hasSecret: true };
 }
 
 /** Exchanges a password for a token at any available node. `last` is the previous token, or "". */

@@ -1,11 +1,12 @@
 import { fetchToken, PasswordLogin } from "../auth/password-login.js";
 import { Connections } from "../connection/connections.js";
 import type { TokenSource } from "../endpoints/bearer.js";
-import { channelSecurity } from "../endpoints/channel-security.js";
+import { channelSecurity, plaintextRefusal } from "../endpoints/channel-security.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../endpoints/history-binding.js";
 import { TlsSource } from "../endpoints/tls-source.js";
 import { withCallers } from "../errors/callers.js";
+import { InvalidArgument } from "../errors/quorate-error.js";
 import { type ConnectOptions, resolveOptions } from "../options/options.js";
 import { CredentialCheck } from "../rebuilt-cluster/credential-check.js";
 import { SessionSuccession } from "../session/session-succession.js";
@@ -28,7 +29,7 @@ export async function connect(
   options?: ConnectOptions,
 ): Promise<Quorate> {
   const [validEndpoints, validOptions] = connectCall(endpoints, options);
-  const tls = validOptions.tls ? new TlsSource(validOptions.tls) : undefined;
+  const tls = validOptions.tls && new TlsSource(validOptions.tls);
   const setup = setUp(validEndpoints, validOptions, tls);
   const sessions = validOptions.session === false ? undefined : await openSession(setup, validOptions.signal);
   return new QuorateClient(new ClientParts(setup, sessions));
@@ -49,7 +50,7 @@ async function openSession(
 function setUp(
   endpoints: readonly string[],
   options: ConnectOptions,
-  tls: TlsSource | undefined,
+  tls: TlsSource | false | undefined,
 ): ClientSetup {
   const resolved = resolveOptions(options);
   const history = new HistoryBinding(options.history);
@@ -57,6 +58,8 @@ function setUp(
     fetchToken(connections, resolved, user, password, last),
   );
   const security = channelSecurity(tls, tokens);
+  const refused = endpoints.filter((endpoint) => !security.allowsConnection(endpoint));
+  if (refused.length > 0) throw new InvalidArgument(plaintextRefusal(refused));
   const pool = new EndpointPool(endpoints, Math.random, resolved.followLeader, history, security);
   const connections: Connections = new Connections(pool);
   const { busyForMs = 0 } = options;

@@ -8,7 +8,7 @@ import {
   receivedBytes,
   silenceError,
 } from "../endpoints/channel.js";
-import type { ChannelSecurity } from "../endpoints/channel-security.js";
+import { type ChannelSecurity, plaintextRefusal } from "../endpoints/channel-security.js";
 import { resolveEndpoint } from "../endpoints/name-resolver.js";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
@@ -42,6 +42,10 @@ export class Dial implements Handshake {
   constructor(endpoint: string, ranking: AddressRanking, security: ChannelSecurity, closed: AbortSignal) {
     this.#endpoint = endpoint;
     this.ended = new Promise((resolve) => {
+      if (!security.allowsConnection(endpoint)) {
+        resolve(new Unavailable(plaintextRefusal([endpoint])));
+        return;
+      }
       const cancel = resolveEndpoint(endpoint, (found) => {
         if ("message" in found) resolve(new Unavailable(`${endpoint}: unknown host`, { cause: found }));
         else resolve(this.#connect(found, ranking, security, closed));
@@ -74,7 +78,7 @@ export class Dial implements Handshake {
       this.address = address;
       this.sockets += 1;
       this.isAccepted = false;
-      this.channel = openChannel(this.#endpoint, address, security, this);
+      this.channel = openChannel(this.#endpoint, address, security.settings(this.#endpoint), this);
       const openedAtMs = performance.now();
       const error = await channelReady(this.channel, this.#endpoint, bounds.handshakeTimeoutMs);
       if (error === undefined) {

@@ -1,23 +1,51 @@
 import { createSecureContext } from "node:tls";
 import { type ChannelCredentials, type ClientOptions, credentials } from "@grpc/grpc-js";
-import { expectedServer, renewingCredentials } from "@quorate/proto";
+import { expectedServer, hostOf, renewingCredentials } from "@quorate/proto";
+import { isLoopbackHost } from "#common/loopback";
 import { bearerInterceptor, type TokenSource } from "./bearer.js";
 import type { TlsSource } from "./tls-source.js";
 
 /** The gRPC credentials and options for a channel to an endpoint. */
-export type ChannelSecurity = (endpoint: string) => {
+export interface ChannelSettings {
   readonly credentials: ChannelCredentials;
   readonly options: Partial<ClientOptions>;
   readonly tls?: TlsSource;
-};
+}
 
-/** Creates the channel security. Without `tls`, connections are plaintext. */
-export function channelSecurity(tls: TlsSource | undefined, tokens?: TokenSource): ChannelSecurity {
+/** How a client protects its connections, and where it may therefore send secrets. */
+export interface ChannelSecurity {
+  settings(endpoint: string): ChannelSettings;
+  /** Whether a token or password may be exchanged with the endpoint. */
+  allowsSecrets(endpoint: string): boolean;
+  /** Whether the client may connect to the endpoint. If it has a token, every call carries a secret. */
+  allowsConnection(endpoint: string): boolean;
+}
+
+/**
+ * Creates the channel security. Without `tls`, connections are plaintext, and secrets stay on this machine
+ * unless the application has turned TLS off with `false`.
+ */
+export function channelSecurity(tls: TlsSource | false | undefined, tokens?: TokenSource): ChannelSecurity {
   const options = tokens === undefined ? {} : { interceptors: [bearerInterceptor(tokens)] };
-  if (tls === undefined) {
-    const plain = { credentials: credentials.createInsecure(), options };
-    return () => plain;
-  }
+  const allowsSecrets = (endpoint: string): boolean => tls !== undefined || isLoopbackHost(hostOf(endpoint));
+  return {
+    settings: tls ? encrypted(tls, options) : plaintext(options),
+    allowsSecrets,
+    allowsConnection: (endpoint) => tokens === undefined || allowsSecrets(endpoint),
+  };
+}
+
+/** Says why secrets are not exchanged with these endpoints, and what to do. */
+export function plaintextRefusal(endpoints: readonly string[]): string {
+  return `${endpoints.join(", ")}: tokens and passwords are not exchanged with another machine without TLS; configure TLS or, if the network is protected in another way, turn it off with \`tls: false\` in the SDK or \`--tls off\` on the command line`;
+}
+
+function plaintext(options: ChannelSettings["options"]): ChannelSecurity["settings"] {
+  const settings = { credentials: credentials.createInsecure(), options };
+  return () => settings;
+}
+
+function encrypted(tls: TlsSource, options: ChannelSettings["options"]): ChannelSecurity["settings"] {
   // No connection uses this context, so it need not load the public CAs, which is slow.
   const base = credentials.createFromSecureContext(createSecureContext({ ca: [] }));
   return (endpoint) => ({

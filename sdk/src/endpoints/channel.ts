@@ -5,7 +5,7 @@ import { bounds } from "../bounds.js";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
 import { Deadline } from "../process/deadline.js";
-import type { ChannelSecurity } from "./channel-security.js";
+import type { ChannelSettings } from "./channel-security.js";
 import { observingDials } from "./dials.js";
 import { targetOf } from "./name-resolver.js";
 import type { TlsSource } from "./tls-source.js";
@@ -66,10 +66,9 @@ export function receivedBytes(channel: Client): number {
 export function openChannel(
   endpoint: string,
   address: string,
-  security: ChannelSecurity,
+  { credentials, options, tls }: ChannelSettings,
   handshake: Handshake,
 ): Client {
-  const { credentials, options, tls } = security(endpoint);
   const observed = observingDials(credentials, (socket) => {
     sockets.set(channel, socket);
     socket.unref();

@@ -39,10 +39,15 @@ it("closing a channel ends its connection attempts, and leaves those of other gR
     // The kernel may accept slightly more connections than the backlog.
     while (own().length === 0) {
       channels.push(
-        openChannel(endpoint, endpoint, () => ({ credentials: credentials.createInsecure(), options: {} }), {
-          roundTripMs: 0,
-          onDistant: undefined,
-        }),
+        openChannel(
+          endpoint,
+          endpoint,
+          { credentials: credentials.createInsecure(), options: {} },
+          {
+            roundTripMs: 0,
+            onDistant: undefined,
+          },
+        ),
       );
       const ready = channelReady(channels.at(-1) as Client, endpoint, 100);
       await expect(ready).resolves.toMatchObject({ code: "UNAVAILABLE" });

@@ -19,10 +19,15 @@ it.each([
   try {
     const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     const { options } = expectedServer(endpoint);
-    const channel = openChannel(endpoint, endpoint, () => ({ credentials: make(), options }), {
-      roundTripMs: 0,
-      onDistant: undefined,
-    });
+    const channel = openChannel(
+      endpoint,
+      endpoint,
+      { credentials: make(), options },
+      {
+        roundTripMs: 0,
+        onDistant: undefined,
+      },
+    );
     await expect(channelReady(channel, endpoint, 100)).resolves.toMatchObject({ code: "UNAVAILABLE" });
     expect(taken).toHaveLength(1);
     channel.close();

@@ -62,7 +62,11 @@ export interface ConnectOptions {
   readonly reopenSession?: boolean | undefined;
   /**
    * Enables TLS, and configures how the servers and the client authenticate each other. Pass `true` if
-   * Node.js already trusts the servers' certificates. Default false.
+   * Node.js already trusts the servers' certificates.
+   *
+   * Without this option, connections are plaintext, and tokens and passwords are exchanged only with
+   * `localhost` and loopback addresses: `connect` and the calls of `auth` reject with InvalidArgument
+   * otherwise. `false` lifts that, for a network that is protected in another way, such as a service mesh.
    *
    * To renew certificates without a restart, pass a function that returns the current settings or a promise
    * of them. It is called for each connection and, with `busyForMs`, three times per session TTL. If it
@@ -72,7 +76,7 @@ export interface ConnectOptions {
   /**
    * Identifies this client's user to a cluster with authentication: a token, or a function that returns the
    * current token or a promise of it. The function is called for each connection, stream and single request.
-   * Without TLS, anyone who can see the traffic can steal the token.
+   * Beyond this machine, it requires the option `tls`.
    */
   readonly token?: string | (() => string | Promise<string>) | undefined;
   /**
@@ -112,7 +116,7 @@ export interface ConnectOptions {
 
 /** Options of the thread that renews the session while the application's thread is blocked. */
 export interface BusyOptions {
-  readonly tls: TlsSource | undefined;
+  readonly tls: TlsSource | false | undefined;
   readonly busyForMs: number;
   readonly tokens: TokenSource | undefined;
 }

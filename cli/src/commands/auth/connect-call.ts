@@ -2,8 +2,8 @@
 export interface ApplicationAccess {
   readonly endpoints: readonly string[];
   readonly tokenFile: string;
-  /** Undefined for plaintext. */
-  readonly tls: ApplicationTls | undefined;
+  /** Undefined for plaintext, and false if the administrator has asked for that. */
+  readonly tls: ApplicationTls | false | undefined;
 }
 
 /** The TLS settings of an application. */
@@ -16,7 +16,8 @@ export interface ApplicationTls {
 /** Returns the start of a JavaScript module that connects with these credentials. */
 export function connectCall({ endpoints, tokenFile, tls }: ApplicationAccess): string {
   const options = [`  token: () => readFileSync(${JSON.stringify(tokenFile)}, "utf8"),`];
-  if (tls !== undefined) options.push(`  tls: () => ({ ${tlsFields(tls).join(", ")} }),`);
+  if (tls === false) options.push("  tls: false,");
+  else if (tls !== undefined) options.push(`  tls: () => ({ ${tlsFields(tls).join(", ")} }),`);
   return `import { readFileSync } from "node:fs";
 import { connect } from "quorate";
 

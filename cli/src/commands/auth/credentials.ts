@@ -67,7 +67,7 @@ export const credentials = defineCommand({
     if (!enabled) {
       terminal.error("quorate: warning: every client has full access until you run `quorate auth enable`");
     }
-    if (tls?.files.cert !== undefined) {
+    if (tls && tls.files.cert !== undefined) {
       terminal.error(
         `note: like you, ${name} needs a client certificate: run \`quorate cert client ${shellWord(name)}\`, and copy its two files to ${dir}`,
       );

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { shellWord } from "@quorate/common/shell-word";
 import type { Quorate } from "@quorate/sdk";
-import type { GlobalOptions } from "../../arguments/global-options.js";
+import { currentTls, type GlobalOptions } from "../../arguments/global-options.js";
 
 /**
  * Returns a warning if the caller's token and certificate will identify different users once `newUser`
@@ -12,7 +12,7 @@ export async function lockoutWarning(
   { tls, token }: GlobalOptions,
   newUser: string,
 ): Promise<string | undefined> {
-  const cert = tls?.().cert;
+  const cert = currentTls({ tls })?.cert;
   if (cert === undefined || token === undefined) return undefined;
   if (new X509Certificate(cert).toLegacyObject().subject?.CN !== newUser) return undefined;
   const { user } = await client.auth.whoAmI();

@@ -1,4 +1,5 @@
 import { parseDurationMs } from "../../arguments/duration.js";
+import { currentTls } from "../../arguments/global-options.js";
 import type { Options } from "../../arguments/option.js";
 import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
@@ -55,7 +56,7 @@ const remove = defineCommand({
         `there is no token ${argv.id}; \`quorate token ls\` lists all tokens`,
       );
     }
-    if (context.options.tls?.().cert !== undefined) {
+    if (currentTls(context.options)?.cert !== undefined) {
       context.terminal.error(
         "note: a client certificate that names the token's user still works without it; `quorate user rm` revokes all of a user's access",
       );

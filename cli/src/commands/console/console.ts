@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import type { TlsOptions } from "@quorate/sdk";
+import { currentTls } from "../../arguments/global-options.js";
 import { getWithUpgrade, RejectedCertificate } from "../../cluster/http-port.js";
 import { httpUrlOf } from "../../cluster/node-addresses.js";
 import { defineCommand } from "../../command.js";
@@ -26,7 +27,7 @@ export const consoleCommand = defineCommand({
   ],
   async run({ url, print }, { options, output, terminal }) {
     const candidates = url === undefined ? options.endpoints.map(httpUrlOf) : [url];
-    const tls = options.tls?.();
+    const tls = currentTls(options);
     const address = await firstReachable(candidates, tls);
     output.document({ url: address }, () => `${address}\n`);
     if (tls !== undefined && address.startsWith("http:")) {

@@ -3,7 +3,7 @@ import { authorityExpiry, certificatesOf } from "@quorate/common/certificate-exp
 import { trustedCaExpiry } from "@quorate/common/health/certificate-checks";
 import { checkHealth } from "@quorate/common/health/checks";
 import { type Finding, type Severity, severityLabels, worstFirst } from "@quorate/common/health/finding";
-import type { GlobalOptions } from "../../arguments/global-options.js";
+import { currentTls, type GlobalOptions } from "../../arguments/global-options.js";
 import { resolveConnection, withheldSettings } from "../../client/reserved.js";
 import { startingNodes } from "../../cluster/starting-nodes.js";
 import { Surveyor } from "../../cluster/survey.js";
@@ -69,7 +69,7 @@ async function clusterDiagnosis(given: GlobalOptions): Promise<Diagnosis> {
   await using surveyor = await Surveyor.open(options);
   const survey = await surveyor.poll();
   const serves = survey.leadership.state === "led";
-  const starting = await startingNodes(survey, options.tls?.());
+  const starting = await startingNodes(survey, currentTls(options));
   return {
     findings: [
       ...checkHealth({ ...survey, starting }),
@@ -89,11 +89,11 @@ function contextFindings(options: GlobalOptions): Finding[] {
 }
 
 /** A node that requires no client certificates has no CA file, so only its clients know that expiry. */
-function trustFindings({ tls }: GlobalOptions): Finding[] {
-  return trustedCaExpiry(authorityExpiry(certificatesOf(String(tls?.().ca ?? ""))) - Date.now());
+function trustFindings(options: GlobalOptions): Finding[] {
+  return trustedCaExpiry(authorityExpiry(certificatesOf(String(currentTls(options)?.ca ?? ""))) - Date.now());
 }
 
-async function nodeDiagnosis(node: string, { tls }: GlobalOptions): Promise<Diagnosis> {
+async function nodeDiagnosis(node: string, options: GlobalOptions): Promise<Diagnosis> {
   const isUrl = /^https?:\/\//.test(node);
   if (isUrl && !URL.canParse(node)) {
     throw new CommandFailure(
@@ -108,7 +108,7 @@ async function nodeDiagnosis(node: string, { tls }: GlobalOptions): Promise<Diag
     );
   }
   const findings = isUrl
-    ? await (await import("./http-checks.js")).httpFindings(new URL(node), tls?.())
+    ? await (await import("./http-checks.js")).httpFindings(new URL(node), currentTls(options))
     : await (await import("./directory-checks.js")).directoryFindings(node);
   return { findings, nodes: [node], serves: !findings.some(({ severity }) => severity === "wrong") };
 }

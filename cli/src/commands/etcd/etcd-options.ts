@@ -2,6 +2,7 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import { parseEndpoints, requiresTls } from "../../arguments/endpoints.js";
 import { readGlobalOptions } from "../../arguments/global-options.js";
 import type { Options } from "../../arguments/option.js";
+import { isLoopback } from "../../cluster/node-addresses.js";
 import type { CommandContext } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -63,14 +64,24 @@ export async function bothSides(
 /** Prompts for the password if none is given. */
 async function readEtcdAccess(
   from: string | undefined,
-  { terminal }: Pick<CommandContext, "terminal">,
+  { terminal, options }: Pick<CommandContext, "terminal" | "options">,
 ): Promise<EtcdAccess> {
   const { env } = terminal;
   const list = from ?? (env.ETCDCTL_ENDPOINTS || "127.0.0.1:2379");
   const isSecure = requiresTls(list) || env.ETCDCTL_CACERT || env.ETCDCTL_CERT || env.ETCDCTL_KEY;
   const user = env.ETCDCTL_USER ?? "";
+  const endpoints = parseEndpoints([list], { name: "from", port: 2379 });
+  // The variable turns TLS off for etcd alone, as when the Quorate cluster has it.
+  const isTlsOff = options.tls === false || env.ETCDCTL_INSECURE_TRANSPORT === "true";
+  const remote = endpoints.filter((endpoint) => !isLoopback(endpoint));
+  if (user !== "" && !isSecure && !isTlsOff && remote.length > 0) {
+    throw new CommandFailure(
+      exitCode.usage,
+      `${remote.join(", ")}: etcd's password is not sent to another machine without TLS; set ETCDCTL_CACERT or, if the network is protected in another way, ETCDCTL_INSECURE_TRANSPORT=true`,
+    );
+  }
   return {
-    endpoints: parseEndpoints([list], { name: "from", port: 2379 }),
+    endpoints,
     tls: isSecure ? tlsOf(env) : undefined,
     user: user === "" ? undefined : await userOf(user, terminal),
   };

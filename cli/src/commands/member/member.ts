@@ -87,7 +87,7 @@ const memberUpdate = defineCommand({
       () =>
         `${member.name} (${member.memberId}) now has the peer address ${member.peerAddress}. Restart its node at that address, ` +
         "with its data directory and the same flags, except for --peer-listen\n" +
-        (context.options.tls === undefined
+        (!context.options.tls
           ? ""
           : `Its certificates need the new host. If its folder from \`quorate init\` has the old address, first run: quorate init ${shellWord(`${member.name}=${member.peerAddress}`)} --update\n`),
     );

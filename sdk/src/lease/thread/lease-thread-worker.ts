@@ -22,10 +22,12 @@ const CLOCK_READINGS = 4;
 
 const data = workerData as LeaseThreadData;
 const { leaseId, secret, ttlMs, busyForMs } = data;
-let { token, tls = {} } = data;
+let { token } = data;
+let tls = data.tls || {};
 
 const lease = new SharedLease(data);
-const security = channelSecurity(data.tls && new TlsSource(() => tls), { token: () => token ?? "" });
+const tokens = token === undefined ? undefined : { token: () => token ?? "" };
+const security = channelSecurity(data.tls && new TlsSource(() => tls), tokens);
 const history = new HistoryBinding(data.history);
 const pool = new EndpointPool(data.given, Math.random, data.learnsEndpoints, history, security);
 pool.learnMembers(data.members);
@@ -68,7 +70,7 @@ parentPort?.on("message", (message: ClockReading | (ClockReading & LeaseThreadUp
   lease.synchronize(message.clockMs);
   if ("members" in message) {
     token = message.token ?? token;
-    tls = message.tls ?? tls;
+    tls = message.tls || tls;
     pool.learnMembers(message.members);
   } else if (++readings < CLOCK_READINGS) {
     send("clock");

@@ -11,7 +11,7 @@ export interface LeaseThreadUpdate {
   /** The endpoints that the members advertise, as far as the client knows. */
   readonly members: readonly string[];
   readonly token: string | undefined;
-  readonly tls: TlsOptions | undefined;
+  readonly tls: TlsOptions | false | undefined;
 }
 
 /** `performance.now()` of the application's thread, when it sent a message. */
@@ -133,8 +133,9 @@ export class LeaseThread {
   }
 
   /** Never rejects: the session has connected, so there are usable settings. */
-  async #tls(): Promise<TlsOptions | undefined> {
-    return (await this.#options.tls?.current())?.options;
+  async #tls(): Promise<LeaseThreadUpdate["tls"]> {
+    const { tls } = this.#options;
+    return tls && (await tls.current()).options;
   }
 
   async #token(): Promise<string | undefined> {
