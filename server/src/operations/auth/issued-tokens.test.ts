@@ -118,7 +118,7 @@ describe("the keys of an issuer", () => {
 
   it("revoking an issuer key ends the streams opened with its tokens", async () => {
     vi.spyOn(bounds, "certificatesPollMs", "get").mockReturnValue(0);
-    vi.spyOn(operationBounds, "issuerKeysUnknownKeyPollMs", "get").mockReturnValue(0);
+    vi.spyOn(operationBounds, "issuerKeysMissingKeyPollMs", "get").mockReturnValue(0);
     const tokens = await issuer(write(first, second));
     const isStillValid = [first, second].map((key) =>
       tokens.trackValidity(signedToken(key, claims), { user: "anna", expiresMs: claims.exp * 1_000 }),
@@ -134,32 +134,75 @@ describe("the keys of an issuer", () => {
     writeFileSync(join(dir, "keys.json"), "{");
     expect(await looked()).toEqual([false, true]);
   });
+});
 
-  it("refetches issuer keys for an unknown key at a limited rate, and keeps them while the issuer is down", async () => {
-    let keys = [first];
-    let asked = 0;
-    server = createServer((_, answer) => {
+describe("the keys at a URL", () => {
+  let keys: SigningKey[];
+  let asked: number;
+  let nowMs: number;
+  let tokens: IssuedTokens;
+  const verdictOn = (key) =>
+    tokens.check(signedToken(key, claims)).then(
+      () => "valid",
+      ({ code }) => code,
+    );
+
+  beforeEach(async () => {
+    [keys, asked, nowMs] = [[first], 0, 0];
+    vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+    server = createServer((request, answer) => {
       asked += 1;
+      // As Kubernetes' API server does.
+      if (!request.headers.accept.includes("application/jwk-set+json")) answer.writeHead(406);
       answer.end(JSON.stringify({ keys: keys.map(({ shown }) => shown) }));
     });
     await new Promise<void>((resolve) => server?.listen(0, "127.0.0.1", resolve));
-    const { port } = server.address() as AddressInfo;
-    const tokens = await issuer(`http://127.0.0.1:${port}/keys`);
-    const many = Array.from({ length: 20 }, () => userOf(tokens, signedToken(first, claims)));
-    expect(new Set(await Promise.all(many))).toEqual(new Set(["anna"]));
-    keys = [second];
-    for (let i = 0; i < 5; i += 1)
-      expect(await userOf(tokens, signedToken(second, claims))).toMatch(/no appl/);
+    tokens = await issuer(`http://127.0.0.1:${(server.address() as AddressInfo).port}/keys`);
+    const many = Array.from({ length: 20 }, () => verdictOn(first));
+    expect(new Set(await Promise.all(many))).toEqual(new Set(["valid"]));
+    nowMs += 1;
+  });
+
+  it("a token with a new key is not rejected before the keys have been read again", async () => {
+    keys = [first, second];
+    for (let i = 0; i < 5; i += 1) expect(await verdictOn(second)).toBe("UNAVAILABLE");
     expect(asked).toBe(1);
-    vi.spyOn(operationBounds, "issuerKeysUnknownKeyPollMs", "get").mockReturnValue(0);
-    const later = await issuer(`http://127.0.0.1:${port}/keys`);
-    expect(await userOf(later, signedToken(second, claims))).toBe("anna");
-    keys = [second, first];
-    expect(await userOf(later, signedToken(first, claims))).toBe("anna");
+    nowMs += operationBounds.issuerKeysNewKeyPollMs;
+    expect(await verdictOn(second)).toBe("valid");
+  });
+
+  it("a key that the issuer does not have is rejected, and does not delay a new one", async () => {
+    const retired = signingKey("retired");
+    nowMs += operationBounds.issuerKeysNewKeyPollMs;
+    expect(await verdictOn(retired)).toBe("UNAUTHENTICATED");
+    nowMs += operationBounds.issuerKeysNewKeyPollMs;
+    expect(await verdictOn(retired)).toBe("UNAUTHENTICATED");
+    expect(asked).toBe(2);
+    keys = [second];
+    expect(await verdictOn(second)).toBe("valid");
+  });
+
+  it("a stream ends with its key, even if another token has just caused a read", async () => {
+    const isStillValid = tokens.trackValidity(signedToken(first, claims), {
+      user: "anna",
+      expiresMs: claims.exp * 1_000,
+    });
+    keys = [second];
+    nowMs += operationBounds.issuerKeysPollMs;
+    expect(await verdictOn(second)).toBe("valid");
+    nowMs += 1;
+    await vi.waitFor(() => expect(isStillValid()).toBe(false), 30_000);
+  });
+
+  it("while the issuer is down, the known keys stay in use, and no new one is rejected", async () => {
     server.close();
     server.closeAllConnections();
-    expect(await userOf(later, signedToken(signingKey("third"), claims))).toMatch(/no applicable key/);
-    expect(await userOf(later, signedToken(second, claims))).toBe("anna");
-    await expect(issuer("http://login.example/keys")).rejects.toThrow(/https URL/);
+    nowMs += operationBounds.issuerKeysPollMs;
+    expect(await verdictOn(second)).toBe("UNAVAILABLE");
+    expect(await verdictOn(first)).toBe("valid");
+  });
+
+  it.each(["login.example", "127.example.com"])("http://%s is not accepted", async (host) => {
+    await expect(issuer(`http://${host}/keys`)).rejects.toThrow(/https URL/);
   });
 });

@@ -5,7 +5,7 @@ import type { ServerOptions } from "../../options/server-options.js";
 import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 import type { IssuedToken, Issuer } from "./callers.js";
-import { IssuerKeys } from "./issuer-keys.js";
+import { IssuerKeys, UnconfirmedKey } from "./issuer-keys.js";
 
 /**
  * Only asymmetric algorithms are allowed. With HMAC or "none", anybody who knows the public keys could forge
@@ -54,22 +54,26 @@ export class IssuedTokens implements Issuer {
   }
 
   async check(token: string): Promise<void> {
-    const { jwtIssuer: issuer, jwtAudience: audience, jwtUserClaim: claim, jwtClockSkewMs } = this.#options;
     try {
-      const { payload } = await jwtVerify(token, this.#keys.keyOf, {
-        issuer,
-        audience,
-        algorithms,
-        clockTolerance: jwtClockSkewMs / 1_000,
-        requiredClaims: ["exp", claim],
-      });
-      const user = payload[claim];
-      if (typeof user !== "string") throw new errors.JWTInvalid(`its "${claim}" claim is not a string`);
-      this.#cache(token, user, (payload.exp ?? 0) * 1_000 + jwtClockSkewMs);
+      await this.#verify(token);
     } catch (error) {
       if (error instanceof errors.JOSEError) throw rejectionOf(error);
       throw new RequestError("UNAVAILABLE", `cannot verify a token: ${String(error)}`);
     }
+  }
+
+  async #verify(token: string): Promise<void> {
+    const { jwtIssuer: issuer, jwtAudience: audience, jwtUserClaim: claim, jwtClockSkewMs } = this.#options;
+    const { payload } = await jwtVerify(token, this.#keys.keyOf, {
+      issuer,
+      audience,
+      algorithms,
+      clockTolerance: jwtClockSkewMs / 1_000,
+      requiredClaims: ["exp", claim],
+    });
+    const user = payload[claim];
+    if (typeof user !== "string") throw new errors.JWTInvalid(`its "${claim}" claim is not a string`);
+    this.#cache(token, user, (payload.exp ?? 0) * 1_000 + jwtClockSkewMs);
   }
 
   /**
@@ -87,9 +91,9 @@ export class IssuedTokens implements Issuer {
         this.known(token) === undefined
       ) {
         polledAtMs = performance.now();
-        this.check(token).catch((error: unknown) => {
-          // A failure to load the issuer's keys does not invalidate the token.
-          isStillValid = !(error instanceof RequestError && error.code === "UNAUTHENTICATED");
+        this.#verify(token).catch((error: unknown) => {
+          // The token's key was known before, so if it is unknown now, it has been revoked.
+          isStillValid = !(error instanceof errors.JOSEError || error instanceof UnconfirmedKey);
         });
       }
       return isStillValid && Date.now() < expiresMs;

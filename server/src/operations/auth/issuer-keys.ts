@@ -1,27 +1,35 @@
 import { readFile, stat } from "node:fs/promises";
+import { isLoopbackHost } from "@quorate/common/loopback";
 import { decodeTextFile } from "@quorate/common/text-encoding";
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from "jose";
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
+import { hashOf } from "../../node/tokens/new-token.js";
 import { ConfigurationError } from "../../options/configuration-error.js";
 import { operationBounds } from "../bounds.js";
 
 /** The source of an issuer's keys. */
 interface KeySource {
-  /**
-   * Key refresh intervals in milliseconds: the regular one, and the one used when a token refers to an
-   * unknown key.
-   */
+  /** The regular refresh interval, in milliseconds. */
   readonly pollMs: number;
-  readonly unknownKeyPollMs: number;
+  /** The shortest interval between reads for a token with a new key, in milliseconds. */
+  readonly newKeyPollMs: number;
+  /** The same for a key that an earlier read has not found, such as a retired one. */
+  readonly missingKeyPollMs: number;
   /** Returns the keys as JSON, or undefined if they have not changed since the last read. */
   read(): Promise<string | undefined>;
 }
 
+/** A token's key is unknown, and the issuer's keys have not been read since it first appeared. */
+export class UnconfirmedKey extends Error {}
+
 /**
  * The public keys of an issuer, kept up to date: a token is checked against keys that were read at most
  * `pollMs` ago, or the last that could be read. Tokens that name unknown keys cause a new read at most every
- * `unknownKeyPollMs`, however many there are.
+ * `newKeyPollMs`, however many there are.
+ *
+ * Invariant: a key counts as missing only if a read that began after its first token has not found it.
+ * jose's remote key set gives that verdict without reading, and has no keys while the issuer is down.
  */
 export class IssuerKeys {
   /**
@@ -32,10 +40,14 @@ export class IssuerKeys {
   readonly #logger: Logger;
   #keys: JWTVerifyGetKey | undefined;
   #polledAtMs = Number.NEGATIVE_INFINITY;
+  /** When the last successful read began. */
+  #readBeganMs = Number.NEGATIVE_INFINITY;
+  /** When each unknown key was first seen in a token, by a hash of its name. */
+  readonly #sought = new Map<string, number>();
   #refreshing: Promise<void> | undefined;
 
   private constructor(source: KeySource, logger: Logger) {
-    this.goodMs = Math.max(source.pollMs, operationBounds.issuerKeysUnknownKeyPollMs);
+    this.goodMs = Math.max(source.pollMs, operationBounds.issuerKeysMissingKeyPollMs);
     this.#source = source;
     this.#logger = logger;
   }
@@ -55,27 +67,42 @@ export class IssuerKeys {
     try {
       await keys.#read();
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      throw new ConfigurationError(`--jwt-keys: ${reason}`, { cause });
+      throw new ConfigurationError(`--jwt-keys: ${reasonOf(cause)}`, { cause });
     }
     return keys;
   }
 
   /**
-   * Looks up a token's signing key. Rejects with a `jose` error if the lookup fails, and also rejects if no
-   * keys have been loaded yet.
+   * Looks up a token's signing key. Rejects with a `jose` error if the issuer has no such key, and with
+   * another error if that is not known yet.
    */
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
-    if (this.#ageMs >= this.#source.pollMs) await this.#refresh();
-    try {
-      return await this.#known(header, token);
-    } catch (error) {
-      const isNew = error instanceof errors.JWKSNoMatchingKey && this.#ageMs >= this.#source.unknownKeyPollMs;
-      if (!isNew) throw error;
-      await this.#refresh();
-      return await this.#known(header, token);
+    const lookUp = () => this.#known(header, token);
+    const isStale = this.#ageMs >= this.#source.pollMs;
+    if (!isStale) {
+      const key = await unlessMissing(lookUp);
+      if (key !== undefined) return key;
     }
+    const name = hashOf(`${header.alg} ${header.kid}`);
+    const firstSeenMs = this.#firstSeenMs(name);
+    const isMissing = (): boolean => this.#readBeganMs >= firstSeenMs;
+    const { missingKeyPollMs, newKeyPollMs } = this.#source;
+    if (isStale || this.#ageMs >= (isMissing() ? missingKeyPollMs : newKeyPollMs)) await this.#refresh();
+    const key = await (isMissing() ? lookUp() : unlessMissing(lookUp));
+    if (key === undefined)
+      throw new UnconfirmedKey("its key is new, and the issuer's keys will be read again");
+    this.#sought.delete(name);
+    return key;
   };
+
+  #firstSeenMs(name: string): number {
+    const atMs = this.#sought.get(name) ?? performance.now();
+    this.#sought.set(name, atMs);
+    const [oldest] = this.#sought.keys();
+    if (this.#sought.size > operationBounds.issuerKeysSoughtMax && oldest !== undefined)
+      this.#sought.delete(oldest);
+    return atMs;
+  }
 
   get #ageMs(): number {
     return performance.now() - this.#polledAtMs;
@@ -89,7 +116,7 @@ export class IssuerKeys {
   #refresh(): Promise<void> {
     this.#refreshing ??= this.#read()
       .catch((error: unknown) => {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = reasonOf(error);
         const until =
           this.#keys === undefined ? "all JWTs are rejected" : "the previously loaded keys stay in use";
         this.#logger.warn({ reason }, `--jwt-keys cannot be read: until this is fixed, ${until}`);
@@ -102,18 +129,36 @@ export class IssuerKeys {
   }
 
   async #read(): Promise<void> {
+    const beganMs = performance.now();
     const text = await this.#source.read();
-    if (text === undefined) return;
     // Throws if the text is not a key set.
-    this.#keys = createLocalJWKSet(JSON.parse(text) as JSONWebKeySet);
+    if (text !== undefined) this.#keys = createLocalJWKSet(JSON.parse(text) as JSONWebKeySet);
+    this.#readBeganMs = beganMs;
   }
+}
+
+async function unlessMissing<Key>(lookUp: () => Key | Promise<Key>): Promise<Key | undefined> {
+  try {
+    return await lookUp();
+  } catch (error) {
+    if (error instanceof errors.JWKSNoMatchingKey) return undefined;
+    throw error;
+  }
+}
+
+/** `fetch` reports a private CA, a redirect and an unknown host alike, and has the reason in the cause. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return error.cause === undefined ? error.message : `${error.message}: ${reasonOf(error.cause)}`;
 }
 
 function fileSource(path: string): KeySource {
   let seen = "";
   return {
     pollMs: bounds.certificatesPollMs,
-    unknownKeyPollMs: bounds.certificatesPollMs,
+    // Looking at an unchanged file costs less than verifying a signature.
+    newKeyPollMs: 0,
+    missingKeyPollMs: bounds.certificatesPollMs,
     read: async () => {
       const { mtimeMs, ino, size } = await stat(path);
       const now = `${mtimeMs} ${ino} ${size}`;
@@ -127,7 +172,7 @@ function fileSource(path: string): KeySource {
 
 function urlSource(given: string): KeySource {
   const url = URL.canParse(given) ? new URL(given) : undefined;
-  const isLocal = /^(localhost|127\..*|\[::1\])$/.test(url?.hostname ?? "");
+  const isLocal = isLoopbackHost(url?.hostname ?? "");
   if (url === undefined || !(url.protocol === "https:" || (url.protocol === "http:" && isLocal))) {
     throw new ConfigurationError(
       `--jwt-keys must be a file or an https URL, because anyone who can alter the keys in transit can impersonate any user; got "${given}"`,
@@ -135,13 +180,14 @@ function urlSource(given: string): KeySource {
   }
   return {
     pollMs: operationBounds.issuerKeysPollMs,
-    unknownKeyPollMs: operationBounds.issuerKeysUnknownKeyPollMs,
+    newKeyPollMs: operationBounds.issuerKeysNewKeyPollMs,
+    missingKeyPollMs: operationBounds.issuerKeysMissingKeyPollMs,
     read: async () => {
       const signal = AbortSignal.timeout(operationBounds.issuerKeysTimeoutMs);
       const response = await fetch(url, {
         signal,
         redirect: "error",
-        headers: { accept: "application/json" },
+        headers: { accept: "application/json, application/jwk-set+json" },
       });
       if (!response.ok) throw new Error(`${given} responded with status ${response.status}`);
       return await textWithin(response, operationBounds.issuerKeysBytesMax);
