@@ -122,6 +122,20 @@ it("turns authentication on in recovered data that has users, but only once", as
   expect(await restarted.isOpen()).toBe(true);
 });
 
+it.each([true, false])("recovered data keeps root's token as it was; revoked: %s", async (isRevoked) => {
+  await start().first.establish();
+  const { secret } = await administration.createToken(root, "root", "", 0);
+  const successor = { user: "root", tokenHash: hashOf(secret) };
+  if (isRevoked) await administration.deleteToken(successor, state.machine.auth.token(hashOf(TOKEN)).id);
+  await administration.disable(successor);
+  state.run(put(inheritedUsersKey, "1"));
+  const { first, admit, isOpen } = start();
+  await first.establish();
+  expect(await isOpen()).toBe(false);
+  expect(await admit(secret)).toEqual(successor);
+  expect(await admit(TOKEN).then(Boolean, () => false)).toBe(!isRevoked);
+});
+
 it("a slow founder does not undo `auth disable`, even with a command that is already under way", async () => {
   const [slow, slower] = [start({ isFounder: true }), start({ isFounder: true })];
   overtaking = async () => {

@@ -103,10 +103,23 @@ export class FirstAdministrator implements RootToken {
 
   /** Resolves to false if the records have changed meanwhile, as when another node was faster. */
   async #enableAuth(): Promise<boolean> {
+    // The file's token may have been revoked in the cluster that the data comes from.
+    if (await this.#hasInheritedAdministrator()) {
+      if (!(await this.#store.resumeAuth())) return false;
+      this.#parts.logger.warn(
+        "authentication is on, with the administrators of the recovered data instead of --root-token-file: if you lack their credentials, see `quorate runbook lost-administrator`",
+      );
+      return true;
+    }
     this.#hash ??= readRootToken(this.#parts.file);
     if (!(await this.#store.enableAuth(ROOT, [this.#hash]))) return false;
     this.#parts.logger.info("authentication is on, with the token of --root-token-file for root");
     return true;
+  }
+
+  async #hasInheritedAdministrator(): Promise<boolean> {
+    if (!this.#store.hasInheritedUsers) return false;
+    return (await this.#store.all("user")).some(({ name }) => this.#store.isAdministrator(name));
   }
 
   #report(err: unknown): void {
