@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import { newToken } from "../../node/tokens/new-token.js";
+import { hashOf, newToken } from "../../node/tokens/new-token.js";
 import {
   authKey,
   authOnKey,
@@ -212,6 +212,11 @@ export class AuthAdministration {
 
   async deleteToken(caller: Caller, id: string): Promise<{ deleted: boolean }> {
     await this.#store.catchUp();
+    // "Not found" would leave a leaked token valid. The ID is required, so that the audit log can name it.
+    const own = this.#store.find("token", hashOf(id))?.record.id;
+    if (own !== undefined) {
+      throw new RequestError("INVALID_ARGUMENT", `that is the token itself: revoke it by its ID, ${own}`);
+    }
     const token = (await this.#store.all("token")).find(({ record }) => record.id === id);
     if (token === undefined) return { deleted: false };
     await checkAdministratorIsLeft(this.#store, caller, { tokenHash: token.name });

@@ -42,6 +42,18 @@ it("audits joins that register a member's data directory, and read-only calls on
   ]);
 });
 
+it("hides tokens that a client has passed as names", () => {
+  const tokens = [`quorate_${"5a".repeat(32)}`, "quorate_login~ann~1~c2ln", "eyJhbGc.eyJzdWI.c2ln"];
+  for (const token of tokens) logIn(token, "root");
+  logIn(`/sessions/${tokens[0]}/cart`, "root");
+  const deleteToken = { ...login, method: "quorate.v1.AuthService/DeleteToken" };
+  for (const id of ["5a".repeat(32), "5a3f0c9b21d4"]) logIn(id, "root", null, deleteToken);
+  expect(records.flatMap(({ subjects }) => subjects)).toEqual([
+    ...["(hidden)", "(hidden)", "(hidden)", "/sessions/(hidden)/cart"],
+    ...["(hidden)", "5a3f0c9b21d4"],
+  ]);
+});
+
 it("truncates overlong names in audit records", () => {
   logIn("x".repeat(5_000_000));
   expect(JSON.stringify(records).length).toBeLessThan(2 * operationBounds.pathBytesMax);

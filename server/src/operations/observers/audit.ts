@@ -61,6 +61,11 @@ export interface AuditSink {
 
 const denialCodes: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
+/** Tokens, login tokens and JWTs, which a client may pass by mistake as a name, or use in a key. */
+const tokenForms =
+  /quorate_[0-9a-f]{64}|quorate_(?:login|renewable)~[^/]+|(?<![\w-])eyJ[\w-]+\.[\w-]+\.[\w-]+/g;
+const HIDDEN = "(hidden)";
+
 /**
  * Records every change that clients request and every permission denial. Records of failed calls and joins
  * without a known user are rate-limited per minute, because anybody who can reach a port could otherwise
@@ -113,7 +118,8 @@ export class Audit {
       address,
       call: `/${call.method}`,
       outcome: code ?? "ok",
-      subjects,
+      // A token from a file has no form by which it could be recognised.
+      subjects: call.method.endsWith("/DeleteToken") ? subjects.map(onlyTokenId) : subjects,
       ...(code === undefined ? given : {}),
     };
     if (user === "" && (code !== undefined || call.limitsAnonymousAudit)) this.#recordAnonymous(record);
@@ -158,9 +164,15 @@ export class Audit {
 
   #record(record: Omit<AuditRecord, "time" | "node">): void {
     // Truncate the names, because a rejected request may not have been validated.
-    const subjects = record.subjects.map((subject) => subject.slice(0, operationBounds.pathBytesMax));
+    const subjects = record.subjects.map((subject) =>
+      subject.slice(0, operationBounds.pathBytesMax).replace(tokenForms, HIDDEN),
+    );
     this.#sink.append({ time: new Date().toISOString(), node: this.#node(), ...record, subjects });
   }
+}
+
+function onlyTokenId(subject: string): string {
+  return /^[0-9a-f]{12}$/.test(subject) ? subject : HIDDEN;
 }
 
 /** The audit details of a change, beyond its keys. */
