@@ -100,7 +100,7 @@ export class AuthClient implements Auth {
     const role = {
       ...({ $typeName: "quorate.v1.AuthRole", name, administrator } as const),
       rules: rules.map(
-        ({ rights, path, recursive = false, deny = false }): RuleMessage => ({
+        ({ rights, path, deny = false, recursive = deny }): RuleMessage => ({
           ...({ $typeName: "quorate.v1.Rule", path: wirePath(path), recursive, deny } as const),
           rights: rights.map((right) => toWire[right]),
         }),

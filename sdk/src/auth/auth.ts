@@ -20,9 +20,12 @@ export interface RoleRule {
    * comma in a bound, and bytes other than printable ASCII as `%XX`.
    */
   readonly path: string;
-  /** Apply the rule to the key and everything below it. Default false. */
+  /** Apply the rule to the key and everything below it. Default: false, but a denied path always does. */
   readonly recursive?: boolean | undefined;
-  /** Deny the permissions instead of allowing them. Default false. */
+  /**
+   * Deny the permissions instead of allowing them. To deny one key without its subtree, use the path
+   * `range:KEY,KEY%00`. A path that looks like a pattern, such as `/secrets/*`, is rejected. Default false.
+   */
   readonly deny?: boolean | undefined;
 }
 
@@ -179,7 +182,7 @@ export interface Auth {
   listRoles(options?: CallOptions): Promise<UserRole[]>;
   /** Creates a token for a user. Pass its `secret` to `connect`; it is never shown again. */
   createToken(user: string, options?: TokenOptions): Promise<Token & { readonly secret: string }>;
-  /** Deletes a token. Resolves with whether it existed. */
+  /** Deletes the token with this ID. Resolves with whether it existed. */
   deleteToken(id: string, options?: CallOptions): Promise<boolean>;
   /** Lists all tokens, without their secrets. */
   listTokens(options?: CallOptions): Promise<Token[]>;

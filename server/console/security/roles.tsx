@@ -75,7 +75,7 @@ function linesOf({ administrator = false, rules = [] }: Role): string[] {
   ];
 }
 
-const asSaved = (rule: Rule): Rule => ({ ...rule, ...placeOf(rule.path, rule.recursive) });
+const asSaved = (rule: Rule): Rule => ({ ...rule, ...placeOf(rule.path, rule.recursive || rule.deny) });
 
 interface SetRoleProps {
   readonly role: Role | undefined;
@@ -173,8 +173,8 @@ function RuleFields({ rule, change, remove }: RuleFieldsProps) {
         <label class="check">
           <input
             type="checkbox"
-            checked={recursive}
-            disabled={textOfRange(path) !== undefined}
+            checked={recursive || deny}
+            disabled={deny || textOfRange(path) !== undefined}
             onChange={() => change({ ...rule, recursive: !recursive })}
           />
           Include subtree

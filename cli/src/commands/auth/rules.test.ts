@@ -1,12 +1,16 @@
 import { expect, it } from "vitest";
 import { parseRules, patternWarning, subtreeWarning } from "./rules.js";
 
-it("a rule covers one key, or the whole subtree if its path ends with a slash", () => {
+it("a rule covers the whole subtree if it denies, or if its path ends with a slash", () => {
   expect(parseRules("deny", ["read,watch:/orders", `write:/home/\${user}/`, "list:/"])).toEqual([
-    { rights: ["read", "watch"], path: "/orders", recursive: false, deny: true },
+    { rights: ["read", "watch"], path: "/orders", recursive: true, deny: true },
     // biome-ignore lint/suspicious/noTemplateCurlyInString: the place of the user's name
     { rights: ["write"], path: "/home/${user}", recursive: true, deny: true },
     { rights: ["list"], path: "/", recursive: true, deny: true },
+  ]);
+  expect(parseRules("allow", ["read:/a", "read:/a/"])).toMatchObject([
+    { recursive: false },
+    { recursive: true },
   ]);
 });
 

@@ -1,3 +1,4 @@
+import { patternProblem } from "@quorate/common/rule-patterns";
 import type { Key, Rule } from "../../state-machine/index.js";
 import { BYTE_KEYS, bytesOfKey, escapedKey, keyOfBytes, keyOfName } from "../byte-keys.js";
 import { RequestError } from "../errors.js";
@@ -32,6 +33,21 @@ export function placeOfPath(path: string, recursive: boolean): Place {
   const [key, end] = [boundOf(from, path) || smallestKey, boundOf(to, path)];
   if (end !== "" && end <= key) throw invalid("the end of a range must sort after its start", path);
   return { key, recursive: false, end };
+}
+
+/**
+ * Like {@link placeOfPath}, for a new deny rule. One that covers too little would go unnoticed, so a path
+ * includes its subtree.
+ * @throws RequestError also for a path that looks like a pattern.
+ */
+export function deniedPlaceOfPath(path: string): Place {
+  const place = placeOfPath(path, true);
+  const problem = patternProblem(path);
+  if (problem === undefined) return place;
+  throw new RequestError(
+    "INVALID_ARGUMENT",
+    `a rule that denies ${JSON.stringify(path.slice(0, 80))} would match only that literal path: ${problem}. For keys that do contain such a character, write it as %XX in a prefix or range`,
+  );
 }
 
 /** The inverse of {@link placeOfPath}. */

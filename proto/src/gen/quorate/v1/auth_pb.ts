@@ -19,7 +19,8 @@ export const file_quorate_v1_auth: GenFile = /*@__PURE__*/
  */
 export type Rule = Message<"quorate.v1.Rule"> & {
   /**
-   * Deny the permissions instead of allowing them.
+   * Deny the permissions instead of allowing them. SetRole makes such a rule recursive, and rejects it if its path looks
+   * like a pattern. To deny one key alone, use "range:KEY,KEY%00".
    *
    * @generated from field: bool deny = 1;
    */

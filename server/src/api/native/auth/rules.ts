@@ -9,7 +9,7 @@ import {
   Right as WireRight,
 } from "@quorate/proto";
 import type { Named } from "../../../operations/auth/auth-store.js";
-import { pathOfPlace, placeOfPath } from "../../../operations/auth/rule-paths.js";
+import { deniedPlaceOfPath, pathOfPlace, placeOfPath } from "../../../operations/auth/rule-paths.js";
 import { RequestError } from "../../../operations/errors.js";
 import type { Right, RoleRecord, Rule, TokenRecord } from "../../../state-machine/index.js";
 
@@ -35,11 +35,8 @@ export function fromRole(role: AuthRole | undefined): RoleRecord {
 function fromRule({ deny, rights, path, recursive }: RuleMessage): Rule {
   if (rights.length === 0)
     throw new RequestError("INVALID_ARGUMENT", "a rule must name at least one permission");
-  return {
-    deny,
-    rights: rights.map(rightOf),
-    ...placeOfPath(path, recursive),
-  };
+  const place = deny ? deniedPlaceOfPath(path) : placeOfPath(path, recursive);
+  return { deny, rights: rights.map(rightOf), ...place };
 }
 
 export function toRole({
