@@ -1,5 +1,6 @@
 import { types } from "node:util";
 import { bounds } from "../bounds.js";
+import { inCurrentContext } from "../process/work-context.js";
 import { BadArgument, badArgumentOf, unexpected } from "./bad-argument.js";
 import { isClass, shown } from "./shown.js";
 
@@ -205,10 +206,10 @@ function isCallable<Given>(value: unknown): value is Given {
 
 /**
  * Validates a listener and wraps it so that its errors become uncaught exceptions instead of interrupting the
- * caller.
+ * caller. Its writes are fenced like those of the code that registers it.
  */
 export function listener<Event>(value: unknown): (event: Event) => void {
-  const given = callable<(event: Event) => void>(value);
+  const given = inCurrentContext(callable<(event: Event) => void>(value));
   return (event) => {
     try {
       given(event);

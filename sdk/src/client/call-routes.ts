@@ -15,6 +15,7 @@ import { Departures } from "../process/departures.js";
 import type { CallBoundary } from "../rebuilt-cluster/call-boundary.js";
 import type { ClientSessions } from "../rebuilt-cluster/registration-sessions.js";
 import type { ContenderReader, SessionClient } from "../recipes/ownership/queue-client.js";
+import { RunningWork } from "../recipes/ownership/running-work.js";
 import type { TransactionClient } from "../recipes/stm/transaction.js";
 import { TransactionQueues } from "../recipes/stm/transaction-queues.js";
 import type { Session } from "../session/session.js";
@@ -66,6 +67,8 @@ export class CallRoutes implements ClientSessions, TransactionClient {
    * Limits how long the release of a lock or a registration waits. It must know whether the session works.
    */
   readonly departures: Departures;
+  /** Runs the functions of `withLock` and the like, and fences their writes. */
+  readonly work = new RunningWork();
   readonly acrossSessions: CrossSessionReads;
   readonly #parts: RouteParts;
   readonly #unaryKv: KvClient;
@@ -100,7 +103,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
 
   // Keys
 
-  /** Routes a put, a delete or a transaction. */
+  /** Routes a put, a delete or a transaction, which the lock of the calling function fences by default. */
   routeWrite<Options extends MutationOptions, Result>(
     action: string,
     options: Options,
@@ -109,7 +112,8 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     this.checkFence(action, options);
     const { sessions, boundary } = this.#parts;
     if (sessions === undefined) return boundary.pass(start(this.#unaryKv, options));
-    return this.#runOnSession(sessions, action, options, ({ kv }, remaining) => start(kv, remaining));
+    const fenced = this.work.withFence(action, options);
+    return this.#runOnSession(sessions, action, fenced, ({ kv }, remaining) => start(kv, remaining));
   }
 
   /** Routes a get or a list. Any node can serve a serializable read, so that never waits for the session. */

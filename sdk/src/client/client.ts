@@ -287,14 +287,14 @@ export class QuorateClient extends Handle implements Quorate {
     const lock = await this.#routes.routeAcquire("withLock", withWaitLimit(options), (session, remaining) =>
       Lock.acquire(session, key, remaining),
     );
-    return runOnce(lock, args[1], { signal: options.signal, holdMaxMs });
+    return runOnce(lock, this.#routes.work.protect(args[1]), { signal: options.signal, holdMaxMs });
   }
 
   async runWhileLocked<Result>(
     ...args: [key: string, work: OwnedWork<Lock, Result>, options?: RunLockedOptions]
   ): Promise<Result | undefined> {
     const [key, , options] = clientCalls.runWhileLocked(...args);
-    return runWhileLocked(this.#routes, key, args[1], options);
+    return runWhileLocked(this.#routes, key, this.#routes.work.protect(args[1]), options);
   }
 
   async readLock(...args: Parameters<Quorate["readLock"]>): Promise<Lock> {
@@ -336,7 +336,8 @@ export class QuorateClient extends Handle implements Quorate {
     const [directory] = clientCalls.lockManager(...args);
     const routeAcquire = this.#routes.routeAcquire.bind(this.#routes);
     const walk = (path: string): Walk => walkSubtree(this, path, { keysOnly: true });
-    return new LockManager({ requestTimeoutMs: this.requestTimeoutMs, routeAcquire, walk }, directory);
+    const { requestTimeoutMs, work } = this.#routes;
+    return new LockManager({ requestTimeoutMs, work, routeAcquire, walk }, directory);
   }
 
   who(...args: Parameters<Quorate["who"]>): Promise<LockContenders> {
@@ -401,7 +402,7 @@ export class QuorateClient extends Handle implements Quorate {
     ...args: [key: string, name: string, work: OwnedWork<Leadership, Result>, options?: RunOptions]
   ): Promise<Result | undefined> {
     const [key, name, , options] = clientCalls.runWhileLeading(...args);
-    return runWhileLeading(this.#routes, key, name, args[2], options);
+    return runWhileLeading(this.#routes, key, name, this.#routes.work.protect(args[2]), options);
   }
 
   leader(...args: Parameters<Quorate["leader"]>): Promise<Leader | undefined> {
@@ -423,7 +424,8 @@ export class QuorateClient extends Handle implements Quorate {
 
   async partitions(...args: Parameters<Quorate["partitions"]>): Promise<PartitionWorker> {
     const [root, count, , options] = clientCalls.partitions(...args);
-    return PartitionWorker.join(this.#follower, this.#routes, root, count, args[2], options);
+    const work = this.#routes.work.protect(args[2]);
+    return PartitionWorker.join(this.#follower, this.#routes, root, count, work, options);
   }
 
   queue(...args: Parameters<Quorate["queue"]>): MessageQueue {

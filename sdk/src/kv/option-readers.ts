@@ -80,7 +80,7 @@ export const historyOptions = optionsOf<HistoryOptions>({
 
 export const mutationOptions = optionsOf<MutationOptions>({
   ...callOptions.readers,
-  fence: seenUndefined(ownership),
+  fence: seenUndefined((value) => (value === null ? null : ownership(value))),
 });
 
 const putting = { lease: leaseChoice, sequential: flag, returnPrevious: flag };

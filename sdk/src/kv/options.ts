@@ -74,11 +74,11 @@ export interface PutFields {
 /** Options of a mutation. */
 export interface MutationOptions extends CallOptions {
   /**
-   * Apply the mutation only while this lock or leadership is held; otherwise it fails with FENCED. Default
-   * none. After the client has called `tryLock`, an explicit undefined is rejected, because it may be the
-   * result of a `tryLock` that failed.
+   * Apply the mutation only while this lock or leadership is held; otherwise it fails with FENCED. For a
+   * write of keys inside the function of `withLock` or the like, the default is that function's lock. `null`
+   * means no fence.
    */
-  readonly fence?: Ownership | undefined;
+  readonly fence?: Ownership | null | undefined;
 }
 
 /** Options of `put`. */

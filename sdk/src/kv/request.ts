@@ -57,8 +57,8 @@ function consistencyOf(choice: ReadOptions["consistency"]): Consistency {
 }
 
 /** Converts a fence to its wire form. */
-export function fenceOf(fence: Ownership | undefined): Fence | undefined {
-  if (fence === undefined) return undefined;
+export function fenceOf(fence: Ownership | null | undefined): Fence | undefined {
+  if (fence === undefined || fence === null) return undefined;
   return {
     $typeName: "quorate.v1.Fence",
     key: wirePath(fence.key),
@@ -105,7 +105,7 @@ export function putRequest(
   path: string,
   value: string | Uint8Array,
   fields: PutFields,
-  fence: Ownership | undefined,
+  fence: Ownership | null | undefined,
   sessionId: number,
 ): PutRequest {
   return {
@@ -122,7 +122,7 @@ export function putRequest(
 export function deleteRequest(
   path: string,
   fields: DeleteFields,
-  fence: Ownership | undefined,
+  fence: Ownership | null | undefined,
 ): DeleteRequest {
   return {
     $typeName: "quorate.v1.DeleteRequest",
@@ -133,7 +133,11 @@ export function deleteRequest(
   };
 }
 
-export function txnRequest(spec: RecipeTxn, fence: Ownership | undefined, sessionId: number): TxnRequest {
+export function txnRequest(
+  spec: RecipeTxn,
+  fence: Ownership | null | undefined,
+  sessionId: number,
+): TxnRequest {
   return {
     $typeName: "quorate.v1.TxnRequest",
     compares: (spec.compares ?? []).map(compareOf),

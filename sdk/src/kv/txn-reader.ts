@@ -156,7 +156,7 @@ export const txnCall: Call<[spec: TxnBranches, options: MutationOptions]> = Obje
     const [{ compares, then, otherwise, ...inside }, behind] = specAndOptions(...args);
     const taken = { ...inside, ...behind };
     // An undefined fence in the second argument must not override the spec's fence.
-    if (inside.fence !== undefined) taken.fence = behind.fence ?? inside.fence;
+    if (inside.fence !== undefined && behind.fence === undefined) taken.fence = inside.fence;
     return [{ compares, then, otherwise }, taken];
   },
   { parameters: specAndOptions.parameters },

@@ -38,7 +38,8 @@ export async function requestRelease(
     listening.map(({ path, createRevision, lease }) => {
       // Skip the request if the owner's entry no longer exists.
       const compares = [compare.createRevision(path).equals(createRevision)];
-      return client.txn({ compares, then: [op.put(releaseRequestPath(path), note, { lease })] }, options);
+      const then = [op.put(releaseRequestPath(path), note, { lease })];
+      return client.txn({ compares, then }, { ...options, fence: null });
     }),
   );
   return owners.length > 0;

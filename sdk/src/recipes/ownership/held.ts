@@ -1,6 +1,7 @@
 import type { Ownership } from "../../kv/options.js";
 import { Handle } from "../../process/handle.js";
 import type { Contender } from "./contender.js";
+import { noteRelease } from "./running-work.js";
 
 /** The base class of locks and leaderships: an ownership that has been acquired and can be released. */
 export abstract class Held extends Handle implements Ownership, AsyncDisposable {
@@ -69,6 +70,7 @@ export abstract class Held extends Handle implements Ownership, AsyncDisposable 
 
   /** Releases the ownership. Resolves when the next waiter can acquire it. */
   protected giveUp(): Promise<void> {
+    noteRelease(this);
     return this.#contender.release();
   }
 

@@ -9,6 +9,7 @@ import type { ConnectionState } from "../../options/options.js";
 import type { CallOptions, WithdrawOptions } from "../../process/call-options.js";
 import type { Departures } from "../../process/departures.js";
 import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.js";
+import type { RunningWork } from "./running-work.js";
 
 /** The reads that describe the contenders of a lock. They are not tied to a session. */
 export interface ContenderReader extends Pick<Leases, "leaseStatus" | "leases"> {
@@ -71,4 +72,9 @@ export interface SessionSource {
    * sessions are disabled, or on timeout or cancellation. `action` names the call in error messages.
    */
   onSession(action: string, options: CallOptions): Promise<SessionClient>;
+}
+
+/** Provides the current session to recipes that run an application's function. */
+export interface WorkSource extends SessionSource {
+  readonly work: RunningWork;
 }

@@ -14,8 +14,8 @@ import { type FailedRun, failureOf, isLost } from "./run-failure.js";
 
 /**
  * Work to run while holding a lock or leadership. Stop promptly when `signal` is aborted, because another
- * client may already be the owner. Pass the ownership as `fence` with every write that only the owner may
- * make.
+ * client may already be the owner. Until it settles, the ownership is the default `fence` of the writes that
+ * it makes through the same client.
  */
 export type OwnedWork<Owned, Result> = (signal: AbortSignal, owned: Owned) => Result | Promise<Result>;
 

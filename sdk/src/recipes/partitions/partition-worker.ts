@@ -5,6 +5,7 @@ import { onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
 import { Handle } from "../../process/handle.js";
 import { throwIfAborted, within } from "../../process/timeout.js";
+import { enclosingMarkers, runMarked } from "../../process/work-context.js";
 import { Cache } from "../cache/cache.js";
 import type { CacheSource } from "../cache/subtree-feed.js";
 import { PersistentKey } from "../discovery/persistent-key.js";
@@ -14,7 +15,6 @@ import { partitionWorkerCalls } from "./arguments.js";
 import { type Group, readGroup } from "./group.js";
 import { IdleWatch } from "./idle-watch.js";
 import type { PartitionsOptions } from "./options.js";
-import { OwnWork } from "./own-work.js";
 import type { Partition } from "./partition.js";
 import { PartitionRuns } from "./partition-runs.js";
 import { Planner } from "./planner.js";
@@ -52,7 +52,6 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
   readonly #runs: PartitionRuns;
   readonly #planner: Planner;
   readonly #idle: IdleWatch;
-  readonly #ownWork = new OwnWork();
   readonly #over = new AbortController();
   #group: Group;
   #failure: { readonly reason: unknown } | undefined;
@@ -70,7 +69,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
       id,
       drainMs,
       onFailure: listeners.onFailure,
-      work: (signal, partition) => this.#ownWork.run(() => work(signal, partition)),
+      work: (signal, partition) => runMarked(this, () => work(signal, partition)),
       isLeaving: () => this.#departure !== undefined,
       onOver: (reason) => this.#fail(reason),
       onChange: () => this.#changed(),
@@ -162,7 +161,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
   leave(...args: []): Promise<void> {
     partitionWorkerCalls.leave(...args);
     this.#departure ??= this.#leave();
-    if (!this.#ownWork.isCalling) return this.#departure;
+    if (!enclosingMarkers().includes(this)) return this.#departure;
     // Avoid an unhandled rejection. The error is also available as the reason of `signal`.
     this.#departure.catch(() => undefined);
     return Promise.resolve();

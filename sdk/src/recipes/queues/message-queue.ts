@@ -22,7 +22,7 @@ import { within } from "../../process/timeout.js";
 import type { SubtreeStat } from "../../space/space.js";
 import { isCancellation } from "../ownership/cancellation.js";
 import type { AcquireOptions } from "../ownership/options.js";
-import type { QueueClient, SessionSource } from "../ownership/queue-client.js";
+import type { QueueClient, WorkSource } from "../ownership/queue-client.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
 import { whileWaiting } from "../ownership/waiting.js";
 import { queueCalls } from "./arguments.js";
@@ -55,7 +55,7 @@ export interface MessageClient {
  */
 export class MessageQueue extends Handle {
   readonly #client: MessageClient;
-  readonly #sessions: SessionSource;
+  readonly #sessions: WorkSource;
   /** Due times use the servers' clocks, so that a wrong clock on the sender does not affect delivery. */
   readonly #clock: ClusterClock;
   readonly #paths: QueuePaths;
@@ -72,7 +72,7 @@ export class MessageQueue extends Handle {
 
   constructor(
     client: MessageClient,
-    sessions: SessionSource,
+    sessions: WorkSource,
     clock: ClusterClock,
     root: string,
     options: QueueOptions,
@@ -165,10 +165,10 @@ export class MessageQueue extends Handle {
     const [, { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY, ...failing }] =
       queueCalls.consume(...args);
     const { signal: stopped } = signal === undefined ? new AbortController() : { signal };
-    const { departures } = this.#sessions;
+    const { departures, work } = this.#sessions;
     const warning = new RejectionWarning(`queue.consume ${this.#paths.root}: cannot receive messages`);
     const shared = { stopped, failing, departures, warning };
-    const consuming = { ...shared, work: args[0], hasBegun: false, left: countMax };
+    const consuming = { ...shared, work: work.protect(args[0]), hasBegun: false, left: countMax };
     const consumers = Array.from({ length: concurrency }, () => this.#consume(consuming));
     const ends = await Promise.allSettled(consumers);
     const failed = ends.find((end) => end.status === "rejected");

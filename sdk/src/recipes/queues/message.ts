@@ -11,6 +11,7 @@ import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { leaveQueue } from "../ownership/departure.js";
 import { entryPath } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
+import { noteRelease } from "../ownership/running-work.js";
 import { messageCalls } from "./arguments.js";
 import type { RetryOptions } from "./options.js";
 
@@ -130,7 +131,9 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    * redelivered.
    */
   done(...args: [options?: CallOptions]): Promise<void> {
-    return this.#settle([], ...messageCalls.done(...args));
+    const [options] = messageCalls.done(...args);
+    noteRelease(this);
+    return this.#settle([], options);
   }
 
   /**
@@ -139,6 +142,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    */
   retry(...args: [options?: RetryOptions]): Promise<void> {
     const [{ delayMs = 0, reason = "", ...call }] = messageCalls.retry(...args);
+    noteRelease(this);
     const { attempt, priority, path } = this;
     if (attempt >= this.#attemptsMax) {
       const letter = this.#paths.deadLetter(path);
@@ -157,6 +161,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    * in the background.
    */
   async [Symbol.asyncDispose](): Promise<void> {
+    noteRelease(this);
     if (this.#retried !== undefined) await this.#retried;
     this.#end(new Closed(`${this.path}: returned to the queue`));
     const late = (): QuorateError =>

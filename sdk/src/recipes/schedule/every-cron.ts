@@ -12,7 +12,7 @@ import { warn } from "../../process/warning.js";
 import { Lock } from "../locks/lock.js";
 import { Held } from "../ownership/held.js";
 import type { AcquireOptions, HoldLimit, RunOptions } from "../ownership/options.js";
-import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
+import type { SessionClient, WorkSource } from "../ownership/queue-client.js";
 import { runWhileOwned } from "../ownership/run-while-owned.js";
 import type { CronSchedule } from "./cron-schedule.js";
 
@@ -22,7 +22,7 @@ import type { CronSchedule } from "./cron-schedule.js";
  */
 const CLOCKS_DIFFER_MAX_MS = 600_000;
 
-/** One run of the work. Pass it as `fence` with every write that only this run may do. */
+/** One run of the work. It fences the writes of the function, and other code can pass it as `fence`. */
 export interface CronRun extends Ownership {
   /** The scheduled time of this run. */
   readonly at: Date;
@@ -47,7 +47,7 @@ interface RunRecord {
  * less than `CLOCKS_DIFFER_MAX_MS`. The process that holds the lock records the run before starting it.
  */
 export async function everyCron(
-  sessions: SessionSource,
+  sessions: WorkSource,
   record: RunRecord,
   key: string,
   schedule: CronSchedule,
@@ -81,7 +81,7 @@ export async function everyCron(
       }
       // `fenceGate` reads the signal. It is not enumerable, so that a run stays plain data.
       const owned = Object.defineProperty({ key, token: lock.token, at }, "signal", { value: lock.signal });
-      const run = (): unknown => work(stop, owned);
+      const run = (): unknown => sessions.work.run(lock, () => work(stop, owned));
       await begin(at);
       last = at;
       if (!stop.aborted) await Held.contenderOf(lock).supervise(run, holdMaxMs);

@@ -57,7 +57,8 @@ export class IdAllocator extends Handle {
 
   async #take(): Promise<void> {
     try {
-      const first = await transact(this.#client, (tx) => this.#reserve(tx), {});
+      // All callers share the block, so it must not depend on the lock of the first one.
+      const first = await transact(this.#client, (tx) => this.#reserve(tx), { fence: null });
       this.#next = first;
       this.#end = first + this.#block;
     } catch (error) {

@@ -9,7 +9,7 @@ import { onceAborted } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { pause } from "../../process/retry.js";
 import { untilDeadline } from "../../process/timeout.js";
-import { isInsideQueueHead, runAsQueueHead } from "./nesting.js";
+import { enclosingMarkers, runMarked } from "../../process/work-context.js";
 import { QueuePosition } from "./queue-position.js";
 import { lastRead, type Snapshot, snapshotOf } from "./snapshot.js";
 import { changedKey, Transaction, type TransactionClient } from "./transaction.js";
@@ -36,6 +36,12 @@ const READ_GRACE_MS = 100;
 const CONFLICT_PAUSE_MAX_MS = 100;
 
 /**
+ * Marks the function of a transaction that is first in a key's queue. A transaction nested in it would
+ * deadlock if it queued behind it.
+ */
+const QUEUE_HEAD = {};
+
+/**
  * Software transactional memory: lets `work` read and write, and commits its writes if nothing that it read
  * has changed since; otherwise calls `work` again.
  *
@@ -52,7 +58,7 @@ export async function transact<Result>(
   const late = (): DeadlineExceeded => waitTimeout(`transact: the function did not finish ${within}`);
   const { stop, forget } = cancellationSignal(client, signal);
   const place = new QueuePosition(
-    isInsideQueueHead() ? new TransactionQueues() : client.transactionQueues,
+    enclosingMarkers().includes(QUEUE_HEAD) ? new TransactionQueues() : client.transactionQueues,
     txnDeadline,
     stop,
   );
@@ -67,7 +73,7 @@ export async function transact<Result>(
       let pauseMs = 0;
       try {
         stop.throwIfAborted();
-        const running = place.isQueueHead ? runAsQueueHead(() => resultOf(work, tx)) : resultOf(work, tx);
+        const running = place.isQueueHead ? runMarked(QUEUE_HEAD, () => work(tx)) : resultOf(work, tx);
         const result = await untilDeadline(running, txnDeadline.leftMs + READ_GRACE_MS, late, stop);
         tx.end();
         const spec = await tx.spec();

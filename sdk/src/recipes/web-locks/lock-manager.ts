@@ -8,6 +8,7 @@ import { Held } from "../ownership/held.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { Taken } from "../ownership/queue-rules.js";
 import type { QueueListeners } from "../ownership/queue-wait.js";
+import type { RunningWork } from "../ownership/running-work.js";
 import { runCallback } from "./web-lock-callback.js";
 import { nameOfSegment, segmentOfName } from "./web-lock-names.js";
 import { notSupported, readRequest, type WebLockMode, type WebLockOptions } from "./web-lock-request.js";
@@ -15,7 +16,7 @@ import { notSupported, readRequest, type WebLockMode, type WebLockOptions } from
 /** The longest key, in bytes of UTF-8. A path has 1,024, and an entry with a release request adds 31. */
 const KEY_BYTES_MAX = 993;
 
-/** A lock that a `LockManager` has granted. Pass it as `fence` with every write that it protects. */
+/** A lock that a `LockManager` has granted. It fences the writes of its callback. */
 export class WebLock extends Held {
   /** The name that was requested. */
   readonly name: string;
@@ -50,6 +51,7 @@ export interface WebLockSnapshot {
 /** What a lock manager needs of its client. */
 interface ManagerClient {
   readonly requestTimeoutMs: number;
+  readonly work: RunningWork;
   /** Starts an acquisition on the current session, in the order of the calls. */
   routeAcquire<T>(
     action: string,
@@ -66,7 +68,7 @@ interface ManagerClient {
  *
  * @example
  * const locks = quorate.lockManager("/locks/shop");
- * await locks.request("catalogue", (lock) => quorate.put("/catalogue", "new", { fence: lock }));
+ * await locks.request("catalogue", () => quorate.put("/catalogue", "new"));
  */
 export class LockManager {
   readonly #client: ManagerClient;
@@ -117,7 +119,7 @@ export class LockManager {
       throw signal.reason;
     }
     const lock = new WebLock(contender, name, mode);
-    return runCallback(lock, () => callback(lock));
+    return runCallback(lock, () => this.#client.work.run(lock, () => callback(lock)));
   }
 
   /** Returns the held locks and pending requests of all clients, after this manager's earlier calls. */

@@ -1,0 +1,57 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+
+/** One call of a function. Timers and streams that it created keep referring to it after it has settled. */
+interface Frame {
+  /** Undefined once the function has settled. */
+  marker: object | undefined;
+}
+
+const NONE: readonly never[] = [];
+const storage = new AsyncLocalStorage<readonly Frame[]>();
+let runningCount = 0;
+
+/**
+ * Runs an application's function. Until it settles, `enclosingMarkers` includes `marker` in all code that it
+ * starts. Before Node.js 24, that slows every promise in the process, so it is on only while a function runs.
+ */
+export async function runMarked<Result>(marker: object, work: () => Result): Promise<Awaited<Result>> {
+  const frame: Frame = { marker };
+  runningCount += 1;
+  try {
+    return await storage.run([...unsettled(storage.getStore()), frame], work);
+  } finally {
+    frame.marker = undefined;
+    runningCount -= 1;
+    if (runningCount === 0) storage.disable();
+  }
+}
+
+/** The markers of the unsettled functions that started the calling code, outermost first. */
+export function enclosingMarkers(): readonly object[] {
+  const frames = storage.getStore();
+  return frames === undefined ? NONE : frames.flatMap(({ marker }) => marker ?? NONE);
+}
+
+/**
+ * Ties a listener to the functions that enclose its registration. It would otherwise belong to whichever
+ * function happened to create the timer or the stream that calls it.
+ */
+export function inCurrentContext<Event>(listener: (event: Event) => void): (event: Event) => void {
+  const frames = unsettled(storage.getStore());
+  return (event) => runIn(frames, () => listener(event));
+}
+
+/** Runs code that belongs to no function, whichever one caused it to run. */
+export function outsideWork(action: () => void): void {
+  runIn(NONE, action);
+}
+
+function runIn(frames: readonly Frame[], action: () => void): void {
+  // `run` would turn the tracking on.
+  if (runningCount === 0) action();
+  else storage.run(frames, action);
+}
+
+function unsettled(frames: readonly Frame[] = NONE): Frame[] {
+  return frames.filter(({ marker }) => marker !== undefined);
+}
