@@ -1,4 +1,4 @@
-import { chmodSync, chownSync, copyFileSync, renameSync, statSync } from "node:fs";
+import { appendFileSync, chmodSync, chownSync, copyFileSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { makeDirectory } from "@quorate/common/make-directory";
 import { syncPath } from "@quorate/common/sync-path";
@@ -7,15 +7,22 @@ import { exitCode } from "../../errors/exit-code.js";
 
 /**
  * Copies files into a folder, keyed by their new names. An existing file is replaced atomically, and keeps
- * its owner and permissions, so that a node that runs as another user can still read it.
+ * its owner and permissions, so that a node that runs as another user can still read it. `additions` has
+ * text to append to some of the copies, by the same names.
  * @throws CommandFailure (usage).
  */
-export function copyTo(folder: string, files: ReadonlyMap<string, string>): void {
+export function copyTo(
+  folder: string,
+  files: ReadonlyMap<string, string>,
+  additions?: ReadonlyMap<string, string>,
+): void {
   try {
     makeDirectory(folder);
     for (const [name, file] of files) {
       const draft = join(folder, `.${name}.new`);
       copyFileSync(file, draft);
+      const addition = additions?.get(name);
+      if (addition !== undefined) appendFileSync(draft, `\n${addition}`);
       const old = statSync(join(folder, name), { throwIfNoEntry: false });
       if (old !== undefined) {
         chownSync(draft, old.uid, old.gid);

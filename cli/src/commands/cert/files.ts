@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { certificatesOf } from "@quorate/common/certificate-expiry";
 import { makeDirectory } from "@quorate/common/make-directory";
 import { shellWord } from "@quorate/common/shell-word";
 import { syncPath } from "@quorate/common/sync-path";
@@ -85,6 +86,13 @@ export function certificateIn(file: string): X509Certificate | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Reads all certificates in a file; none if it does not exist. @throws CommandFailure (usage). */
+export function certificatesIn(file: string): X509Certificate[] {
+  if (!existsSync(file)) return [];
+  const text = readPem(file, "certificate");
+  return parsed(file, () => certificatesOf(text));
 }
 
 /** Reads those of the files that have a certificate of this node or client. */

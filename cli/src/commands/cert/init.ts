@@ -1,7 +1,9 @@
 import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { defineCommand } from "../../command.js";
 import { makeAuthority } from "./authority.js";
-import { authorities, certificateOptions, readDays, writeIssued } from "./files.js";
+import { authorities, certificateIn, certificateOptions, readDays, writeIssued } from "./files.js";
+import { recordOldAuthorities } from "./old-authorities.js";
 import { revocationListPath, revoke } from "./revocation-list.js";
 
 /** The default validity of a CA, in days. */
@@ -35,6 +37,8 @@ export async function createAuthorities(dir: string, days: number, force: boolea
   const made: string[] = [];
   for (const name of Object.values(authorities)) {
     const issued = await makeAuthority(`Quorate ${name}`, days);
+    const old = force ? certificateIn(join(dir, `${name}.crt`)) : undefined;
+    if (old !== undefined) await recordOldAuthorities(dir, [old]);
     made.push(...Object.values(writeIssued(dir, name, issued, force)));
     // The previous CA's revocation list does not apply to the new CA.
     rmSync(revocationListPath(dir, name), { force: true });

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ignoreSecret } from "../../files/git-ignore.js";
 import type { Terminal } from "../../terminal.js";
+import { addedTrust } from "./added-trust.js";
 import { issue } from "./authority.js";
 import { copyTo } from "./copying.js";
 import { authorities, certificatesFor, readAuthority, warnIfOutlived, writeIssued } from "./files.js";
@@ -47,6 +48,7 @@ export function certificateFiles(node: string, dir: string, machine?: string): s
 
 /**
  * Issues the certificates of a node's client and peer ports, with the names of those that they replace.
+ * The CAs and revocation lists that the operator has added in `machine` stay there.
  * @throws CommandFailure (usage).
  */
 export async function issueForNode(request: NodeRequest, terminal: Terminal): Promise<NodeCertificates> {
@@ -57,12 +59,16 @@ export async function issueForNode(request: NodeRequest, terminal: Terminal): Pr
   const uses = ["serverAuth", "clientAuth"] as const;
   const files = new Map<string, string>();
   const copies = new Map<string, string>();
+  const additions = new Map<string, string>();
   for (const port of ["client", "peer"] as const) {
     const authority = port === "client" ? authorities.clients : authorities.peers;
     const issued = await issue(readAuthority(dir, authority), { name, hosts, days, uses });
     const { cert, key } = writeIssued(dir, certificateNames(name)[port], issued, force);
     const ca = join(dir, `${authority}.crt`);
     warnIfOutlived(ca, days, terminal);
+    const added =
+      machine === undefined ? [] : await addedTrust({ dir, machine, port, authorityFile: ca }, terminal);
+    for (const [copy, text] of added) additions.set(copy, text);
     const crl = revocationListPath(dir, authority);
     const portFiles = { cert, key, ca, ...(existsSync(crl) ? { crl } : {}) };
     for (const [kind, file] of Object.entries(portFiles)) {
@@ -72,7 +78,7 @@ export async function issueForNode(request: NodeRequest, terminal: Terminal): Pr
     }
   }
   if (machine !== undefined) {
-    copyTo(machine, copies);
+    copyTo(machine, copies, additions);
     for (const port of ["client", "peer"]) ignoreSecret(join(machine, `${port}-key.pem`));
   }
   for (const warning of warnings) terminal.error(`quorate: ${warning}`);

@@ -13,7 +13,7 @@ import { parsed } from "./files.js";
  * Raises the library's limit of 10,000 ASN.1 nodes. Each revoked certificate takes three nodes, and servers
  * accept lists of 40,000 certificates.
  */
-const longList = { berOptions: { maxNodes: 200_000 } };
+export const longList = { berOptions: { maxNodes: 200_000 } };
 
 /** The OID of the CRL number extension. The number increases with each new list (RFC 5280, section 5.2.3). */
 const listNumber = "2.5.29.20";

@@ -28,6 +28,9 @@ import { sharedHosts } from "./shared-hosts.js";
 /** The data directory is the only place that a node can write to by hand, under systemd and in the image. */
 const BACKUP_DIR_DEFAULT = `${DATA_DIR}/backups`;
 
+/** The files of a node to which the operator may have added the CAs of clients. */
+const TRUST_FILES = ["client-ca.pem", "client-crl.pem"];
+
 /**
  * Writes the folders of a new cluster's nodes and of its administrator. `from` is the directory of an earlier
  * cluster, whose CAs, names and options the new one takes over.
@@ -60,7 +63,7 @@ export async function writeNewCluster(request: FoldersRequest, from: string | un
     for (const node of nodes) {
       const isInherited = earlier !== undefined && (await inheritFolder(node, earlier, request, plan));
       if (!isInherited) unrelated.push(join(dir, node.name));
-      await fillNodeFolder(node, { dir, plan });
+      await fillNodeFolder(node, { dir, plan }, earlier);
       await certify(node, { dir, plan }, [], terminal);
     }
     await writePlan(admin, plan);
@@ -127,10 +130,19 @@ export async function writeAddedNodes(request: FoldersRequest): Promise<void> {
   await warnOfOwnOptions({ dir, plan: before }, nodeFolders(request), terminal);
 }
 
-/** Writes what a node's new folder lacks, besides the certificates. */
-export async function fillNodeFolder(node: PlannedNode, folders: PlannedFolders): Promise<void> {
+/** Writes what a node's new folder lacks, besides the certificates. It trusts the CAs that `others` trust. */
+export async function fillNodeFolder(
+  node: PlannedNode,
+  folders: PlannedFolders,
+  others = folders,
+): Promise<void> {
   const folder = join(folders.dir, node.name);
   ignoreNewFolder(folder);
+  for (const name of TRUST_FILES) {
+    const copies = nodesOf(others.plan).map((other) => join(others.dir, other.name, name));
+    const copy = copies.find(existsSync);
+    if (copy !== undefined && !existsSync(join(folder, name))) copyFileSync(copy, join(folder, name));
+  }
   const source = join(folders.dir, ADMIN_FOLDER, ROOT_TOKEN_FILE);
   // A cluster with users ignores the token, but versions up to 0.6.0 do not start without the file.
   const token = existsSync(source) ? tokenInFile(source) : randomToken();

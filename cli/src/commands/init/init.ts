@@ -110,7 +110,7 @@ export const init = defineCommand({
     };
     if (update) {
       const updated = await updateFolders(request, hostsOfFlag("drop-host", dropHost, terminal));
-      report(updated.nodes, stepsForUpdate(request, updated));
+      report(updated, stepsForUpdate(request, updated));
     } else if (add) {
       await writeAddedNodes(request);
       report(request.nodes, stepsForAddedNodes(request));

@@ -1,10 +1,12 @@
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { shellWord } from "@quorate/common/shell-word";
 import { adjacentAddresses } from "../../cluster/node-addresses.js";
+import { oldAuthoritiesPath } from "../cert/old-authorities.js";
 import type { FoldersRequest } from "./folders-request.js";
 import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE } from "./layout.js";
 import type { PlannedNode } from "./planned-nodes.js";
-import type { Update } from "./updated-folders.js";
+import type { UpdatedNode } from "./updated-folders.js";
 
 /** Says how to start and use a new cluster. */
 export function stepsForNewCluster({ dir, nodes, backupDir }: FoldersRequest): string {
@@ -48,8 +50,9 @@ export function stepsForAddedNodes({ dir, nodes }: FoldersRequest): string {
   const additions = nodes.map(
     ({ name, peerAddress }) => `     quorate member add ${name} ${shellWord(peerAddress)} --promote`,
   );
+  const note = replacementNote(dir);
   return `wrote ${foldersText(dir, nodes)}
-
+${note === undefined ? "" : `\n${note}\n`}
 1. Here, add each member:
 ${exportLine(dir)}
 ${additions.join("\n")}
@@ -62,19 +65,30 @@ A node becomes a voter once it has kept up for ten seconds. Then tell the other 
 }
 
 /** Lists the names in the new certificates, and says how to get the files to the nodes. */
-export function stepsForUpdate({ dir, nodes: moved }: FoldersRequest, update: Update): string {
-  const folders = update.nodes.map(
+export function stepsForUpdate(
+  { dir, nodes: moved }: FoldersRequest,
+  updated: readonly UpdatedNode[],
+): string {
+  const folders = updated.map(
     ({ name, hosts }) => `updated ${join(dir, name)}, valid for ${hosts.join(", ")}`,
   );
-  const copying = update.hasNewAuthorities
-    ? `The CAs are new. Running nodes and their clients must trust them before you copy these files: see \`quorate runbook replace-ca\`.`
-    : `Copy the .pem files and ${CONFIGURATION_FILE} of each folder over those on its machine. A node loads the .pem files within a
+  const copying =
+    replacementNote(dir) ??
+    `Copy the .pem files and ${CONFIGURATION_FILE} of each folder over those on its machine. A node loads the .pem files within a
 second, and ${CONFIGURATION_FILE} at its next start.`;
   const moves = moved.map(
     ({ name, peerAddress }) =>
       `If the cluster has formed, run this before ${name} moves: quorate member update ${name} --peer-address ${shellWord(peerAddress)}\n`,
   );
   return `${folders.join("\n")}\n\n${copying}\n${moves.join("")}`;
+}
+
+/** While the CAs are being replaced, running nodes and their clients may reject the files in the folders. */
+function replacementNote(dir: string): string | undefined {
+  const old = oldAuthoritiesPath(join(dir, ADMIN_FOLDER));
+  if (!existsSync(old)) return undefined;
+  return `The CAs are new. Running nodes and their clients must trust them before you copy these files: see \`quorate runbook replace-ca\`.
+Its last step deletes ${old}, and with it this message.`;
 }
 
 /** Says what is left to do after nodes were removed from the folders. */

@@ -5,7 +5,6 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { ignoreSecret } from "../../files/git-ignore.js";
 import { fillNewFolders } from "../../files/new-folders.js";
-import { readPem } from "../../files/pem.js";
 import { authorities, certificateIn, checkAuthorities, readCertificate } from "../cert/files.js";
 import { distinctHosts } from "../cert/hosts.js";
 import { AdminContext } from "./admin-context.js";
@@ -25,20 +24,16 @@ export interface UpdatedNode extends PlannedNode {
   readonly hosts: readonly string[];
 }
 
-/** The result of an update. */
-export interface Update {
-  readonly nodes: readonly UpdatedNode[];
-  /** Whether the folders trusted other CAs, so that their nodes would reject the new certificates. */
-  readonly hasNewAuthorities: boolean;
-}
-
 /**
  * Renews the certificates in all nodes' folders, and brings their configurations up to date. The request's
  * nodes have new addresses. The plan is saved last, so that an interrupted command can be repeated.
  *
  * @throws CommandFailure (usage).
  */
-export async function updateFolders(request: FoldersRequest, dropped: readonly string[]): Promise<Update> {
+export async function updateFolders(
+  request: FoldersRequest,
+  dropped: readonly string[],
+): Promise<UpdatedNode[]> {
   const { dir, backupDir, terminal } = request;
   const admin = join(dir, ADMIN_FOLDER);
   checkAuthorities(admin);
@@ -53,7 +48,6 @@ export async function updateFolders(request: FoldersRequest, dropped: readonly s
   const context = new AdminContext(admin);
   const token = context.isMissing ? administratorToken(admin) : undefined;
   const files = await configurationsOf({ dir, plan });
-  const hasNewAuthorities = [...files.keys()].some((name) => trustsOtherAuthority(dir, name));
 
   const nodes: UpdatedNode[] = [];
   for (const old of nodesOf(before)) {
@@ -69,7 +63,7 @@ export async function updateFolders(request: FoldersRequest, dropped: readonly s
   for (const secret of [...secrets, join(admin, CONTEXTS_FILE)]) ignoreSecret(secret);
   await (token === undefined ? context.follow(before, plan) : context.create(plan, token));
   await writePlan(admin, plan);
-  return { nodes, hasNewAuthorities };
+  return nodes;
 }
 
 /** Reads and checks the configurations of the nodes that have a folder, by name. */
@@ -142,10 +136,4 @@ function administratorToken(admin: string): string {
     exitCode.usage,
     `${admin} has no context, and no token to make one: save an administrator's token as ${path}. See \`quorate runbook lost-admin-folder\``,
   );
-}
-
-function trustsOtherAuthority(dir: string, name: string): boolean {
-  const trusted = join(dir, name, "peer-ca.pem");
-  const current = readPem(join(dir, ADMIN_FOLDER, `${authorities.peers}.crt`), "certificate");
-  return existsSync(trusted) && !readPem(trusted, "certificate").includes(current);
 }
