@@ -128,26 +128,36 @@ it("an import copies roles and users, and lists the users that need a password",
     (await there.call("authenticate", { name: "root", password: "password1" })).token,
   );
   // A login computes a password hash, which takes seconds on a busy machine.
-  await using running = new CliProcess(command("--timeout", "60s"), {
-    endpoints: cluster.endpoints,
-    env: { ETCDCTL_USER: "root:password1" },
-  });
+  const env = { ETCDCTL_USER: "root:password1", QUORATE_TIMEOUT: "60s" };
+  const { endpoints } = cluster;
+  await root.call("put", { key: bytes("/secret") });
+  for (const line of [command(), ["mirror", "--from", source.endpoint]]) {
+    expect(await cli(line, { endpoints, env })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("etcd requires authentication and this cluster does not"),
+    });
+  }
+  expect([await everything(here), (await here.call("userList", {})).users]).toEqual([[], []]);
+
+  await using anybody = await cluster.connect({ session: false });
+  const { token } = await anybody.auth.enable("operator");
+  await using running = new CliProcess(command(), { endpoints, env: { ...env, QUORATE_TOKEN: token } });
   await running.complains(/Following/);
   await root.call("userDelete", { name: "leaver" });
   running.signal("SIGINT");
-  const { code, stdout, stderr } = await running.end();
+  const { code, stdout } = await running.end();
   expect([code, JSON.parse(stdout)]).toMatchObject([
     0,
     { roles: 2, users: 2, needPassword: ["ann@example.com"] },
   ]);
-  expect(stderr).toContain("etcd requires authentication and this cluster does not");
-  expect((await here.call("roleGet", { role: "app" })).perm).toEqual(
+  const copy = here.withToken(
+    (await here.call("authenticate", { name: "root", password: "password1" })).token,
+  );
+  expect((await copy.call("roleGet", { role: "app" })).perm).toEqual(
     (await root.call("roleGet", { role: "app" })).perm,
   );
-  expect((await here.call("userList", {})).users).toEqual(["ann@example.com", "root"]);
-  expect((await here.call("userGet", { name: "ann@example.com" })).roles).toEqual(["app"]);
-  await here.call("authEnable", {});
-  expect((await here.call("authenticate", { name: "root", password: "password1" })).token).not.toBe("");
+  expect((await copy.call("userList", {})).users).toEqual(["ann@example.com", "operator", "root"]);
+  expect((await copy.call("userGet", { name: "ann@example.com" })).roles).toEqual(["app"]);
 });
 
 it("an import into a cluster in use reports that it assigns new revisions, and keeps long TTLs and reused leases", async () => {

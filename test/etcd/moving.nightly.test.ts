@@ -152,16 +152,19 @@ describe("quorate import etcd", () => {
         ETCDCTL_CERT: folder.file("client-ann.crt"),
         ETCDCTL_KEY: folder.file("client-ann.key"),
       };
-      const copy = () =>
-        cliProcess(["import", "etcd", "--from", `https://127.0.0.2:${port}`, "--until-caught-up"], {
-          endpoints: cluster.endpoints,
-          env,
-        });
+      const line = ["import", "etcd", "--from", `https://127.0.0.2:${port}`, "--until-caught-up"];
+      const copy = () => cliProcess(line, { endpoints: cluster.endpoints, env });
       const { code, stderr } = await copy();
       expect([code, stderr]).toEqual([3, expect.stringContaining("does not match certificate")]);
       expect(stderr).not.toMatch(/Resolution note|Warning/);
       await folder.issueNode("n1", "--force", "--host", "127.0.0.2");
-      await eventually(async () => (await copy()).code === 0, "the new certificate");
+      await eventually(async () => (await copy()).code === 1, "the new certificate");
+      expect((await copy()).stderr).toContain("etcd requires client certificates and this cluster does not");
+      await using guarded = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
+      await using anybody = await guarded.connect({ session: false });
+      const { token } = await anybody.auth.enable();
+      const asRoot = { endpoints: guarded.endpoints, env: { ...env, QUORATE_TOKEN: token } };
+      expect(await cliProcess(line, asRoot)).toMatchObject({ code: 0 });
     },
   );
 

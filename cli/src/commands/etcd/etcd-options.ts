@@ -1,7 +1,8 @@
 import { createSecureContext, type SecureContext } from "node:tls";
 import { parseEndpoints, requiresTls } from "../../arguments/endpoints.js";
-import { readGlobalOptions } from "../../arguments/global-options.js";
+import { currentTls, readGlobalOptions } from "../../arguments/global-options.js";
 import type { Options } from "../../arguments/option.js";
+import { resolveConnection } from "../../client/reserved.js";
 import { isLoopback } from "../../cluster/node-addresses.js";
 import type { CommandContext } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -15,6 +16,8 @@ export interface EtcdAccess {
   readonly endpoints: readonly string[];
   /** Reads the current TLS files; undefined for plaintext. */
   readonly tls: (() => SecureContext) | undefined;
+  /** Whether etcd is given a client certificate. */
+  readonly hasCertificate: boolean;
   readonly user: { readonly name: string; readonly password: string } | undefined;
 }
 
@@ -61,6 +64,11 @@ export async function bothSides(
   };
 }
 
+/** Whether etcd seems to require client certificates, while the Quorate cluster does not. */
+export async function onlyEtcdHasCertificates({ access, to }: BothSides): Promise<boolean> {
+  return access.hasCertificate && currentTls(await resolveConnection(to.options))?.cert === undefined;
+}
+
 /** Prompts for the password if none is given. */
 async function readEtcdAccess(
   from: string | undefined,
@@ -83,6 +91,7 @@ async function readEtcdAccess(
   return {
     endpoints,
     tls: isSecure ? tlsOf(env) : undefined,
+    hasCertificate: Boolean(env.ETCDCTL_CERT),
     user: user === "" ? undefined : await userOf(user, terminal),
   };
 }

@@ -2,7 +2,7 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { count } from "../../output/quantity.js";
-import { bothSides, etcdOptions, raiseByOption } from "./etcd-options.js";
+import { bothSides, etcdOptions, onlyEtcdHasCertificates, raiseByOption } from "./etcd-options.js";
 import { directoryOf } from "./key-range.js";
 
 /** `quorate import etcd`: migrates a live etcd cluster. */
@@ -47,6 +47,7 @@ export const importEtcd = defineCommand({
         client,
         etcd,
         login: access.user,
+        onlyEtcdHasCertificates: await onlyEtcdHasCertificates({ access, to }),
         terminal,
         path,
         untilCaughtUp,

@@ -11,14 +11,14 @@ import { untilInterrupted } from "../../signals/interruption.js";
 import { nameOfBytes } from "../keys/foreign-names.js";
 import { CopyLease } from "./copy-lease.js";
 import type { EtcdClient } from "./etcd-client.js";
-import { bothSides, etcdOptions, raiseByOption } from "./etcd-options.js";
+import { bothSides, etcdOptions, onlyEtcdHasCertificates, raiseByOption } from "./etcd-options.js";
 import { directoryOf, rangeBelow, single } from "./key-range.js";
 import { clusterLeases, etcdLeases } from "./lease-stores.js";
 import { type MirrorKeys, mirrorKeys, placeOf } from "./mirror-side.js";
 import type { Direction } from "./mirroring.js";
 import { withRetry } from "./retry.js";
 import { type CopyLeases, RewritingTarget } from "./rewriting-target.js";
-import { checkEmpty, checkOther } from "./target-checks.js";
+import { checkEmpty, checkOther, checkProtected } from "./target-checks.js";
 
 /** `quorate mirror`: synchronizes etcd and this cluster in both directions. */
 export const mirror = defineCommand({
@@ -52,7 +52,15 @@ export const mirror = defineCommand({
       const keys = mirrorKeys(path);
       await using lease = new CopyLease(clusterLeases(client, keys.marker));
       const mirrored = { client, etcd, path, keys, lease, operations };
-      const start = await startOf({ ...mirrored, force, raisedBy }, to);
+      const start = await startOf(
+        {
+          ...mirrored,
+          force,
+          raisedBy,
+          onlyEtcdHasCertificates: await onlyEtcdHasCertificates({ access, to }),
+        },
+        to,
+      );
       const [toStore, toEtcd] = await run({ ...mirrored, ...start }, to);
       context.output.document(
         { toEtcd, toCluster: toStore },
@@ -83,12 +91,17 @@ interface Start {
  * revisions.
  */
 async function startOf(
-  mirrored: Mirrored & { readonly force: boolean; readonly raisedBy: number },
+  mirrored: Mirrored & {
+    readonly force: boolean;
+    readonly raisedBy: number;
+    readonly onlyEtcdHasCertificates: boolean;
+  },
   { terminal }: CommandContext,
 ): Promise<Start> {
   const { client, etcd, path, keys, force, raisedBy, operations } = mirrored;
   const first = await etcd.revision(rangeBelow(path));
   await checkOther(client, etcd);
+  await checkProtected(client, etcd, mirrored.onlyEtcdHasCertificates);
   if (!force) {
     const etcdCheckpoint = placeOf((await client.get(nameOfBytes(keys.checkpoint)))?.value);
     const storeCheckpoint = placeOf((await etcd.entryOf(single(keys.checkpoint)))?.value);
