@@ -213,11 +213,6 @@ const values = {
   /** Maximum metadata entries of a service instance. They are sent to all of its clients. */
   instanceMetadataMax: 64,
   /**
-   * Maximum length, in UTF-16 units, of the reason why an instance is unhealthy. The reason is sent to all
-   * clients of the service.
-   */
-  instanceReasonUnitsMax: 256,
-  /**
    * Maximum partitions per worker group. The whole assignment is stored in one value, and each partition
    * needs a lock.
    */

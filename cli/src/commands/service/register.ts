@@ -101,11 +101,7 @@ function readMetadata(text: string): [name: string, value: string] {
   return [text.slice(0, at), text.slice(at + 1)];
 }
 
-/**
- * Runs the health check. The error message is published with the instance, so it omits the command, which may
- * contain a secret.
- */
-async function runCheck(command: string, signal: AbortSignal): Promise<void> {
-  const code = await runProgram(command, { environment: {}, input: undefined }, signal);
-  if (code !== exitCode.ok) throw new Error(`the check exited with code ${code}`);
+/** Runs the health check, and resolves to whether it has passed. */
+async function runCheck(command: string, signal: AbortSignal): Promise<boolean> {
+  return (await runProgram(command, { environment: {}, input: undefined }, signal)) === exitCode.ok;
 }

@@ -1,11 +1,10 @@
-import { bounds } from "../../bounds.js";
 import { duration } from "../../errors/duration.js";
 import { Deadline } from "../../process/deadline.js";
 
 /**
  * Checks the health of a service instance. If it returns false or fails, the instance is not picked; any
- * other result, undefined included, means healthy. The message of an error is published as the instance's
- * `reason`. Stop checking when `signal` is aborted.
+ * other result, undefined included, means healthy. An error is not published, because it may contain a
+ * secret: log it in the function. Stop checking when `signal` is aborted.
  */
 export type Check = (signal: AbortSignal) => unknown;
 
@@ -59,11 +58,7 @@ export class HealthCheck {
     return new Promise<Health>((resolve) => {
       const end = (reason: string | undefined): void => {
         deadline.cancel();
-        resolve(
-          reason === undefined
-            ? { status: "up" }
-            : { status: "unhealthy", reason: reason.slice(0, bounds.instanceReasonUnitsMax) },
-        );
+        resolve(reason === undefined ? { status: "up" } : { status: "unhealthy", reason });
       };
       this.#giveUp = () => {
         end(`the check did not finish within ${duration(timeoutMs)}`);
@@ -74,13 +69,8 @@ export class HealthCheck {
         .then(check)
         .then(
           (healthy) => end(healthy === false ? "the check returned false" : undefined),
-          (error: unknown) => end(reasonOf(error)),
+          () => end("the check failed"),
         );
     });
   }
-}
-
-function reasonOf(error: unknown): string {
-  const message = error instanceof Error ? error.message : error;
-  return typeof message === "string" && message !== "" ? message : "the check failed";
 }

@@ -291,7 +291,7 @@ describe("a registration", () => {
       nothing: async () => undefined,
       no: () => false,
       fails: () => {
-        throw new Error("no connection");
+        throw new Error("no connection to postgres://shop:hunter2@db");
       },
       hangs: () => new Promise(() => undefined),
     };
@@ -313,6 +313,7 @@ describe("a registration", () => {
       expect(details(node)?.reason).toBeUndefined();
       answer = answers[kind];
       await eventually(() => details(node)?.status === "unhealthy");
+      expect(details(node)?.reason).not.toContain("hunter2");
     }
   });
 
