@@ -1,4 +1,7 @@
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { cli } from "./cli-run.js";
 
@@ -72,6 +75,16 @@ it("restored rules keep their meaning, and doctor lists the doubtful ones", asyn
     { severity: "risky", problem: 'the role old denies "read:/secrets", but nothing below that key' },
     { severity: "risky", problem: expect.stringContaining('"read:/secrets/*", which is taken literally') },
   ]);
+});
+
+it("context set reads a token from stdin, so that it is in no argument", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-context-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const env = { QUORATE_CONTEXTS: join(folder, "contexts.json") };
+  const line = ["context", "set", "admin", "--endpoints", cluster.endpoints.join(), "--token", "-"];
+  expect(await cli(line, { env })).toMatchObject({ code: 2 });
+  expect(await cli(line, { env, input: `${token}\n` })).toMatchObject({ code: 0 });
+  expect((await cli(["auth", "whoami", "--context", "admin"], { env })).stdout).toContain("root");
 });
 
 it("token rm, given the token itself, names its ID", async () => {

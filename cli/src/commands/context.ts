@@ -12,13 +12,15 @@ import {
   globalOptions,
   readGlobalOptions,
 } from "../arguments/global-options.js";
-import { flagOf } from "../arguments/option.js";
+import { type ArgumentValue, flagOf } from "../arguments/option.js";
 import type { CommandGroup } from "../command.js";
 import { defineCommand } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
+import { textIn } from "../files/text.js";
 import { reportRemoved } from "../output/removal-note.js";
 import { tableLines } from "../output/table.js";
+import type { Terminal } from "../terminal.js";
 
 const name = { describe: "Its name", required: true } as const;
 const existing = { ...name, completes: "context" } as const;
@@ -60,15 +62,16 @@ const set = defineCommand({
   keepsContexts: true,
   summary: "Save the given global options under a name",
   details:
-    "Contexts are stored in ~/.config/quorate/contexts.json, or in the file that QUORATE_CONTEXTS names.",
+    "Contexts are stored in ~/.config/quorate/contexts.json, or in the file that QUORATE_CONTEXTS names. `--token -` prompts for the token, or reads it from stdin, so that other users of the machine cannot see it.",
   positionals: { name },
   examples: [
     ["quorate context set production --endpoints q1,q2,q3 --timeout 10s", "Save a cluster under a name"],
   ],
   async run(argv, { terminal, output }) {
+    const typed: Readonly<Record<string, ArgumentValue>> = argv;
+    const given = typed.token === "-" ? { ...typed, token: await readToken(terminal) } : typed;
     // Validate the settings now instead of failing on every later use.
-    readGlobalOptions(argv, {});
-    const given: Readonly<Record<string, unknown>> = argv;
+    readGlobalOptions(given, {});
     const settings = Object.fromEntries(
       contextualOptions.flatMap((option) => {
         const value = given[option];
@@ -147,6 +150,13 @@ const remove = defineCommand({
     output.document({ removed: argv.name }, () => `deleted the context ${argv.name}\n`);
   },
 });
+
+async function readToken(terminal: Terminal): Promise<string> {
+  const text = terminal.canPrompt
+    ? await terminal.promptSecret("Token")
+    : textIn(Buffer.from(await terminal.readInput()), "stdin");
+  return text?.trim() ?? "";
+}
 
 /** A context can be used from any directory, so file paths are stored as absolute. */
 function keptValue(option: (typeof contextualOptions)[number], value: string): string {

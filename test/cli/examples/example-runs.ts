@@ -86,7 +86,7 @@ export const exampleRuns = ({
     on: "empty",
     instead: [["new:7400", newEndpoints]],
   },
-  "quorate snapshot save - | gzip > $(date +%s).snapshot.gz": {
+  "quorate snapshot save - | (umask 077; gzip > $(date +%s).snapshot.gz)": {
     after: "gunzip -c *.snapshot.gz | quorate snapshot verify -",
   },
   "quorate snapshot restore nightly.snapshot --to /var/lib/quorate --name n1 --peer-address 10.0.0.1:7401": {

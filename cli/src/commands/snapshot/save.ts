@@ -20,7 +20,7 @@ export const snapshotSave = defineCommand({
   },
   examples: [
     ["quorate snapshot save nightly.snapshot", "Save to a file"],
-    ["quorate snapshot save - | gzip > $(date +%s).snapshot.gz", "Compress it on the way"],
+    ["quorate snapshot save - | (umask 077; gzip > $(date +%s).snapshot.gz)", "Compress it on the way"],
   ],
   async run({ file }, context) {
     const { terminal, output } = context;
