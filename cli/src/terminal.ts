@@ -1,7 +1,7 @@
 /** A command's input and output streams. Tests substitute an in-memory implementation. */
 export interface Terminal {
   /**
-   * Writes to stdout.
+   * Writes to stdout. The terminal that a command gets escapes the control characters of text, but not of bytes.
    * @throws CommandFailure when stdout is closed, so that the command stops printing.
    */
   out(data: string | Uint8Array): void;

@@ -73,7 +73,7 @@ export async function unverifiedStatus(url: URL, timeoutMs: number): Promise<num
 export function readinessReason({ text }: HttpResponse): string | undefined {
   try {
     const { reason } = JSON.parse(text);
-    return typeof reason === "string" ? reason.replace(/\p{Cc}/gu, " ") : undefined;
+    return typeof reason === "string" ? reason : undefined;
   } catch {
     return undefined;
   }

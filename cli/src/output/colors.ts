@@ -1,8 +1,11 @@
 import pc from "picocolors";
 import type { Terminal } from "../terminal.js";
+import { ownSequence } from "./control-characters.js";
+
+const styles = ["bold", "cyan", "dim", "green", "red", "yellow"] as const;
 
 /** Colours text for a terminal, or leaves it as it is if colours are not wanted. */
-export type Colors = ReturnType<typeof pc.createColors>;
+export type Colors = Readonly<Record<(typeof styles)[number], (text: string) => string>>;
 
 /** When to colour text: `auto` means on a terminal. */
 export const colorChoices = ["auto", "always", "never"] as const;
@@ -15,7 +18,13 @@ export function colorsFor(
   choice: ColorChoice,
   { interactive, env }: Pick<Terminal, "interactive" | "env">,
 ): Colors {
-  return pc.createColors(choice === "auto" ? isWanted(interactive, env) : choice === "always");
+  const colors = pc.createColors(choice === "auto" ? isWanted(interactive, env) : choice === "always");
+  const painters = styles.map((style) => {
+    // Only the sequences around the text are the program's own.
+    const [open, close] = ownSequence(colors[style](" ")).split(" ");
+    return [style, (text: string) => `${open}${text}${close}`];
+  });
+  return Object.fromEntries(painters);
 }
 
 function isWanted(interactive: boolean, { NO_COLOR, FORCE_COLOR, TERM }: Terminal["env"]): boolean {

@@ -1,4 +1,4 @@
-import { valueLine } from "./entry.js";
+import { escapeLine } from "./control-characters.js";
 import { type Column, tableLines } from "./table.js";
 
 /** The minimum column width in a streamed table, where later rows are not known in advance. */
@@ -60,7 +60,7 @@ function heading(name: string): string {
 
 function cell(value: unknown): string {
   if (value === undefined || value === null || value === "") return "-";
-  return valueLine(Buffer.from(isObject(value) ? JSON.stringify(value) : String(value)));
+  return escapeLine(isObject(value) ? JSON.stringify(value) : String(value));
 }
 
 function fieldOf(row: object, name: string): unknown {

@@ -7,6 +7,7 @@ import {
 } from "@quorate/common/backup/exported-key";
 import { decodeValue } from "@quorate/common/text-encoding";
 import type { Entry } from "@quorate/sdk";
+import { escapeLine, printable } from "./control-characters.js";
 import { count } from "./quantity.js";
 import { fieldLines } from "./table.js";
 
@@ -34,8 +35,7 @@ export function valueJson(value: Uint8Array): ExportedValue {
 export function valueLine(value: Uint8Array): string {
   const text = decodeValue(value);
   if (text === undefined) return `(${count(value.byteLength, "byte")}, binary)`;
-  // Escaped, because a value must not be able to control the reader's terminal.
-  return text.replace(/\p{Cc}/gu, escapeControl);
+  return escapeLine(text);
 }
 
 /**
@@ -43,8 +43,8 @@ export function valueLine(value: Uint8Array): string {
  * escaped. Returns undefined for binary values.
  */
 export function valueOnScreen(value: Uint8Array): string | undefined {
-  const text = decodeValue(value)?.replace(/(?!\n|\t)\p{Cc}/gu, escapeControl);
-  return text === undefined || text.endsWith("\n") ? text : `${text}\n`;
+  const text = decodeValue(value);
+  return text === undefined ? undefined : printable(text.endsWith("\n") ? text : `${text}\n`);
 }
 
 /** Formats an entry and its metadata, one field per line. */
@@ -59,11 +59,6 @@ export function entryFields(entry: Entry): string {
     ...(user === "" ? [] : [["by", user] as const]),
     ["lease", lease === 0 ? "none" : String(entry.exactLease ?? lease)],
   ]);
-}
-
-function escapeControl(character: string): string {
-  const short = { "\n": "\\n", "\r": "\\r", "\t": "\\t" }[character];
-  return short ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
 /** The note for `--previous`, or etcdctl's `--prev-kv`, in a format that does not show the value. */

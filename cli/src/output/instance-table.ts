@@ -1,6 +1,6 @@
 import { formatClient } from "@quorate/common/client-info";
 import type { ClientInfo, ServiceInstance } from "@quorate/sdk";
-import { valueLine } from "./entry.js";
+import { escapeLine } from "./control-characters.js";
 import { type Column, tableLines } from "./table.js";
 
 /** A service instance, with the service's name if several are listed, and its client process if known. */
@@ -29,7 +29,7 @@ export function instanceCells(instance: ListedInstance): string[] {
   const { service = "", id, address, status, weight, load, metadata, client, reason = "" } = instance;
   const pairs = Object.entries(metadata).map(([name, value]) => `${name}=${value}`);
   const cells = [service, id, address, status, weight, load, pairs.join(" "), formatClient(client), reason];
-  return cells.map((cell) => valueLine(Buffer.from(String(cell))));
+  return cells.map((cell) => escapeLine(String(cell)));
 }
 
 /** Formats service instances as a table that fits the given width. */

@@ -61,28 +61,31 @@ export interface ListOutput {
 export async function outputIn(format: OutputFormat, terminal: Terminal, colors: Colors): Promise<Output> {
   const plain = format === "text" || format === "raw";
   const write = plain ? undefined : await writerOf(format);
+  // A program that reads a document gets it byte for byte.
+  const print = (text: string): void =>
+    terminal.out(plain || terminal.interactive ? text : Buffer.from(text));
   return {
     format,
     structured: !plain,
     colors,
     document(document, text, elements) {
-      terminal.out(write === undefined ? text() : write.document(document, elements));
+      print(write === undefined ? text() : write.document(document, elements));
     },
     list(name) {
       let empty = true;
       return {
         add(element, text) {
-          terminal.out(write === undefined ? text() : write.element(name, element(), empty));
+          print(write === undefined ? text() : write.element(name, element(), empty));
           empty = false;
           return terminal.ready();
         },
         end() {
-          if (write !== undefined) terminal.out(write.end(name, empty));
+          if (write !== undefined) print(write.end(name, empty));
         },
       };
     },
     event(event, text) {
-      terminal.out(write === undefined ? text() : write.event(event()));
+      print(write === undefined ? text() : write.event(event()));
       return terminal.ready();
     },
   };

@@ -1,3 +1,5 @@
+import { escapeLine } from "./control-characters.js";
+
 /** A column of a table. */
 export interface Column {
   /** Its heading. */
@@ -28,7 +30,7 @@ export function tableLines(
 }
 
 function allLines(columns: readonly Column[], rows: readonly (readonly string[])[]): string[] {
-  const all = [columns.map((column) => column.heading), ...rows];
+  const all = [columns.map((column) => column.heading), ...rows.map((row) => row.map(escapeLine))];
   // Avoids `Math.max(...cells)`, which overflows the stack at about 130,000 rows.
   const widths = columns.map((_, at) =>
     all.reduce((widest, row) => Math.max(widest, (row[at] ?? "").length), 0),
@@ -48,5 +50,5 @@ function allLines(columns: readonly Column[], rows: readonly (readonly string[])
 /** Formats name-value pairs in two columns, one pair per line. */
 export function fieldLines(fields: readonly (readonly [name: string, value: string])[]): string {
   const width = Math.max(...fields.map(([name]) => name.length));
-  return fields.map(([name, value]) => `${name.padEnd(width)}  ${value}\n`).join("");
+  return fields.map(([name, value]) => `${name.padEnd(width)}  ${escapeLine(value)}\n`).join("");
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import type { NodeLine } from "../../cluster/cluster-view.js";
+import { escaping } from "../../output/control-characters.js";
 import { commandCall, optionCall } from "./command-call.js";
 import { ChangeLines, LiveTable } from "./display.js";
 import { checkPortsFree, freePort } from "./free-ports.js";
@@ -125,7 +126,7 @@ describe("the display of a local cluster", () => {
 
   it("redraws the table in place on a terminal, and only when it changes", () => {
     const terminal = memoryTerminal();
-    const display = new LiveTable(terminal, "footer");
+    const display = new LiveTable(escaping(terminal), "footer");
     display.show([line("follower", 1)]);
     const once = terminal.stdout();
     display.show([line("follower", 1)]);

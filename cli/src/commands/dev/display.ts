@@ -1,6 +1,7 @@
 import type { NodeLine } from "../../cluster/cluster-view.js";
 import { nodeTable } from "../../cluster/node-table.js";
 import type { Colors } from "../../output/colors.js";
+import { ownSequence } from "../../output/control-characters.js";
 import type { Terminal } from "../../terminal.js";
 
 /** Shows the state of a local cluster. */
@@ -55,7 +56,7 @@ export class LiveTable implements Display {
   }
 
   #replace(lines: readonly string[]): void {
-    const rewind = this.#drawn.length === 0 ? "" : `\u001b[${this.#drawn.length}A\u001b[0J`;
+    const rewind = this.#drawn.length === 0 ? "" : ownSequence(`\u001b[${this.#drawn.length}A\u001b[0J`);
     this.#terminal.out(rewind + lines.map((line) => `${line}\n`).join(""));
     this.#drawn = [...lines];
   }

@@ -1,7 +1,11 @@
+import { ownSequence } from "../../output/control-characters.js";
 import type { Terminal } from "../../terminal.js";
 
-const enter = "\u001b[?1049h\u001b[?25l";
-const leave = "\u001b[?25h\u001b[?1049l";
+const enter = ownSequence("\u001b[?1049h\u001b[?25l");
+const leave = ownSequence("\u001b[?25h\u001b[?1049l");
+const home = ownSequence("\u001b[H");
+const nextLine = ownSequence("\u001b[K\r\n");
+const clearRest = ownSequence("\u001b[K\u001b[J");
 
 /** The terminal's alternate screen, redrawn in place. Disposing it restores the terminal. */
 export class FullScreen implements Disposable {
@@ -15,7 +19,7 @@ export class FullScreen implements Disposable {
   /** Shows the lines that fit. Each overwrites the line it replaces, so that nothing flickers. */
   draw(lines: readonly string[]): void {
     const shown = lines.slice(0, this.#terminal.rows ?? lines.length);
-    this.#terminal.out(`\u001b[H${shown.map((line) => `${line}\u001b[K`).join("\r\n")}\u001b[J`);
+    this.#terminal.out(home + shown.join(nextLine) + clearRest);
   }
 
   [Symbol.dispose](): void {
