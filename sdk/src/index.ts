@@ -49,6 +49,7 @@ export type {
   LeaseChoice,
   ListOptions,
   MutationOptions,
+  NotInTxn,
   Ownership,
   PutOptions,
   ReadOptions,

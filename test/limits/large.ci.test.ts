@@ -51,6 +51,7 @@ describe("data larger than one gRPC message", () => {
     for (let after: string | undefined; ; pages++) {
       const page = await client.list("/large", {
         recursive: true,
+        limit: KEYS,
         ...(after === undefined ? {} : { after }),
       });
       seen.push(...page.nodes.map(({ path }) => path));
@@ -59,6 +60,7 @@ describe("data larger than one gRPC message", () => {
     }
     expect(seen).toEqual(paths);
     expect(pages).toBeGreaterThan(1);
+    expect((await client.list("/large", { recursive: true })).nodes.map(({ path }) => path)).toEqual(paths);
   });
 
   test("a watch delivers initial entries larger than one gRPC message", async () => {
@@ -89,7 +91,7 @@ test("a transaction's response omits and flags the values that do not fit", asyn
   expect(() => entries.at(-1)?.text()).toThrow(TooLarge);
 });
 
-test("a large delete returns as many entries as fit, and a watch receives all of them with previous values", async () => {
+test("a large delete does not return part of its entries, and a watch receives all of them with previous values", async () => {
   const watch = client.watch("/large", { recursive: true, previous: true });
   const first = watch.next();
   // Write another key until the watch reports it, to be sure that the watch has started.
@@ -99,8 +101,7 @@ test("a large delete returns as many entries as fit, and a watch receives all of
   }, "the watch").then(() => client.delete("/large", { recursive: true, returnPrevious: true }));
   const outcome = await deleted;
   expect(outcome.deleted).toBe(KEYS + 1);
-  expect(outcome.previous.length).toBeGreaterThan(1);
-  expect(outcome.previous.length).toBeLessThan(KEYS);
+  expect(() => outcome.previous).toThrow(TooLarge);
   const seen: string[] = [];
   for await (const event of watch) {
     if (event.kind === "put") continue;

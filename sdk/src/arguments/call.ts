@@ -2,7 +2,6 @@ import { BadArgument } from "./bad-argument.js";
 import type { OptionReader } from "./option-reader.js";
 import { type Reader, readAt } from "./readers.js";
 import { shown } from "./shown.js";
-import { setCallName } from "./stray-options.js";
 
 /** An argument's name, and the reader that validates it. */
 export interface Argument<T> {
@@ -30,7 +29,6 @@ export function call<Values extends readonly unknown[]>(
 ): Call<Values>;
 export function call(name: string, ...parameters: readonly Argument<unknown>[]): Call<readonly unknown[]> {
   const take = (...given: readonly unknown[]): unknown[] => {
-    setCallName(name);
     try {
       if (given.length > parameters.length) rejectSurplus(parameters, given);
       return parameters.map((each, index) => readAt(each.reader, given[index], each.name));

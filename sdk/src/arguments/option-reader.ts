@@ -1,7 +1,7 @@
 import { Handle } from "../process/handle.js";
-import { unexpected } from "./bad-argument.js";
-import { isSeenUndefined, type Reader, readAt } from "./readers.js";
-import { warnOfStray } from "./stray-options.js";
+import { BadArgument, unexpected } from "./bad-argument.js";
+import { type Reader, readAt } from "./readers.js";
+import { unknownOption } from "./unknown-option.js";
 
 /** A validator for each option. Omitting one, even for an optional option, is a compile error. */
 export type OptionReaders<Options> = { readonly [Name in keyof Options]-?: Reader<Options[Name]> };
@@ -11,25 +11,46 @@ export interface OptionReader<Options> extends Reader<Options> {
   readonly readers: OptionReaders<Options>;
 }
 
+/** What to write instead of an option that is valid elsewhere, by its name. */
+export type Misplaced = ReadonlyMap<string, string>;
+
 /**
- * Validates an options object; undefined means no options. Warns about unknown names and ignores them.
- * Rejects objects that are not options, such as an AbortSignal, or a `Lock`, whose signal would be used while
- * its fence was ignored.
+ * Validates an options object; undefined means no options. Rejects unknown names, because the call would not
+ * do what its caller asked for. Also rejects objects that are not options, such as an AbortSignal, or a
+ * `Lock`, whose signal would be used while its fence was ignored.
  */
-export function optionsOf<Options extends object>(readers: OptionReaders<Options>): OptionReader<Options>;
-export function optionsOf(readers: Readonly<Record<string, Reader<unknown>>>): OptionReader<object> {
+export function optionsOf<Options extends object>(
+  readers: OptionReaders<Options>,
+  misplaced?: Misplaced,
+): OptionReader<Options>;
+export function optionsOf(
+  readers: Readonly<Record<string, Reader<unknown>>>,
+  misplaced?: Misplaced,
+): OptionReader<object> {
   const known = new Map(Object.entries(readers));
   const read = (value: unknown): object => {
     const taken: Record<string, unknown> = {};
     if (value === undefined) return taken;
     for (const [name, each] of isPlainObject(value) ? Object.entries(value) : inherited(value, known)) {
       const reader = known.get(name);
-      if (reader === undefined) warnOfStray(name, [...known.keys()]);
-      else if (each !== undefined || isSeenUndefined(reader)) taken[name] = readAt(reader, each, `.${name}`);
+      if (reader === undefined) throw unknownOption(name, [...known.keys()], misplaced?.get(name));
+      if (each !== undefined || "isCondition" in reader) taken[name] = readAt(reader, each, `.${name}`);
     }
     return taken;
   };
   return Object.assign(read, { readers });
+}
+
+/**
+ * Validates an option that makes a write conditional. Other options count as omitted if they are undefined,
+ * but a condition is undefined when a key or a lock is missing, which is when it matters most.
+ */
+export function condition<T>(reader: Reader<T>, advice: string): Reader<T> {
+  const read = (value: unknown): T => {
+    if (value === undefined) throw new BadArgument(`undefined would make the write unconditional: ${advice}`);
+    return reader(value);
+  };
+  return Object.assign(read, { isCondition: true });
 }
 
 /** Adds cross-field validation to an options reader. `check` throws a BadArgument for a bad combination. */
@@ -78,7 +99,8 @@ function isPlainObject(value: unknown): value is Readonly<Record<string, unknown
 function inherited(value: unknown, known: ReadonlyMap<string, unknown>): [name: string, value: unknown][] {
   if (typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Handle)) {
     const names = [...known.keys()].filter((name) => name in value);
-    if (names.length > 0) return names.map((name) => [name, Reflect.get(value, name)]);
+    const unknown = Object.keys(value).filter((name) => !known.has(name));
+    if (names.length > 0) return [...unknown, ...names].map((name) => [name, Reflect.get(value, name)]);
   }
   const isOwnership = typeof value === "object" && value !== null && "token" in value && "key" in value;
   throw unexpected(`a plain object of options${isOwnership ? ", such as { fence: … }" : ""}`, value);

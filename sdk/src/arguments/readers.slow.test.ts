@@ -1,5 +1,5 @@
 import { runInNewContext } from "node:vm";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { clientCalls, connectCall } from "../client/arguments.js";
 import { connect } from "../client/connect.js";
 import { compare } from "../kv/compare.js";
@@ -164,7 +164,6 @@ describe("argument validation", () => {
     expect(get("/a", { timeoutMs: Number.NaN })[1]).toEqual({});
     expect(get("/a", { minRevision: 5 })[1]).toEqual({ minRevision: 5 });
     expect(list("/a", { limit: 0 })[1]).toEqual({ limit: 0 });
-    expect(put("/a", "b", { fence: undefined, ifModRevision: undefined })[2]).toEqual({});
     expect(watch("/a", { fromRevision: 0 })[1]).toEqual({});
     expect(connectCall("a:1", { session: false, sessionTtlMs: 5_000 })[1]).toMatchObject({ session: false });
   });
@@ -173,33 +172,35 @@ describe("argument validation", () => {
     const fence = { key: "/l", token: 7 };
     expect(txn({ then: [], fence, timeoutMs: 5 })).toEqual([{ then: [] }, { fence, timeoutMs: 5 }]);
     expect(txn({ fence, timeoutMs: 5 }, { timeoutMs: 6 })).toEqual([{}, { fence, timeoutMs: 6 }]);
-    expect(txn({ fence }, { fence: undefined })).toEqual([{}, { fence }]);
-    expect(txn({ fence }, { fence: { key: "/m", token: 8 } })[1]).toEqual({ fence: { key: "/m", token: 8 } });
+    expect(txn({ fence }, { fence })).toEqual([{}, { fence }]);
   });
 
-  it("ignores an unknown option, and warns once with the closest known name", () => {
-    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-    const warnings = (): string[] => warn.mock.calls.map(([message]) => String(message));
-    try {
-      expect(put("/a", "b", { timeoutMS: 5, lease: 3 })[2]).toEqual({ lease: 3 });
-      expect(put("/a", "b", { timeoutMS: 5 })[2]).toEqual({});
-      expect(warnings()).toEqual([expect.stringContaining("`timeoutMS` is ignored")]);
-      expect(warnings()[0]).toContain("did you mean `timeoutMs`?");
-      get("/a", { revisoin: 5 });
-      expect(warnings()[1]).toContain("did you mean `revision`?");
-      get("/a", { colour: 5 });
-      expect(warnings()[2]).toContain("the options are timeoutMs, signal, consistency");
-      put("/a", "b", { colour: 5 });
-      expect(warnings().slice(2, 4)).toEqual([
-        expect.stringMatching(/^get: the option `colour`/),
-        expect.stringMatching(/^put: the option `colour`/),
-      ]);
-      expect(get("/a", { recursive: true })[1]).toEqual({});
-      for (let name = 0; name < 200; name += 1) get("/a", { [`made-up-${name}`]: 1 });
-      expect(warnings().length).toBeLessThanOrEqual(100);
-    } finally {
-      warn.mockRestore();
-    }
+  const fence = { key: "/l", token: 7 };
+  it.each([
+    [() => put("/a", "b", { ifModRevision: undefined }), "write `entry?.modRevision ?? 0`"],
+    [() => clientCalls.delete("/a", { ifModRevision: undefined }), "options.ifModRevision: undefined would"],
+    [() => put("/a", "b", { fence: undefined }), "pass null to write without a fence"],
+    [() => txn({ fence: undefined }), "spec.fence: undefined would"],
+    [() => txn({ fence }, { fence: undefined }), "options.fence: undefined would"],
+    [() => clientCalls.revokeLease(1, { fence: undefined }), "options.fence: undefined would"],
+    [() => txn({ fence }, { fence: { key: "/m", token: 8 } }), "different fences"],
+    [() => txn({ fence }, { fence: null }), "different fences"],
+    [() => txn({ compare: [] }), "did you mean `compares`?"],
+    [() => txn({}, { ifModRevision: 1 }), "add `compare.modRevision(path)"],
+    [() => txn({ then: [{ ...op.delete("/a"), fence }] }), "spec.then[0]: unknown option `fence`"],
+    [() => op.put("/a", "b", { fence }), "pass it to the outermost `txn`"],
+    [() => op.put("/a", "b", { ttlMs: 1_000 }), "call `grantLease(ttlMs)` first"],
+    [() => op.delete("/a", { ifModRevision: undefined }), "add `compare.modRevision(path)"],
+    [() => op.txn({ fence }), "pass it to the outermost `txn`"],
+    [() => put("/a", "b", { ifAbsent: true }), "unknown option `ifAbsent`: the options are timeoutMs"],
+    [() => put("/a", "b", { ...fence, lease: 3 }), "unknown option `key`"],
+    [() => put("/a", "b", Object.assign(new (class {})(), { lease: 3, ttl: 5 })), "did you mean `ttlMs`?"],
+    [() => lock("/a", { timeoutMS: 5 }), "did you mean `timeoutMs`?"],
+    [() => get("/a", { revisoin: 5 }), "did you mean `revision`?"],
+    [() => connectCall("a:1", { tls: { cacert: "" } }), "connect: options.tls: unknown option `cacert`"],
+  ])("drops no option or condition, and says what to write: case %#", (make, message) => {
+    expect(make).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
+    expect(make).toThrow(message);
   });
 
   it.each([

@@ -274,15 +274,6 @@ export function readAt<T>(reader: Reader<T>, value: unknown, place: string): T {
   }
 }
 
-/** Preserves an explicit undefined, so that the call can distinguish it from an omitted option. */
-export function seenUndefined<T>(reader: Reader<T>): Reader<T | undefined> {
-  return Object.assign(optional(reader), { isSeenUndefined: true } as const);
-}
-
-export function isSeenUndefined(reader: Reader<unknown>): boolean {
-  return "isSeenUndefined" in reader;
-}
-
 /** Makes a validator accept undefined. */
 export function optional<T>(reader: Reader<T>): Reader<T | undefined> {
   return (value) => (value === undefined ? undefined : reader(value));

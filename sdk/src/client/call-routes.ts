@@ -74,7 +74,6 @@ export class CallRoutes implements ClientSessions, TransactionClient {
   readonly #unaryKv: KvClient;
   /** The view of the session that was used last. All calls on one session share it. */
   #bound: BoundClient | undefined;
-  #hasTriedToAcquire = false;
 
   constructor(parts: RouteParts) {
     this.#parts = parts;
@@ -109,7 +108,6 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     options: Options,
     start: Start<KvClient, Options, Result>,
   ): Promise<Result> {
-    this.checkFence(action, options);
     const { sessions, boundary } = this.#parts;
     if (sessions === undefined) return boundary.pass(start(this.#unaryKv, options));
     const fenced = this.work.withFence(action, options);
@@ -166,30 +164,6 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     const waitsIndefinitely = sessions.isUnsettled && options.timeoutMs === undefined;
     const timed = waitsIndefinitely ? { ...options, timeoutMs: Number.POSITIVE_INFINITY } : options;
     return this.#runOnSession(sessions, action, timed, start);
-  }
-
-  /** Like `routeAcquire`, for a call that returns undefined if the lock is taken. It enables `checkFence`. */
-  routeTryAcquire<Options extends CallOptions, Result>(
-    action: string,
-    options: Options,
-    start: Start<SessionClient, Options, Result | undefined>,
-  ): Promise<Result | undefined> {
-    this.#requireSessions(action);
-    this.#hasTriedToAcquire = true;
-    return this.routeAcquire(action, options, start);
-  }
-
-  /**
-   * Rejects an explicit `fence: undefined` once this client has called `tryLock` or the like, whose result it
-   * may be.
-   */
-  checkFence(action: string, options: MutationOptions): void {
-    if (!this.#hasTriedToAcquire) return;
-    if ("fence" in options && options.fence === undefined) {
-      throw new InvalidArgument(
-        `${action}: options.fence is undefined, which \`tryLock\` returns when the lock is taken; omit the option to write without a fence`,
-      );
-    }
   }
 
   /** Waits for a session that has not ended, for a recipe that then makes its own calls on it. */

@@ -85,25 +85,6 @@ describe("keys", () => {
     expect(node.operations.slice(before)).toHaveLength(2);
   });
 
-  it("an undefined fence is ignored, unless it may come from a failed tryLock", async () => {
-    const [client, other] = await Promise.all([
-      open((await startNode()).endpoint),
-      open((await startNode()).endpoint),
-    ]);
-    await client.put("/a", "1", { fence: undefined });
-    await client.tryLock("/lock").catch(() => undefined);
-    const refused = {
-      code: "INVALID_ARGUMENT",
-      message: expect.stringMatching(/options\.fence is undefined.*`tryLock`/),
-    };
-    await expect(client.put("/a", "2", { fence: undefined })).rejects.toMatchObject(refused);
-    await expect(client.delete("/a", { fence: undefined })).rejects.toMatchObject(refused);
-    await expect(client.txn({ fence: undefined })).rejects.toMatchObject(refused);
-    await expect(client.transact(() => undefined, { fence: undefined })).rejects.toMatchObject(refused);
-    await client.put("/a", "2");
-    await other.put("/a", "2", { fence: undefined });
-  });
-
   it("a recursive compare covers the whole subtree", () => {
     const recursive = { recursive: true };
     expect(compare.missing("/a", recursive)).toEqual(compare.version("/a", recursive).equals(0));

@@ -7,7 +7,9 @@ import type { Entry } from "../kv/entry.js";
 import { readHistory, type Version } from "../kv/history.js";
 import type { MutationOptions } from "../kv/options.js";
 import type { DeleteOutcome, Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
+import { guardPrevious, guardResults } from "../kv/partial-results.js";
 import { type Walk, walkSubtree } from "../kv/walk.js";
+import { wholeList } from "../kv/whole-list.js";
 import type { Lease } from "../lease/lease.js";
 import { grantLease, restoreLease, revokeLease } from "../lease/lease-calls.js";
 import { allLeases, leaseKeys, leaseStatus, saveLeases } from "../lease/lease-pages.js";
@@ -84,7 +86,7 @@ export class QuorateClient extends Handle implements Quorate {
   /**
    * Sends a call on the current session, on the next one, or without a session. Its callbacks get the options
    * with the timeout that is `remaining` after any wait for a session. It also notes when a call finds the
-   * cluster rebuilt. `checkFence` rejects the result of a failed `tryLock` as a fence.
+   * cluster rebuilt.
    */
   readonly #routes: CallRoutes;
   /** Serves caches and registrations from this client's cluster, or from a rebuilt one in its place. */
@@ -141,7 +143,10 @@ export class QuorateClient extends Handle implements Quorate {
   }
 
   list(...args: Parameters<Quorate["list"]>): Promise<Listing> {
-    return attempt(() => this.#routes.list(...clientCalls.list(...args)));
+    return attempt(() => {
+      const [path, options] = clientCalls.list(...args);
+      return options.limit ? this.#routes.list(path, options) : wholeList(this.#routes, path, options);
+    });
   }
 
   put(...args: Parameters<Quorate["put"]>): Promise<PutOutcome> {
@@ -149,7 +154,6 @@ export class QuorateClient extends Handle implements Quorate {
       const [key, value, options] = clientCalls.put(...args);
       if (options.ttlMs !== undefined) {
         const { ttlMs, ...others } = options;
-        this.#routes.checkFence("put", others);
         return putWithTtl(this, key, value, ttlMs, others);
       }
       return this.#routes.routeWrite("put", options, (kv, remaining) => kv.put(key, value, remaining));
@@ -159,14 +163,18 @@ export class QuorateClient extends Handle implements Quorate {
   delete(...args: Parameters<Quorate["delete"]>): Promise<DeleteOutcome> {
     return attempt(() => {
       const [key, options] = clientCalls.delete(...args);
-      return this.#routes.routeWrite("delete", options, (kv, remaining) => kv.delete(key, remaining));
+      const deleting = this.#routes.routeWrite("delete", options, (kv, remaining) =>
+        kv.delete(key, remaining),
+      );
+      return options.returnPrevious ? deleting.then((outcome) => guardPrevious(key, outcome)) : deleting;
     });
   }
 
   txn(...args: Parameters<Quorate["txn"]>): Promise<TxnOutcome> {
     return attempt(() => {
       const [spec, options] = clientCalls.txn(...args);
-      return this.#routes.routeWrite("txn", options, (kv, remaining) => kv.txn(spec, remaining));
+      const running = this.#routes.routeWrite("txn", options, (kv, remaining) => kv.txn(spec, remaining));
+      return running.then((outcome) => guardResults(spec, outcome));
     });
   }
 
@@ -203,7 +211,6 @@ export class QuorateClient extends Handle implements Quorate {
   transact<Result>(...args: [work: TransactionWork<Result>, options?: MutationOptions]): Promise<Result> {
     return attempt(() => {
       const [, options] = clientCalls.transact(...args);
-      this.#routes.checkFence("transact", options);
       return transact(this.#routes, args[0], options);
     });
   }
@@ -222,11 +229,7 @@ export class QuorateClient extends Handle implements Quorate {
   // Leases
 
   lease(...args: Parameters<Quorate["lease"]>): Promise<Lease> {
-    return attempt(() => {
-      const [ttlMs, options] = clientCalls.lease(...args);
-      this.#routes.checkFence("lease", options);
-      return this.#parts.leases.grant(ttlMs, options);
-    });
+    return attempt(() => this.#parts.leases.grant(...clientCalls.lease(...args)));
   }
 
   leases(...args: Parameters<Quorate["leases"]>): AsyncIterableIterator<LeaseInfo> {
@@ -275,7 +278,7 @@ export class QuorateClient extends Handle implements Quorate {
 
   async tryLock(...args: Parameters<Quorate["tryLock"]>): Promise<Lock | undefined> {
     const [key, options] = clientCalls.tryLock(...args);
-    return this.#routes.routeTryAcquire("tryLock", options, (session, remaining) =>
+    return this.#routes.routeAcquire("tryLock", options, (session, remaining) =>
       Lock.tryAcquire(session, key, remaining),
     );
   }
@@ -327,7 +330,7 @@ export class QuorateClient extends Handle implements Quorate {
 
   async trySemaphore(...args: Parameters<Quorate["trySemaphore"]>): Promise<Permit | undefined> {
     const [key, permits, options] = clientCalls.trySemaphore(...args);
-    return this.#routes.routeTryAcquire("trySemaphore", options, (session, remaining) =>
+    return this.#routes.routeAcquire("trySemaphore", options, (session, remaining) =>
       Permit.tryAcquire(session, key, permits, remaining),
     );
   }
@@ -366,7 +369,7 @@ export class QuorateClient extends Handle implements Quorate {
 
   async tryLockDetached(...args: Parameters<Quorate["tryLockDetached"]>): Promise<DetachedLock | undefined> {
     const [key, ttlMs, options] = clientCalls.tryLockDetached(...args);
-    const lock = await this.#routes.routeTryAcquire(
+    const lock = await this.#routes.routeAcquire(
       "tryLockDetached",
       withWaitLimit(options),
       (session, remaining) => Lock.tryAcquire(session, key, remaining),

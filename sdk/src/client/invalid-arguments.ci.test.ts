@@ -241,10 +241,8 @@ async function expectWhole(): Promise<void> {
   expect(unhandled).toEqual([]);
 }
 
-// An unknown option, a damaged fallback and a scripted database are tolerated, with a warning.
-beforeEach(() =>
-  allowWarnings("QUORATE_STRAY_OPTION", "QUORATE_FALLBACK_IGNORED", "QUORATE_GATE_CONNECTION_UNKNOWN"),
-);
+// A damaged fallback and a scripted database are tolerated, with a warning.
+beforeEach(() => allowWarnings("QUORATE_FALLBACK_IGNORED", "QUORATE_GATE_CONNECTION_UNKNOWN"));
 
 beforeAll(async () => {
   process.on("unhandledRejection", note);

@@ -95,7 +95,11 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   readonly sessionSignal: AbortSignal;
   /** Reads one key; undefined when it does not exist. */
   get(path: string, options?: GetOptions): Promise<Entry | undefined>;
-  /** Reads a page of the direct children of a path or, with `recursive`, of every entry below it. */
+  /**
+   * Reads the direct children of a path or, with `recursive`, every entry below it, at one revision. Throws
+   * TooLarge above 100,000 nodes or 64 MiB, and Compacted if that revision is compacted meanwhile. With
+   * `limit`, it reads one page.
+   */
   list(path: string, options?: ListOptions): Promise<Listing>;
   /**
    * Iterates over a key and all keys below it in path order, at one revision, fetching one page at a time.

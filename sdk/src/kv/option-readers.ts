@@ -1,5 +1,5 @@
 import { BadArgument, unexpected } from "../arguments/bad-argument.js";
-import { consistent, fieldsOf, optionsOf } from "../arguments/option-reader.js";
+import { condition, consistent, fieldsOf, type Misplaced, optionsOf } from "../arguments/option-reader.js";
 import { callOptions } from "../arguments/parameters.js";
 import {
   duration,
@@ -10,7 +10,6 @@ import {
   positiveNumber,
   type Reader,
   readAt,
-  seenUndefined,
   text,
   wholeNumber,
 } from "../arguments/readers.js";
@@ -80,16 +79,31 @@ export const historyOptions = optionsOf<HistoryOptions>({
 
 export const mutationOptions = optionsOf<MutationOptions>({
   ...callOptions.readers,
-  fence: seenUndefined((value) => (value === null ? null : ownership(value))),
+  fence: condition(
+    (value) => (value === null ? null : ownership(value)),
+    "check that the lock was acquired, or pass null to write without a fence",
+  ),
 });
 
+const ifModRevision = condition(
+  wholeNumber,
+  "write `entry?.modRevision ?? 0`, where 0 means that the key does not exist, or omit the option",
+);
+
+/** The options of a single write that no part of a transaction has. */
+export const notInTxn: Misplaced = new Map([
+  ["fence", "pass it to the outermost `txn` or `transact`"],
+  ["ifModRevision", "add `compare.modRevision(path).equals(revision)` to the `compares` of `txn`"],
+  ["ttlMs", "a transaction cannot grant a lease: call `grantLease(ttlMs)` first, and pass its ID as `lease`"],
+]);
+
 const putting = { lease: leaseChoice, sequential: flag, returnPrevious: flag };
-export const putFields = optionsOf<PutFields>(putting);
+export const putFields = optionsOf<PutFields>(putting, notInTxn);
 export const putOptions = consistent(
   optionsOf<PutOptions>({
     ...mutationOptions.readers,
     ...putting,
-    ifModRevision: wholeNumber,
+    ifModRevision,
     ttlMs: duration,
   }),
   ({ ttlMs, lease }) => {
@@ -100,9 +114,9 @@ export const putOptions = consistent(
 );
 
 const deleting = { recursive: flag, returnPrevious: flag };
-export const deleteFields = optionsOf<DeleteFields>(deleting);
+export const deleteFields = optionsOf<DeleteFields>(deleting, notInTxn);
 export const deleteOptions = optionsOf<DeleteOptions>({
   ...mutationOptions.readers,
   ...deleting,
-  ifModRevision: wholeNumber,
+  ifModRevision,
 });

@@ -53,7 +53,10 @@ export interface GetOptions extends ReadOptions {
 export interface ListOptions extends ReadOptions {
   /** List all keys below the path instead of its direct children. Default false. */
   readonly recursive?: boolean | undefined;
-  /** The maximum number of nodes to return. Default, or if 0: the server's limit. */
+  /**
+   * Return one page of at most this many nodes. A page also ends at 10,000 nodes or about 4 MiB, so check
+   * `more`. Default, or if 0: all nodes.
+   */
   readonly limit?: number | undefined;
   /** List only paths that sort after this one, which is the last path of the previous page. */
   readonly after?: string | undefined;
@@ -71,20 +74,33 @@ export interface PutFields {
   readonly returnPrevious?: boolean | undefined;
 }
 
+/** The options of a single write that no operation of a transaction has. */
+export interface NotInTxn {
+  /** Pass it to the outermost transaction. */
+  readonly fence?: never;
+  /** Use `compare.modRevision`. */
+  readonly ifModRevision?: never;
+  /** Grant a lease first, and pass it as `lease`. */
+  readonly ttlMs?: never;
+}
+
 /** Options of a mutation. */
 export interface MutationOptions extends CallOptions {
   /**
    * Apply the mutation only while this lock or leadership is held; otherwise it fails with FENCED. For a
    * write of keys inside the function of `withLock` or the like, the default is that function's lock. `null`
-   * means no fence.
+   * means no fence. Undefined is rejected, because `tryLock` returns it when the lock is taken.
    */
-  readonly fence?: Ownership | null | undefined;
+  readonly fence?: Ownership | null;
 }
 
 /** Options of `put`. */
 export interface PutOptions extends PutFields, MutationOptions {
-  /** Apply only if the key's mod revision is this one, 0 for "does not exist"; otherwise COMPARE_FAILED. */
-  readonly ifModRevision?: number | undefined;
+  /**
+   * Apply only if the key's mod revision is this one, 0 for "does not exist"; otherwise COMPARE_FAILED.
+   * Undefined is rejected, so write `entry?.modRevision ?? 0`.
+   */
+  readonly ifModRevision?: number;
   /**
    * Delete the key after this many milliseconds, even if the client has gone. The maximum is 24 hours, and
    * the servers raise a TTL below one second to that. Default: the key does not expire.
@@ -108,6 +124,6 @@ export interface DeleteFields {
 
 /** Options of `delete`. */
 export interface DeleteOptions extends DeleteFields, MutationOptions {
-  /** Apply only if the key's mod revision is this one; otherwise COMPARE_FAILED. */
-  readonly ifModRevision?: number | undefined;
+  /** Apply only if the key's mod revision is this one; otherwise COMPARE_FAILED. Undefined is rejected. */
+  readonly ifModRevision?: number;
 }

@@ -27,7 +27,7 @@ export interface ListedNode {
   readonly childCount: number;
 }
 
-/** One page of a list. */
+/** The result of a list: all nodes or, with `limit`, one page. */
 export interface Listing {
   /**
    * The store's current revision, even if the list was read at an earlier one. To read several pages at one
@@ -37,8 +37,7 @@ export interface Listing {
   /** The nodes, in path order. */
   readonly nodes: readonly ListedNode[];
   /**
-   * True if `limit` or the response size limit (about 4 MiB) truncated the page. To continue, set `after` to
-   * the path of the last node.
+   * True if further nodes follow this page. To continue, set `after` to the path of the last node.
    */
   readonly more: boolean;
 }
@@ -61,7 +60,7 @@ export interface DeleteOutcome {
   readonly revision: number;
   /** How many keys were deleted. */
   readonly deleted: number;
-  /** The deleted entries in path order, if requested, up to about 4 MiB. `deleted` has the full count. */
+  /** The deleted entries in path order, if requested. Reading it throws TooLarge if they exceed about 4 MiB. */
   readonly previous: readonly Entry[];
 }
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { BadArgument, unexpected } from "../arguments/bad-argument.js";
 import { argument, type Call, call, options } from "../arguments/call.js";
 import { type OptionReader, optionsOf } from "../arguments/option-reader.js";
@@ -12,9 +13,10 @@ import {
   text,
   wholeNumber,
 } from "../arguments/readers.js";
-import { warnOfStray } from "../arguments/stray-options.js";
+import { unknownOption } from "../arguments/unknown-option.js";
 import { bounds } from "../bounds.js";
-import { deleteFields, mutationOptions, putFields, txnListOptions } from "./option-readers.js";
+import { InvalidArgument } from "../errors/quorate-error.js";
+import { deleteFields, mutationOptions, notInTxn, putFields, txnListOptions } from "./option-readers.js";
 import type { MutationOptions } from "./options.js";
 import {
   type CompareTarget,
@@ -43,7 +45,7 @@ class TxnReading {
     then: this.#partsOf((value) => this.operation(value)),
     otherwise: this.#partsOf((value) => this.operation(value)),
   };
-  readonly #nested: Reader<TxnBranches> = optionsOf<TxnBranches>(this.branches);
+  readonly #nested: Reader<TxnBranches> = optionsOf<TxnBranches>(this.branches, notInTxn);
 
   #partsOf<T>(reader: Reader<T>): Reader<T[]> {
     return listOf((value) => {
@@ -96,14 +98,16 @@ const operationFields = ["kind", "path", "value", "revision", "options", "spec"]
 const compareFields = ["path", "recursive", "relation", "target"];
 const targetFields = ["attribute", "bytes", "number"];
 
-/** Returns a reader of an object's fields. Warns of unknown ones. */
+/** Returns a reader of an object's fields. Rejects unknown ones. */
 function fieldsOfObject(
   value: unknown,
   expected: string,
   known: readonly string[],
 ): (name: string) => unknown {
   if (typeof value !== "object" || value === null) throw unexpected(expected, value);
-  for (const name of Object.keys(value)) if (!known.includes(name)) warnOfStray(name, known);
+  for (const name of Object.keys(value)) {
+    if (!known.includes(name)) throw unknownOption(name, known, notInTxn.get(name));
+  }
   return (name) => Reflect.get(value, name);
 }
 
@@ -133,10 +137,12 @@ function targetOf(value: unknown): CompareTarget {
 export const txnOp: Reader<TxnOp> = (value) => new TxnReading().operation(value);
 
 /** Validates a transaction's compares and branches, excluding call options. */
-export const txnBranches = txnReader((branches) => optionsOf<TxnBranches>(branches));
+export const txnBranches = txnReader((branches) => optionsOf<TxnBranches>(branches, notInTxn));
 
 /** Validates a transaction, including any call options given in the same object. */
-const txnSpec = txnReader((branches) => optionsOf<TxnSpec>({ ...branches, ...mutationOptions.readers }));
+const txnSpec = txnReader((branches) =>
+  optionsOf<TxnSpec>({ ...branches, ...mutationOptions.readers }, notInTxn),
+);
 
 function txnReader<Spec extends TxnBranches>(
   readerOf: (branches: TxnReading["branches"]) => OptionReader<Spec>,
@@ -148,16 +154,23 @@ function txnReader<Spec extends TxnBranches>(
   return Object.assign(read, { readers: readerOf(new TxnReading().branches).readers });
 }
 
-const specAndOptions = call("txn", argument("spec", txnSpec), options(mutationOptions));
+const txnOptions = optionsOf<MutationOptions>(mutationOptions.readers, notInTxn);
+const specAndOptions = call("txn", argument("spec", txnSpec), options(txnOptions));
 
-/** The options of `txn` may be given in its spec or as a second argument, which takes precedence. */
+/**
+ * The options of `txn` may be given in its spec or as a second argument, which takes precedence. Two different
+ * fences are rejected, since only one could be checked.
+ */
 export const txnCall: Call<[spec: TxnBranches, options: MutationOptions]> = Object.assign(
   (...args: readonly unknown[]): [TxnBranches, MutationOptions] => {
     const [{ compares, then, otherwise, ...inside }, behind] = specAndOptions(...args);
-    const taken = { ...inside, ...behind };
-    // An undefined fence in the second argument must not override the spec's fence.
-    if (inside.fence !== undefined && behind.fence === undefined) taken.fence = inside.fence;
-    return [{ compares, then, otherwise }, taken];
+    if ("fence" in inside && "fence" in behind && !isDeepStrictEqual(inside.fence, behind.fence)) {
+      throw new InvalidArgument("txn: the spec and the options have different fences; pass only one");
+    }
+    return [
+      { compares, then, otherwise },
+      { ...inside, ...behind },
+    ];
   },
   { parameters: specAndOptions.parameters },
 );

@@ -75,7 +75,7 @@ export const expiringKeys = alone(
       isEmpty = true;
     };
     const [during] = await Promise.all([probeUntil(() => isEmpty), awaitExpiry()]);
-    const { revision } = await other.list("/bench/expiring");
+    const { revision } = await other.list("/bench/expiring", { limit: 1 });
     found({
       revisionsEach: (revision - before.revision - probeCount) / count,
       calmMs: Math.max(...calm) / 1_000,

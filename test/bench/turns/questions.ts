@@ -86,6 +86,9 @@ async function snapshot({ cluster, client }: RequestContext): Promise<void> {
   await eventually(isBack, "the follower to be back", BACK_WITHIN_MS);
 }
 
+/** The largest page that a node returns. */
+const PAGE = { limit: 10_000 };
+
 /** All measured requests, in order, with the read-only ones first. */
 export const questions: readonly MeasuredRequest[] = [
   { title: "nothing, for five seconds", ask: () => sleep(5_000) },
@@ -94,22 +97,22 @@ export const questions: readonly MeasuredRequest[] = [
   {
     title: "a list of 10,000 keys",
     stores: ["keys"],
-    ask: ({ client }) => client.list("/stored/flat", { limit: 10_000 }),
+    ask: ({ client }) => client.list("/stored/flat", PAGE),
   },
   {
     title: "ten such lists at once",
     stores: ["keys"],
-    ask: ({ client }) => Promise.all(Array.from({ length: 10 }, () => client.list("/stored/flat"))),
+    ask: ({ client }) => Promise.all(Array.from({ length: 10 }, () => client.list("/stored/flat", PAGE))),
   },
   {
     title: "a list of directories with 500 keys each",
     stores: ["keys"],
-    ask: ({ client }) => client.list("/stored/deep"),
+    ask: ({ client }) => client.list("/stored/deep", PAGE),
   },
   {
     title: "a list of a directory with 500,000 keys",
     stores: ["keys"],
-    ask: ({ client }) => client.list("/stored"),
+    ask: ({ client }) => client.list("/stored", PAGE),
   },
   {
     title: "a list in a transaction",
@@ -142,7 +145,7 @@ export const questions: readonly MeasuredRequest[] = [
     stores: ["leases"],
     ask: ({ cluster }) => byEtcd(cluster, (etcd) => etcd.call("leaseLeases", {})),
   },
-  { title: "values, four at a time", stores: ["values"], ask: ({ client }) => client.list("/stored") },
+  { title: "values, four at a time", stores: ["values"], ask: ({ client }) => client.list("/stored", PAGE) },
   {
     title: "a watch that begins with 50,000 keys",
     stores: ["keys"],

@@ -143,7 +143,7 @@ async function ownedOf(client: Reader, path: string): Promise<Set<number>> {
   const owned = new Set<number>();
   let after: string | undefined;
   for (;;) {
-    const { nodes, more } = await client.list(path, { keysOnly: true, after });
+    const { nodes, more } = await client.list(path, { keysOnly: true, limit: PARTITIONS_MAX, after });
     for (const node of nodes) if (node.childCount > 0) owned.add(Number(node.path.slice(path.length + 1)));
     after = nodes.at(-1)?.path;
     if (!more || after === undefined) return owned;

@@ -67,7 +67,7 @@ export const put = defineCommand({
         returnPrevious: argv.previous,
         lease,
         ttlMs,
-        ifModRevision,
+        ...(ifModRevision === undefined ? {} : { ifModRevision }),
         ...fenced,
       });
       return { outcome, history: client.historyId };

@@ -42,7 +42,7 @@ describe("the transaction text format", () => {
     ['put /a "\\"quoted\\""', op.put("/a", '"quoted"')],
     ["put\u00a0/a\u00a0copied text", op.put("/a", "copied text")],
     ["get /a", op.get("/a")],
-    ["list /a", op.list("/a")],
+    ["list /a", op.list("/a", { limit: 10_000 })],
     ["delete /a", op.delete("/a", { recursive: false })],
     ["del /a recursive", op.delete("/a", { recursive: true })],
   ])("parses the operation %s", (clause, operation) => {

@@ -2,6 +2,9 @@ import type { TxnCompare, TxnOp } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
+/** The most keys that a node lists in one response. */
+const LISTED_KEYS_MAX = 10_000;
+
 /** A transaction in its text form, one clause per line. */
 export interface Clauses {
   readonly if: readonly string[];
@@ -72,7 +75,7 @@ export function operationOf(clause: string, { op }: Sdk): TxnOp {
   const more = rest?.trim() ?? "";
   if (verb === "put" && rest !== undefined) return op.put(path, textOf(rest, clause));
   if (verb === "get" && more === "") return op.get(path);
-  if (verb === "list" && more === "") return op.list(path);
+  if (verb === "list" && more === "") return op.list(path, { limit: LISTED_KEYS_MAX });
   if ((verb === "delete" || verb === "del") && (more === "" || more === "recursive")) {
     return op.delete(path, { recursive: more === "recursive" });
   }

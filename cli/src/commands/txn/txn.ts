@@ -104,7 +104,10 @@ function resultLines(result: TxnResult): string[] {
           : `${result.entry.path} = ${valueLine(result.entry.value)}`,
       ];
     case "list":
-      return result.nodes.map(({ path }) => path);
+      return [
+        ...result.nodes.map(({ path }) => path),
+        ...(result.more ? ["… and more: `quorate ls` lists all keys"] : []),
+      ];
     case "put":
       return [`put ${result.path}`];
     case "delete":

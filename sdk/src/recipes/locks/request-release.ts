@@ -6,6 +6,7 @@ import {
   releaseRequestPath,
   writersOf,
 } from "#common/recipes/lock-queues";
+import { bounds } from "../../bounds.js";
 import { compare } from "../../kv/compare.js";
 import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
@@ -64,7 +65,7 @@ async function ownersOf(client: ReleaseRequestClient, key: string, options: Call
 
 async function queueOf(client: ReleaseRequestClient, key: string, options: CallOptions): Promise<Entry[]> {
   const queue: Entry[] = [];
-  for await (const { nodes } of readQueuePages(client, key, options)) {
+  for await (const { nodes } of readQueuePages(client, key, { ...options, limit: bounds.listPageNodes })) {
     queue.push(...nodes.map(({ entry }) => entry).filter((entry) => isQueued(key, entry)));
   }
   return queue;

@@ -33,6 +33,9 @@ import { Claimant } from "./receive.js";
 /** The longest time before a message is delivered again, in milliseconds. */
 const RETRY_DELAY_MAX_MS = 3_600_000;
 
+/** The page size of `count`, in keys. It is the most that a node returns, since a page has no values. */
+const COUNT_PAGE_NODES = 10_000;
+
 /** The client methods that a message queue uses, besides the session. */
 export interface MessageClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
@@ -187,7 +190,14 @@ export class MessageQueue extends Handle {
     let last: { readonly path: string; readonly kind: "ready" | "delayed" } | undefined;
     let page: { readonly after?: string | undefined; readonly revision?: number } = {};
     for (;;) {
-      const names = { ...options, ...left(), ...page, recursive: true, keysOnly: true };
+      const names = {
+        ...options,
+        ...left(),
+        ...page,
+        recursive: true,
+        keysOnly: true,
+        limit: COUNT_PAGE_NODES,
+      };
       const { nodes, more, revision } = await this.#client.list(this.#paths.root, names);
       for (const { path } of nodes) {
         const place = this.#paths.place(path);
@@ -221,7 +231,12 @@ export class MessageQueue extends Handle {
     let count = 0;
     let after: string | undefined;
     for (;;) {
-      const { nodes, more } = await this.#client.list(dead, { ...options, ...left(), after });
+      const { nodes, more } = await this.#client.list(dead, {
+        ...options,
+        ...left(),
+        limit: bounds.listPageNodes,
+        after,
+      });
       for (const { path, entry } of nodes) {
         after = path;
         if (entry === undefined) continue;

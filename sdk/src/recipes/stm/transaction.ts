@@ -3,7 +3,7 @@ import { Closed, Compacted } from "../../errors/quorate-error.js";
 import { compare } from "../../kv/compare.js";
 import { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
-import type { MutationOptions, ReadOptions } from "../../kv/options.js";
+import type { MutationOptions, NotInTxn, ReadOptions } from "../../kv/options.js";
 import type { GetOutcome, TxnOutcome } from "../../kv/outcome.js";
 import { putOperation, type TxnOp, type TxnSpec } from "../../kv/txn.js";
 import { Handle } from "../../process/handle.js";
@@ -83,7 +83,7 @@ export class Transaction extends Handle {
   }
 
   /** Writes a key when the transaction commits. */
-  put(...args: [path: string, value: string | Uint8Array, options?: TransactionPutOptions]): void {
+  put(...args: [path: string, value: string | Uint8Array, options?: TransactionPutOptions & NotInTxn]): void {
     const [path, value, options] = transactionCalls.put(...args);
     this.#checkOpen("put", path);
     this.#writes.set(path, {

@@ -81,16 +81,12 @@ it("a callback that releases its lock early has not lost it", async () => {
   expect(await ended).toBe("done");
 });
 
-it("the options of other locks cause a warning each, and an application's own do not", async () => {
-  const { messages } = collectWarnings();
+it("the options of other locks are rejected, and an application's own are not", async () => {
   const locks = (await open(await startNode())).lockManager("/l");
-  const ignored = { timeoutMs: 1, onWait() {}, value: "", holdMaxMs: 1 };
-  await locks.request("a", { ...ignored, signal: new AbortController().signal, label: "mine" }, () => 1);
-  expect(messages()).toEqual(
-    Object.keys(ignored).map((name) =>
-      expect.stringMatching(`^request: the option .${name}. is ignored.*the options are`),
-    ),
-  );
+  for (const options of [{ timeoutMs: 1 }, { onWait() {} }, { value: "" }, { holdMaxMs: 1 }]) {
+    await expect(locks.request("a", options, () => 1)).rejects.toMatchObject({ name: "NotSupportedError" });
+  }
+  expect(await locks.request("a", { signal: new AbortController().signal, label: "mine" }, () => 1)).toBe(1);
 });
 
 it("every name has a path segment of its own", () => {

@@ -1,4 +1,3 @@
-import { setCallName, warnOfStray } from "../../arguments/stray-options.js";
 import { propertyOf } from "../../errors/property.js";
 import { lockOptions } from "../ownership/arguments.js";
 
@@ -41,17 +40,18 @@ export function readRequest(given: readonly unknown[]) {
     throw notSupported("a cluster cannot steal a lock; use requestRelease, or `quorate unlock`");
   }
   if (ifAvailable && signal !== undefined) throw notSupported("pass either ifAvailable or signal, not both");
-  warnOfLockOptions(options);
+  rejectLockOptions(options);
   signal?.throwIfAborted();
   return { name, mode, ifAvailable, signal, callback } as const;
 }
 
 /** The standard ignores unknown options, but a caller would rely on those that the SDK's other locks have. */
-function warnOfLockOptions(options: unknown): void {
-  const supported = ["mode", "ifAvailable", "signal"];
-  setCallName("request");
+function rejectLockOptions(options: unknown): void {
   for (const name of Object.keys(lockOptions.readers)) {
-    if (!supported.includes(name) && propertyOf(options, name) !== undefined) warnOfStray(name, supported);
+    if (name === "signal" || propertyOf(options, name) === undefined) continue;
+    throw notSupported(
+      `a Web Lock has no option \`${name}\`; use withLock, or limit the wait with signal: AbortSignal.timeout(ms)`,
+    );
   }
 }
 
