@@ -32,6 +32,7 @@ import { Audit, type AuditSink } from "./operations/observers/audit.js";
 import { RequestLog } from "./operations/observers/request-log.js";
 import { Operations } from "./operations/operations.js";
 import { LostRevisions } from "./operations/sessions/lost-revisions.js";
+import { portThatNeedsAuthentication } from "./options/open-ports.js";
 import type { ServerOptions } from "./options/server-options.js";
 import type { Ports } from "./ports/ports.js";
 import { listenGrpc, shutdown } from "./ports/serving.js";
@@ -80,14 +81,16 @@ export class ClientServices {
     const thresholdMs = options.slowRequestMs || Number.POSITIVE_INFINITY;
     const requestLog = new RequestLog({ thresholdMs, logger, settling: () => node.settling });
     const operations = new Operations(node, bounds.minRevisionWaitMs, { audit, tracer, requestLog });
-    const callers = new Callers(node, options, issuer, parts.rootToken);
+    const needsAuthentication = portThatNeedsAuthentication(options) !== undefined;
+    const { rootToken } = parts;
+    const callers = new Callers(node, { limits: options, issuer, rootToken, needsAuthentication });
     callers.limiters.unread.observeSlowClients(areSlowClientsReading);
     node.onStateChange = () => callers.stateChanged();
     const guard = new Guard(callers, node, audit);
     this.#parts = parts;
     this.operations = operations;
     this.guard = guard;
-    this.#accounts = new Accounts(node, options.passwordBytesMin);
+    this.#accounts = new Accounts(node, options.passwordBytesMin, needsAuthentication);
 
     const server = guardedServer(this.#grpc, guard, quorateProtocol);
     const clientCount = (): number => Math.max(this.sessions.count, watchStreams.count());
@@ -117,7 +120,7 @@ export class ClientServices {
     addReflectionService(this.#grpc, [...services, Health]);
     this.endHealth = addHealthService(this.#grpc, {
       services: services.map(({ typeName }) => typeName),
-      isReady: () => node.readiness.ready && !callers.awaitsAdministrator,
+      isReady: () => node.readiness.ready && callers.unreadyReason === undefined,
     });
     // Record no timestamps while the node is starting or lagging, since the entries that it applies were
     // written earlier.

@@ -22,9 +22,10 @@ import type { MemberNames } from "./observability/member-names.js";
 import type { Measured } from "./observability/metrics.js";
 import { openNode } from "./open-node.js";
 import { applyClaim } from "./operations/auth/administrator-claim.js";
-import type { Issuer } from "./operations/auth/callers.js";
+import { type Issuer, onlyOwnMachine } from "./operations/auth/callers.js";
 import { FirstAdministrator, ROOT } from "./operations/auth/first-administrator.js";
 import type { Audit, AuditSink } from "./operations/observers/audit.js";
+import { checkOpenCluster } from "./options/open-ports.js";
 import type { ServerOptions } from "./options/server-options.js";
 import { addPeerServices } from "./peer-services.js";
 import { openPorts, type Ports } from "./ports/ports.js";
@@ -169,6 +170,9 @@ class Server implements RunningServer {
           logger,
         });
       }
+      // A new member learns only from its cluster whether authentication is on.
+      const isOpen = !node.freshness.isJoining && !node.machine.auth.isOn;
+      if (isOpen && this.#firstAdministrator?.isPending !== true) checkOpenCluster(options);
       const clients = this.#buildServices(node, identity);
       addInspectionService(this.#peerServer, node.peerCalls.admission, clients.inspect);
       await node.openFiles();
@@ -207,13 +211,17 @@ class Server implements RunningServer {
     if (this.#node === undefined) return { ready: false, reason: this.#waiting };
     const { readiness } = this.#node;
     if (!readiness.ready) return readiness;
-    if (this.#firstAdministrator?.isPending) {
-      return { ready: false, reason: this.#firstAdministrator.obstacle ?? "turning authentication on" };
-    }
+    const reason = this.#clients?.guard.callers.unreadyReason;
+    if (reason !== undefined) return { ready: false, reason };
     // A learner awaiting promotion is not ready, or an orchestrator might stop another node while the cluster
     // is a voter short.
     const awaitsVote = this.#parts.options.autoReplace === "on" && this.#node.isLearner;
     return awaitsVote ? { ready: false, reason: "waiting to be promoted to a voter" } : readiness;
+  }
+
+  get #authObstacle(): string | undefined {
+    if (this.#clients?.guard.callers.servesOnlyOwnMachine) return onlyOwnMachine.message;
+    return this.#firstAdministrator?.obstacle;
   }
 
   /** With --auto-replace, obtains an empty node's identity from the existing cluster, if any. */
@@ -257,7 +265,7 @@ class Server implements RunningServer {
       version: VERSION,
       clientEndpoint: options.clientAdvertise,
       reported: () => this.#measured,
-      authObstacle: () => this.#firstAdministrator?.obstacle,
+      authObstacle: () => this.#authObstacle,
       logLevels,
     };
     const clients = new ClientServices({
@@ -275,8 +283,10 @@ class Server implements RunningServer {
     this.#clients = clients;
     ports.onClientConnection(() => operations.scheduler.connectionAccepted());
     this.#backups = backUp?.(node);
-    // With a root token, a new cluster turns authentication on before it is ready.
-    const isAuthOn = (): boolean => operations.state.auth.isOn || guard.callers.awaitsAdministrator;
+    // With a root token, a new cluster turns authentication on before it is ready. A node that is joining
+    // does not know yet, and serves nobody.
+    const isAuthOn = (): boolean =>
+      operations.state.auth.isOn || guard.callers.awaitsAdministrator || node.freshness.isJoining;
     this.#checklist = new Checklist({
       options,
       logger,
@@ -301,7 +311,7 @@ class Server implements RunningServer {
       certificateExpiries: () => ports.expiries(),
       auditSink,
       logOutput: this.#parts.logOutput,
-      awaitsAuthentication: () => guard.callers.awaitsAdministrator,
+      awaitsAuthentication: () => guard.callers.unreadyReason !== undefined,
       isConsoleExposed: () => exposesKeys(options, isAuthOn()),
       checklist: this.#checklist,
       filesOf: (port: string) => ports.filesOf(port),

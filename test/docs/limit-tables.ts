@@ -278,6 +278,11 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       "the stream is reset, a watch or `RangeStream` only at its limit of unread responses; the SDK resumes after its last event. A stream that waits for its share of a saturated connection is kept",
     ],
     [
+      "Pings that a node holds until it has a quorum",
+      count(operationBounds.heldPingsMax),
+      "the ping fails with `NO_QUORUM` at once, and the SDK repeats it",
+    ],
+    [
       "Time for a client to acknowledge an HTTP/2 ping",
       `${time(transportBounds.clientPingMs)}; ${time(transportBounds.clientQueuedPingMs)} if more than ${bytes(transportBounds.clientQueuedPingBytes)} were sent since the last ping to a proxy without flow control, such as nginx`,
       "the connection is closed",

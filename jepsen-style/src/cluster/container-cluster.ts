@@ -44,7 +44,7 @@ export class ContainerCluster extends StartedCluster {
       const members = names.map((name) => `${name}=${factory.addressOf(name)}:7401`).join(",");
       const servers: ServerProcess[] = [];
       for (const [name, own] of ports) {
-        servers.push(await factory.make(name, own, ["--initial-cluster", members]));
+        servers.push(await factory.make(name, own, ["--initial-cluster", members, "--insecure"]));
       }
       for (const server of servers) server.start();
       const observer = await connect([...ports.values()].map(endpointAt), { session: false });

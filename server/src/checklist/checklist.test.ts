@@ -13,7 +13,7 @@ const tls = { clientTlsCert: "c", peerTlsCert: "c", peerTlsCa: "c", httpTlsCert:
 
 function checklistOf(options, isAuthOn = false, warn = vi.fn()) {
   return new Checklist({
-    options: { ...defaults, ...options },
+    options: { ...defaults, insecure: true, ...options },
     logger: { warn },
     isAuthOn: () => isAuthOn,
     hasRoot: () => isAuthOn,

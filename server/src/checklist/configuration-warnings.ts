@@ -1,7 +1,7 @@
 import { resolve, sep } from "node:path";
 import { exposesKeys } from "../api/console/exposure.js";
-import { isLoopback } from "../api/console/guard.js";
-import type { ListenAddress } from "../options/addresses.js";
+import { type ListenAddress, textOf } from "../options/addresses.js";
+import { isReachable } from "../options/open-ports.js";
 import type { ServerOptions } from "../options/server-options.js";
 
 /** An item of the production checklist that a node does not meet. */
@@ -61,12 +61,12 @@ function advertisedEndpoint({ clientAdvertise }: ServerOptions): ConfigurationWa
 function clientPort(
   check: string,
   address: ListenAddress | undefined,
-  { clientTlsCert, clientTlsCa }: ServerOptions,
+  { clientTlsCert, clientTlsCa, insecure }: ServerOptions,
   isAuthOn: boolean,
 ): ConfigurationWarning[] {
-  if (address === undefined || !isOpen(address)) return [];
+  if (address === undefined || !isReachable(address)) return [];
   const hasTls = clientTlsCert !== "";
-  if (!isAuthOn && clientTlsCa === "") {
+  if (insecure && !isAuthOn && clientTlsCa === "") {
     const problem = `anyone who can reach ${textOf(address)} can read and write everything`;
     const advice = hasTls
       ? "run `quorate auth enable`, or require client certificates with --client-tls-ca"
@@ -86,14 +86,14 @@ function openConsole(options: ServerOptions, isAuthOn: boolean): ConfigurationWa
 }
 
 function peerPort({ peerListen, peerTlsCa }: ServerOptions): ConfigurationWarning[] {
-  if (!isOpen(peerListen) || peerTlsCa !== "") return [];
+  if (!isReachable(peerListen) || peerTlsCa !== "") return [];
   const problem = `anyone who can reach ${textOf(peerListen)} can impersonate a cluster member`;
   const advice = "enable TLS on all nodes with --peer-tls-cert, --peer-tls-key and --peer-tls-ca";
   return [{ check: "peer port", problem, advice }];
 }
 
 function httpPort(options: ServerOptions): ConfigurationWarning[] {
-  if (!isOpen(options.httpListen) || options.httpTlsCert !== "") return [];
+  if (!isReachable(options.httpListen) || options.httpTlsCert !== "") return [];
   const served = options.console === "off" ? "metrics" : "metrics and the console";
   const problem = `${textOf(options.httpListen)} serves ${served} without encryption`;
   const advice =
@@ -125,13 +125,7 @@ function backupDirectory({ backupDir }: ServerOptions, reason: string | undefine
 }
 
 function servesNetwork({ clientListen, peerListen, etcdListen }: ServerOptions): boolean {
-  return [clientListen, peerListen, etcdListen].some((address) => address !== undefined && isOpen(address));
-}
-
-function isOpen({ host }: ListenAddress): boolean {
-  return !isLoopback(host);
-}
-
-function textOf({ host, port }: ListenAddress): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+  return [clientListen, peerListen, etcdListen].some(
+    (address) => address !== undefined && isReachable(address),
+  );
 }

@@ -20,7 +20,7 @@ import { CONFLICT_REASON } from "./members/rollback-report.js";
 import { PeerCalls } from "./peer-calls.js";
 import type { PeerRoundTrips } from "./peer-round-trips.js";
 import { tickMsOf } from "./raft-options.js";
-import type { ReadinessState } from "./readiness.js";
+import type { Readiness, ReadinessState } from "./readiness.js";
 import { hasBacklog } from "./requests/held-proposals.js";
 import type { Done, SettledBatch } from "./requests/proposals.js";
 import type { ReadCallback } from "./requests/reads.js";
@@ -71,6 +71,8 @@ export class Node {
   readonly disk: DiskSpace;
   /** The memory left for the state. */
   readonly memory: MemorySpace;
+  /** Whether this node's state is current. */
+  readonly freshness: Pick<Readiness, "isCaughtUp" | "isJoining" | "afterNextRead">;
   /** The changes of leader. */
   readonly leadership: Pick<LeaderTracker, "changes" | "recent">;
   /** Counts leadership transfers from this node to a higher-priority node. */
@@ -110,6 +112,7 @@ export class Node {
     this.memory = parts.memory;
     this.stateProgress = parts.stateProgress;
     this.stateCopies = parts.state;
+    this.freshness = parts.readiness;
     this.leadership = parts.leadership;
     this.preference = parts.preference;
     this.autopilot = parts.autopilot;

@@ -99,3 +99,17 @@ it("the readiness check retries an unreachable leader on the next tick, not imme
   questions[1]?.();
   expect(readiness.state.ready).toBe(true);
 });
+
+it("a waiter makes a node that seemed current read again, until a read succeeds", () => {
+  lead(2);
+  questions.shift()?.();
+  let wakes = 0;
+  readiness.afterNextRead(() => wakes++);
+  tick();
+  questions.shift()?.(noQuorum);
+  expect(wakes).toBe(0);
+  tick();
+  questions.shift()?.();
+  tick();
+  expect([wakes, questions.length]).toEqual([1, 0]);
+});

@@ -16,6 +16,8 @@ export interface ReadinessParts {
   readonly read: (done: ReadCallback) => void;
   /** Gap between two ticks, in milliseconds, that counts as a stall: the others may be far ahead by then. */
   readonly stallMs: number;
+  /** Whether the state with which the node starts is from before its own membership, or empty. */
+  readonly isJoining: boolean;
 }
 
 /**
@@ -27,12 +29,30 @@ export interface ReadinessParts {
 export class Readiness implements Part {
   readonly #parts: ReadinessParts;
   #caughtUp = false;
+  #isJoining: boolean;
+  readonly #waiters: (() => void)[] = [];
   /** Identifies the unanswered request; responses to requests from before a change of leader are ignored. */
   #pending: object | undefined;
   #tickedAtMs = 0;
 
   constructor(parts: ReadinessParts) {
     this.#parts = parts;
+    this.#isJoining = parts.isJoining;
+  }
+
+  /** Whether a read has succeeded since the last change of leader, loss of contact or stall. */
+  get isCaughtUp(): boolean {
+    return this.#caughtUp;
+  }
+
+  /** Whether this node is a new member that has never caught up, so that its state says nothing. */
+  get isJoining(): boolean {
+    return this.#isJoining;
+  }
+
+  /** Calls `waiter` once, when the next read succeeds. */
+  afterNextRead(waiter: () => void): void {
+    this.#waiters.push(waiter);
   }
 
   /** Called when the leader or term changes, or the leader is lost. */
@@ -63,13 +83,17 @@ export class Readiness implements Part {
 
   /** Requests a read index if there is a leader and it is still needed. */
   #requestReadIndex(): void {
-    if (this.#caughtUp || this.#pending !== undefined || this.#parts.status().leader === 0) return;
+    const isNeeded = !this.#caughtUp || this.#waiters.length > 0;
+    if (!isNeeded || this.#pending !== undefined || this.#parts.status().leader === 0) return;
     const request = {};
     this.#pending = request;
     this.#parts.read((failure) => {
       if (this.#pending !== request) return;
       this.#pending = undefined;
       this.#caughtUp = failure === undefined;
+      if (!this.#caughtUp) return;
+      this.#isJoining = false;
+      for (const waiter of this.#waiters.splice(0)) waiter();
     });
   }
 

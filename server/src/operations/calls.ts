@@ -28,6 +28,11 @@ export interface Call {
    * failures.
    */
   readonly limitsAnonymousAudit?: true;
+  /**
+   * Whether a request does without a current state, like a serializable read or a diagnosis. Its caller is
+   * then identified from the state that the node has.
+   */
+  readonly isLocal?: (request: object) => boolean;
 }
 
 /**
@@ -40,6 +45,8 @@ export type Row = Omit<Call, "method">;
 export const reads = (policy: Policy): Row => ({ policy, changes: false, isLimited: policy === "user" });
 /** A call that changes state or returns a secret. */
 export const changes = (policy: Policy): Row => ({ policy, changes: true, isLimited: policy === "user" });
+/** Marks all requests of a call as {@link Call.isLocal}. */
+export const local = <Rules extends Row>(row: Rules): Rules => ({ ...row, isLocal: () => true });
 /** A streaming call. Limits apply only to its individual requests, not to opening the stream. */
 export const stream: Row = { policy: "user", changes: false, isLimited: false };
 
@@ -64,10 +71,11 @@ export const operationCalls = {
   timeToLive: query("timeToLive", "quorate.v1.LeaseService/TimeToLive", "timeToLive"),
   leases: query("leases", "quorate.v1.LeaseService/Leases"),
   stat: query("stat", "quorate.v1.SpaceService/Stat"),
-  keepAlive: {
+  // A lease must not expire while a node applies a backlog.
+  keepAlive: local({
     ...query("keepAlive", "quorate.v1.LeaseService/KeepAlive", "keepAlive"),
     isLimited: false,
-  },
+  }),
 } as const satisfies Readonly<Record<string, OperationCall>>;
 
 /** The name of an operation. */

@@ -62,7 +62,15 @@ export type OperatedNode = ClusterNode &
   WatchNode &
   Pick<
     Node,
-    "readAt" | "afterApply" | "renewLeases" | "heldHistory" | "memory" | "onLeadershipChange" | "status"
+    | "readAt"
+    | "afterApply"
+    | "renewLeases"
+    | "heldHistory"
+    | "memory"
+    | "freshness"
+    | "onLeadershipChange"
+    | "onStop"
+    | "status"
   >;
 
 /** A subtree's usage and limits. */

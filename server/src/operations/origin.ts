@@ -22,6 +22,8 @@ export interface Client {
   readonly limiter: Limiter;
   /** Whether the client has stopped waiting. Reads that have not started are then skipped. */
   readonly isGone: boolean;
+  /** On a unary call: calls `ended` when the call has ended, with or without a response. */
+  readonly onEnd?: ((ended: () => void) => void) | undefined;
   /**
    * On a session stream: calls `read` once the stream can buffer its response, or the client is gone. If
    * `read` responds, it must do so synchronously.
@@ -64,6 +66,7 @@ export class RequestClient implements Client {
   readonly user: string;
   readonly address: string;
   readonly limiter: Limiter;
+  readonly onEnd: Client["onEnd"];
   readonly memory: CallMemory | undefined;
   readonly #isGone: () => boolean;
 
@@ -76,7 +79,8 @@ export class RequestClient implements Client {
     onEnd?: (ended: () => void) => void,
     pipeline?: PipelinePlace,
   ) {
-    this.memory = onEnd && new CallMemory(limiter, (ended) => (isGone() ? ended() : onEnd(ended)), pipeline);
+    this.onEnd = onEnd && ((ended) => (isGone() ? ended() : onEnd(ended)));
+    this.memory = this.onEnd && new CallMemory(limiter, this.onEnd, pipeline);
     this.user = user;
     this.address = address;
     this.limiter = limiter;

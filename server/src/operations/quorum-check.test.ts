@@ -1,6 +1,8 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { noQuorum } from "../node/failure.js";
+import { Readiness } from "../node/readiness.js";
 import type { ReadCallback } from "../node/requests/reads.js";
+import { operationBounds } from "./bounds.js";
 import { QuorumCheck } from "./quorum-check.js";
 
 afterEach(() => void vi.useRealTimers());
@@ -52,29 +54,67 @@ it("confirms pings when an election reaches a new term, but only for a moment", 
   await expect(later).rejects.toMatchObject({ code: "NO_QUORUM" });
 });
 
-/** A ping with a hold of two seconds, at a node without a quorum. */
-function heldPing() {
+/** A node without a leader, at which pings with a hold of two seconds can be sent. */
+function leaderlessNode() {
   vi.useFakeTimers();
-  const ping = { hasQuorum: false, isWanted: true, outcome: "held" };
-  const check = new QuorumCheck({ read: (fresh) => fresh(ping.hasQuorum ? undefined : noQuorum) });
-  check
-    .waitForQuorum(2_000, () => ping.isWanted)
-    .then(
-      () => Object.assign(ping, { outcome: "confirmed" }),
-      ({ code }) => Object.assign(ping, { outcome: code }),
-    );
-  return ping;
+  const status = { leader: 0, term: 1 };
+  const read = vi.fn((fresh) => fresh(status.leader === 0 ? noQuorum : undefined));
+  const freshness = new Readiness({ status: () => status, read, stallMs: 1_000 });
+  const stopListeners = new Set();
+  const onStop = (listener) => {
+    stopListeners.add(listener);
+    return () => stopListeners.delete(listener);
+  };
+  const check = new QuorumCheck({ status, read, freshness, onStop, onLeadershipChange: () => undefined });
+  return {
+    read,
+    elect() {
+      status.leader = 1;
+      freshness.leaderChanged();
+    },
+    stop() {
+      for (const listener of stopListeners) listener();
+    },
+    ping() {
+      const ping = { outcome: "held", cancel: () => undefined };
+      check.waitForQuorum(2_000, { onEnd: (cancel) => Object.assign(ping, { cancel }) }).then(
+        () => Object.assign(ping, { outcome: "confirmed" }),
+        ({ code }) => Object.assign(ping, { outcome: code }),
+      );
+      return ping;
+    },
+  };
 }
 
 it.each([
-  ["there is a quorum", { hasQuorum: true }, 50, "confirmed"],
-  ["its client has gone", { isWanted: false }, 50, "NO_QUORUM"],
-  ["its time is up", {}, 500, "NO_QUORUM"],
-])("holds a ping until %s", async (_, change, afterMs, outcome) => {
-  const ping = heldPing();
+  ["there is a quorum", (node) => node.elect(), "confirmed"],
+  ["its client has gone", (_, ping) => ping.cancel(), "NO_QUORUM"],
+  ["its time is up", () => vi.advanceTimersByTime(500), "NO_QUORUM"],
+  ["the node stops", (node) => node.stop(), "UNAVAILABLE"],
+])("holds a ping without polling until %s", async (_, change, outcome) => {
+  const node = leaderlessNode();
+  const ping = node.ping();
   await vi.advanceTimersByTimeAsync(1_500);
-  expect(ping.outcome).toBe("held");
-  Object.assign(ping, change);
-  await vi.advanceTimersByTimeAsync(afterMs);
+  expect([ping.outcome, node.read.mock.calls.length]).toEqual(["held", 1]);
+  change(node, ping);
+  await vi.advanceTimersByTimeAsync(0);
   expect([ping.outcome, vi.getTimerCount()]).toEqual([outcome, 0]);
+});
+
+it("answers pings beyond its limit at once, and confirms all that it holds with one read", async () => {
+  const node = leaderlessNode();
+  const held = Array.from({ length: operationBounds.heldPingsMax }, () => node.ping());
+  const surplus = node.ping();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(surplus.outcome).toBe("NO_QUORUM");
+
+  held.pop().cancel();
+  await vi.advanceTimersByTimeAsync(0);
+  held.push(node.ping());
+  await vi.advanceTimersByTimeAsync(0);
+  node.read.mockClear();
+  node.elect();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(new Set(held.map(({ outcome }) => outcome))).toEqual(new Set(["confirmed"]));
+  expect(node.read).toHaveBeenCalledTimes(1);
 });

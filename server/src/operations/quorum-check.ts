@@ -1,13 +1,17 @@
+import { type Failure, noQuorum, stopping } from "../node/failure.js";
 import type { Node } from "../node/node.js";
 import { operationBounds } from "./bounds.js";
 import { errorOf } from "./errors.js";
+import type { Client } from "./origin.js";
 
 /** Milliseconds for which a confirmation also serves later callers: a fifth of the SDK's ping timeout. */
 const SHARED_MS = 100;
 /** Milliseconds for which a new term counts as a confirmation: the SDK's pause after a rejected ping. */
 const NEW_TERM_MS = 250;
 
-type CheckedNode = Pick<Node, "read" | "onLeadershipChange"> & { readonly status: { readonly term: number } };
+type CheckedNode = Pick<Node, "read" | "freshness" | "onLeadershipChange" | "onStop"> & {
+  readonly status: { readonly term: number };
+};
 
 /**
  * Confirms for heartbeats and pings that this node can serve linearizable reads. Callers share confirmations,
@@ -21,6 +25,10 @@ export class QuorumCheck {
   #sharedCheck: { readonly untilMs: number; readonly result: Promise<void> } | undefined;
   readonly #pending = new Set<() => void>();
   #isListening = false;
+  #heldCount = 0;
+  /** The held pings whose first read has failed. */
+  readonly #sleepers = new Set<(failure?: Failure) => void>();
+  #isWakeRequested = false;
 
   constructor(node: CheckedNode) {
     this.#node = node;
@@ -48,17 +56,36 @@ export class QuorumCheck {
    * Resolves as soon as the node can serve a linearizable read, so that a client need not poll. Rejects with
    * the read's error after `holdMs`, or once the client no longer waits.
    */
-  waitForQuorum(holdMs: number, isWanted: () => boolean): Promise<void> {
+  async waitForQuorum(holdMs: number, client: Pick<Client, "onEnd">): Promise<void> {
+    if (this.#heldCount >= operationBounds.heldPingsMax) return await this.confirm();
     const untilMs = performance.now() + Math.min(holdMs, operationBounds.quorumHoldMaxMs);
-    return new Promise((resolve, reject) => {
-      const read = (): void =>
-        this.#node.read((failure) => {
-          const mayWait = failure?.code === "NO_QUORUM" && performance.now() < untilMs && isWanted();
-          if (failure === undefined) resolve();
-          else if (mayWait) setTimeout(read, operationBounds.quorumHoldRetryMs);
-          else reject(errorOf(failure));
-        }, true);
-      read();
+    this.#heldCount += 1;
+    let failure = await new Promise<Failure | undefined>((resolve) => this.#node.read(resolve, true));
+    if (failure?.code === "NO_QUORUM") failure = await this.#sleep(untilMs - performance.now(), client);
+    this.#heldCount -= 1;
+    if (failure !== undefined) throw errorOf(failure);
+  }
+
+  /** Waits for a read to succeed. The node repeats one read for all sleepers, and only while it has a leader. */
+  #sleep(waitMs: number, client: Pick<Client, "onEnd">): Promise<Failure | undefined> {
+    if (!this.#isWakeRequested) {
+      this.#isWakeRequested = true;
+      this.#node.freshness.afterNextRead(() => {
+        this.#isWakeRequested = false;
+        for (const wake of this.#sleepers) wake();
+      });
+    }
+    return new Promise((resolve) => {
+      const wake = (failure?: Failure): void => {
+        this.#sleepers.delete(wake);
+        clearTimeout(timer);
+        forgetStop();
+        resolve(failure);
+      };
+      const timer = setTimeout(wake, Math.max(0, waitMs), noQuorum);
+      const forgetStop = this.#node.onStop(() => wake(stopping));
+      this.#sleepers.add(wake);
+      client.onEnd?.(() => wake(noQuorum));
     });
   }
 

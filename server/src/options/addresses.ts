@@ -44,7 +44,11 @@ export function parseHost(text: string, flag: string): string {
 
 /** Formats an address as a gRPC target, with brackets around an IPv6 address. */
 export function dialledAddress(text: string, flag: string): string {
-  const { host, port } = parseListenAddress(text, flag);
+  return textOf(parseListenAddress(text, flag));
+}
+
+/** Formats an address as host:port. */
+export function textOf({ host, port }: ListenAddress): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 

@@ -16,7 +16,10 @@ export async function readFlags(
   const known = [...options.keys(), "config"];
   // The parser reserves the name `_` for positional arguments.
   if (args.some((arg) => /^--?_(?:=|$)/.test(arg))) reject('there is no option "_"');
-  const { argv, error } = yargsParser.detailed([...args], {
+  const isSwitch = (arg: string): boolean =>
+    arg.startsWith("--") && options.get(arg.slice(2))?.isSwitch === true;
+  const withValues = args.map((arg) => (isSwitch(arg) ? `${arg}=true` : arg));
+  const { argv, error } = yargsParser.detailed(withValues, {
     boolean: ["help", "version"],
     alias: { help: "h" },
     narg: Object.fromEntries(known.map((name) => [name, 1])),

@@ -2,16 +2,12 @@ import yargs from "yargs";
 import { VERSION } from "../version.js";
 import type { Option } from "./option.js";
 
-const addresses = "--client-listen 0.0.0.0:7400 --peer-listen 0.0.0.0:7401 --client-advertise 10.0.0.1:7400";
-
 /** Not declared as yargs examples, because yargs interleaves their descriptions with multi-line commands. */
 const examples = `Examples:
-# The first of three nodes
-$0 --name n1 --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401 \\
-${addresses}
-# A fourth one, after \`quorate member add n4 10.0.0.4:7401\`
-$0 --name n4 --join 10.0.0.1:7400,10.0.0.2:7400 \\
-${addresses.replace("0.1:7400", "0.4:7400")}
+# A node with the folder that \`quorate init\` has written for it
+$0 --config n1/quorate.yaml
+# A single node that only this machine can reach
+$0 --name n1 --initial-cluster n1=127.0.0.1:7401
 `;
 
 /** Prints the output of `--help` or `--version` and exits. */

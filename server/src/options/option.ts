@@ -28,6 +28,8 @@ interface Description {
 export interface Option<Value> extends Description {
   /** A description of the allowed values; undefined if any text is allowed. */
   readonly allowed: string | undefined;
+  /** Whether the flag stands alone on the command line, where it means `true`. */
+  readonly isSwitch?: true;
   /**
    * Parses the option's value.
    * @throws ConfigurationError that names `flag` and describes the allowed values.
@@ -91,6 +93,13 @@ export function choice<Choice extends string>(
       return chosen;
     },
   };
+}
+
+/** Defines an option that is off by default, and whose flag needs no value. */
+export function toggle(description: Omit<Description, "default">): Option<boolean> {
+  const word = choice(["true", "false", "on", "off"], { ...description, default: "false" });
+  const read = (given: string, flag: string): boolean => ["true", "on"].includes(word.read(given, flag));
+  return { ...word, isSwitch: true, read };
 }
 
 /** The bounds of a {@link integer}, in its unit. */

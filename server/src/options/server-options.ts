@@ -7,7 +7,8 @@ import {
   parseListenAddress,
 } from "./addresses.js";
 import { ConfigurationError } from "./configuration-error.js";
-import { choice, integer, type Option, optionalOutput, path, structured, text } from "./option.js";
+import { checkPeerPort } from "./open-ports.js";
+import { choice, integer, type Option, optionalOutput, path, structured, text, toggle } from "./option.js";
 
 export const logLevels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 export type LogLevel = (typeof logLevels)[number];
@@ -182,6 +183,11 @@ export const optionDefinitions = {
       "With `off`, all links to and from this node use gRPC, as required behind a proxy that passes only HTTP/2. Nodes may have different settings",
     default: "on",
   }),
+  insecure: toggle({
+    help: "Serve other machines without TLS between the nodes, or without authentication",
+    advice:
+      "Whoever reaches such a port can read and change all data. See [Running without security](security.md#running-without-security)",
+  }),
   clientTlsCert: path({
     help: "Certificate (PEM) of the client port",
     advice:
@@ -287,8 +293,7 @@ export const optionDefinitions = {
   }),
   console: choice(["on", "read-only", "off"] as const, {
     help: "Whether the HTTP port serves the console, and whether the console may change anything",
-    advice:
-      "While authentication is off, `on` and `read-only` show all keys to anyone who reaches the port. See [Console](console.md#who-may-use-it)",
+    advice: "It admits the same callers as the client port. See [Console](console.md#who-may-use-it)",
     default: "on",
   }),
   consoleHosts: structured({
@@ -522,4 +527,5 @@ export function checkTogether(options: OperatorOptions): void {
       `--election-timeout-ms must be at least five heartbeats (${5 * options.heartbeatMs}) and at most 60000; got ${options.electionTimeoutMs}`,
     );
   }
+  checkPeerPort(options);
 }

@@ -70,7 +70,9 @@ export function startCommand(name: string, peerAddress: string, join: readonly s
 /** Says how to start the node of a new member. Only a cluster with TLS can be from `quorate init`. */
 export function startText(name: string, command: string, { options }: CommandContext): string {
   const place = "On its machine, with an empty data directory";
-  if (!(options.tls ?? options.reserved?.tls)) return `${place}:\n\n  ${command}\n`;
+  if (!(options.tls ?? options.reserved?.tls)) {
+    return `${place}, and with --insecure if the other nodes have it:\n\n  ${command}\n`;
+  }
   return `${place} and its folder from \`quorate init\` (--add writes one for a new node):
 
   quorate server --config ${name}/${CONFIGURATION_FILE}

@@ -14,7 +14,7 @@ import { asBuffer, valueToBytes } from "../../codec/bytes.js";
 import { type Caller, nobody } from "../../operations/auth/callers.js";
 import type { Credentials } from "../../operations/auth/credentials.js";
 import type { Guard } from "../../operations/auth/guard.js";
-import { type Call, operationCalls } from "../../operations/calls.js";
+import { type Call, local, operationCalls } from "../../operations/calls.js";
 import { errorOf, outcomeOf, problemOf } from "../../operations/errors.js";
 import { unlimited } from "../../operations/limits/limiters.js";
 import type { Operations, SubtreeSpace } from "../../operations/operations.js";
@@ -141,15 +141,12 @@ export class ConsoleClient {
 
   #read(name: "get" | "list", path: string, range: () => Range, options: ReadOptions): Promise<RangeResult> {
     const { operations } = this.#backend;
-    return this.#serve(operationCalls[name], {}, ({ client }) =>
+    const isLocal = options.serializable || this.#isLocal;
+    const row = isLocal ? local(operationCalls[name]) : operationCalls[name];
+    return this.#serve(row, {}, ({ client }) =>
       outcomeOf<RangeResult>((done) => {
         try {
-          operations.read(
-            { client },
-            range(),
-            done,
-            options.serializable || this.#isLocal ? 0 : "linearizable",
-          );
+          operations.read({ client }, range(), done, isLocal ? 0 : "linearizable");
         } catch (thrown) {
           operations.reject({ client }, name, [path], thrown, done);
         }
@@ -171,7 +168,7 @@ export class ConsoleClient {
       const isOpen = row.policy === "open";
       const caller = isOpen
         ? nobody
-        : await outcomeOf<Caller>((done) => guard.admit(row, credentials, address, done));
+        : await outcomeOf<Caller>((done) => guard.admit(row, credentials, address, request, done));
       const limiter = row.isLimited ? guard.callers.limiters.of(caller.user, address) : unlimited;
       const atEnd: (() => void)[] = [];
       const client = new RequestClient(caller.user, address, limiter, undefined, (end) => atEnd.push(end));

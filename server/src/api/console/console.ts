@@ -4,6 +4,7 @@ import type { JsonObject } from "@bufbuild/protobuf";
 import { revisionAtTime, timeOfRevision } from "@quorate/common/timeline";
 import { AuthService } from "@quorate/proto";
 import { type Caller, nobody } from "../../operations/auth/callers.js";
+import { type Call, local } from "../../operations/calls.js";
 import { outcomeOf, RequestError } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import { acquisitions } from "./acquisitions.js";
@@ -240,9 +241,9 @@ export class Console {
   async #admitted(name: string, visitor: ConsoleCaller): Promise<Caller> {
     const policy = name === "audit" ? "administrator" : "user";
     // The calls that the route makes are limited and audited individually.
-    const call = { method: `${api.slice(1)}${name}`, policy, changes: false, isLimited: false } as const;
+    const call = local<Call>({ method: `${api.slice(1)}${name}`, policy, changes: false, isLimited: false });
     return await outcomeOf<Caller>((done) =>
-      this.#settings.guard.admit(call, visitor, visitor.address, done),
+      this.#settings.guard.admit(call, visitor, visitor.address, {}, done),
     );
   }
 
@@ -284,7 +285,10 @@ export class Console {
       return await this.#readerFor(visitor).call(whoAmI, {});
     } catch (thrown) {
       if (!(thrown instanceof RequestError) || thrown.code !== "NO_QUORUM") throw thrown;
-      const caller = await this.#settings.guard.callers.recognize(visitor);
+      const { callers } = this.#settings.guard;
+      const problem = callers.checkOpenCall(visitor.address);
+      if (problem !== undefined) throw problem;
+      const caller = await callers.recognize(visitor);
       if (caller.user === "" && this.#settings.operations.state.auth.isOn) {
         throw new RequestError(
           "UNAUTHENTICATED",

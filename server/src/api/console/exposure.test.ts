@@ -4,6 +4,7 @@ import { exposesKeys } from "./exposure.js";
 const anywhere = { host: "0.0.0.0" };
 const open = {
   console: "on",
+  insecure: true,
   httpListen: anywhere,
   clientListen: anywhere,
   httpTlsCa: "",
@@ -19,6 +20,7 @@ it("the console does not count as exposed if any one protection is enabled", () 
   expect(exposesKeys(open, true)).toBe(false);
   for (const protection of [
     { console: "off" },
+    { insecure: false },
     { httpListen: { host: "127.0.0.1" } },
     { clientListen: { host: "localhost" } },
     { httpTlsCa: "ca.crt" },

@@ -1,4 +1,5 @@
-import { type GuardSettings, isLoopback } from "./guard.js";
+import { isLoopbackHost } from "@quorate/common/loopback";
+import type { GuardSettings } from "./guard.js";
 
 /** What the console permits: everything, only reading, or nothing. */
 export type ConsoleMode = "on" | "read-only" | "off";
@@ -6,6 +7,7 @@ export type ConsoleMode = "on" | "read-only" | "off";
 /** The options that decide who can reach the console. */
 interface ExposureOptions {
   readonly console: ConsoleMode;
+  readonly insecure: boolean;
   readonly httpListen: { readonly host: string };
   readonly clientListen: { readonly host: string };
   readonly httpTlsCa: string;
@@ -20,13 +22,14 @@ export function clientRestrictions(
 ): Pick<GuardSettings, "clientsNeedCertificates" | "clientsAreLocal"> {
   return {
     clientsNeedCertificates: options.clientTlsCa !== "" && options.httpTlsCa === "",
-    clientsAreLocal: isLoopback(options.clientListen.host),
+    clientsAreLocal: isLoopbackHost(options.clientListen.host),
   };
 }
 
 /** Whether other machines can read keys on the HTTP port without a token or a certificate. */
 export function exposesKeys(options: ExposureOptions, isAuthenticationOn: boolean): boolean {
-  if (options.console === "off" || isAuthenticationOn || options.httpTlsCa !== "") return false;
+  if (!options.insecure || options.console === "off" || isAuthenticationOn || options.httpTlsCa !== "")
+    return false;
   const { clientsNeedCertificates, clientsAreLocal } = clientRestrictions(options);
-  return !clientsNeedCertificates && !clientsAreLocal && !isLoopback(options.httpListen.host);
+  return !clientsNeedCertificates && !clientsAreLocal && !isLoopbackHost(options.httpListen.host);
 }

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
+import { isLoopbackHost } from "@quorate/common/loopback";
 import { RequestError } from "../../operations/errors.js";
 
 /** The settings that determine whether the console accepts a request. */
@@ -42,7 +43,7 @@ export function admit({ headers, socket }: IncomingMessage, settings: GuardSetti
       "this cluster requires client certificates: start the node with --http-tls-ca, or run `quorate auth enable` and sign in",
     );
   }
-  if (settings.clientsAreLocal && !isLoopback(socket.remoteAddress ?? "")) {
+  if (settings.clientsAreLocal && !isLoopbackHost(socket.remoteAddress ?? "")) {
     throw new RequestError(
       "PERMISSION_DENIED",
       "this node accepts only local clients: see --client-listen, or run `quorate auth enable` and sign in",
@@ -61,11 +62,6 @@ export function admit({ headers, socket }: IncomingMessage, settings: GuardSetti
 export function hostOf(address: string): string {
   const [, bracketed, plain = ""] = /^(?:\[([^\]]*)\]|([^:]*))(?::\d*)?$/.exec(address) ?? [];
   return (bracketed ?? plain).toLowerCase().replace(/\.$/, "");
-}
-
-/** Whether a host name or address refers to the loopback interface. */
-export function isLoopback(host: string): boolean {
-  return /^(?:localhost|(?:::ffff:)?127\..*|::1)$/.test(host);
 }
 
 /** Whether the host is safe from DNS rebinding: an IP address, or a name without a domain. */

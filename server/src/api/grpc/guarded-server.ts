@@ -56,6 +56,11 @@ export function clientOf(call: { readonly metadata: Admitted; readonly cancelled
   return call.metadata[CLIENT] ?? new RequestClient(callerOf(call).user, "", unlimited, () => call.cancelled);
 }
 
+function clientFor(call: UnaryCall, user: string, address: string, limiter: Limiter): Client {
+  const onEnd = (ended: () => void): void => void call.once("cancelled", ended);
+  return new RequestClient(user, address, limiter, () => call.cancelled, onEnd);
+}
+
 function attachCaller(metadata: Admitted, caller: Caller, client?: Client): void {
   metadata[CALLER] = caller;
   if (client !== undefined) metadata[CLIENT] = client;
@@ -148,30 +153,21 @@ class GuardedCalls {
     };
     if (row.policy === "open") {
       return (call, callback) => {
-        attachCaller(
-          call.metadata,
-          nobody,
-          new RequestClient("", call.getPeer(), unlimited, () => call.cancelled),
-        );
+        attachCaller(call.metadata, nobody, clientFor(call, "", call.getPeer(), unlimited));
         serve(call, callback);
       };
     }
     return (call: UnaryCall, callback: sendUnaryData<unknown>) => {
       // gRPC no longer knows the address once the client is gone.
       const address = call.getPeer();
-      this.#guard.admit(row, this.#credentialsOf(call), address, (caller) => {
+      this.#guard.admit(row, this.#credentialsOf(call), address, call.request, (caller) => {
         if (!isCaller(caller)) {
           callback(this.#toError(caller));
           return;
         }
         const { user } = caller;
         const limiter = row.isLimited ? this.#guard.callers.limiters.of(user, address) : unlimited;
-        const onEnd = (ended: () => void): void => void call.once("cancelled", ended);
-        attachCaller(
-          call.metadata,
-          caller,
-          new RequestClient(user, address, limiter, () => call.cancelled, onEnd),
-        );
+        attachCaller(call.metadata, caller, clientFor(call, user, address, limiter));
         const reply: typeof callback = (error, ...rest) => callback(this.#errorFor(call, error), ...rest);
         if (row.isLimited) this.#serveWithinMemory(call, row, method, limiter, reply, serve);
         else serve(call, reply);
@@ -306,7 +302,7 @@ class GuardedCalls {
         // Skip a call that is already cancelled, because its handler would never see the cancellation.
         if (!call.cancelled) serve(call);
       };
-      this.#guard.admit(row, this.#credentialsOf(call), call.getPeer(), done, true);
+      this.#guard.admit(row, this.#credentialsOf(call), call.getPeer(), "stream", done);
     };
   }
 }

@@ -1,6 +1,7 @@
 import {
   AuthService,
   ClusterService,
+  Consistency,
   grpcServiceDefinition,
   KVService,
   LeaseService,
@@ -11,6 +12,7 @@ import {
 import {
   type Call,
   changes,
+  local,
   type OperationCall,
   operationCalls,
   type Row,
@@ -22,9 +24,12 @@ type Calls<Service extends { readonly method: object }> = {
   readonly [Name in keyof Service["method"]]: Row | OperationCall;
 };
 
+const isSerializable = (request: object): boolean =>
+  "consistency" in request && request.consistency === Consistency.SERIALIZABLE;
+
 const kv: Calls<typeof KVService> = {
-  get: operationCalls.get,
-  list: operationCalls.list,
+  get: { ...operationCalls.get, isLocal: isSerializable },
+  list: { ...operationCalls.list, isLocal: isSerializable },
   put: operationCalls.put,
   delete: operationCalls.delete,
   txn: operationCalls.txn,
@@ -59,7 +64,7 @@ const cluster: Calls<typeof ClusterService> = {
   // Leader discovery and monitoring need no credentials.
   status: reads("open"),
   ping: reads("open"),
-  members: reads("user"),
+  members: local(reads("user")),
   addMember: changes("administrator"),
   promoteMember: changes("administrator"),
   updateMember: changes("administrator"),
@@ -71,9 +76,9 @@ const cluster: Calls<typeof ClusterService> = {
   // A snapshot contains hashes of secrets, so it is audited like a change.
   saveSnapshot: changes("administrator"),
   // The report reveals paths.
-  report: reads("administrator"),
-  logLevel: changes("administrator"),
-  timeline: reads("user"),
+  report: local(reads("administrator")),
+  logLevel: local(changes("administrator")),
+  timeline: local(reads("user")),
   // Called without a token, by a node that an administrator has added.
   join: { ...changes("open"), limitsAnonymousAudit: true },
 };

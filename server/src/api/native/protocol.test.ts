@@ -38,7 +38,9 @@ import { clientOf, guardedServer } from "../grpc/guarded-server.js";
 import { quorateProtocol } from "./protocol.js";
 import { unary } from "./unary.js";
 
-const node = { machine: { auth: {} } } as unknown as IdentifyingNode;
+const freshness = { isCaughtUp: true };
+const checkAddress = () => undefined;
+const node = { machine: { auth: {} }, freshness } as unknown as IdentifyingNode;
 
 /** The handlers that a guarded server registers for these calls. */
 function guarded(
@@ -53,7 +55,10 @@ function guarded(
       handlers = given;
     },
   } as unknown as Server;
-  guardedServer(server, new Guard(callers, node, audit), quorateProtocol).addService(methods, implementation);
+  guardedServer(server, new Guard({ ...callers, checkAddress }, node, audit), quorateProtocol).addService(
+    methods,
+    implementation,
+  );
   return handlers;
 }
 
@@ -160,7 +165,7 @@ async function answeringNode() {
   );
   guardedServer(
     server,
-    new Guard({ identify, limiters } as unknown as Callers, node as unknown as IdentifyingNode),
+    new Guard({ identify, limiters, checkAddress }, { machine: node.machine, freshness }),
     quorateProtocol,
   ).addService(
     { get, list, put: { ...change, responseSerialize: get.responseSerialize } },

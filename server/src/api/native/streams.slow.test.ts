@@ -66,6 +66,7 @@ class StubNode {
   readonly state = new TestMachine();
   readonly watches: WatchHub;
   readonly name = "n1";
+  readonly freshness = { isCaughtUp: true };
   readonly leaderEndpoint = "";
   readonly memberEndpoints: readonly string[] = [];
   /** The number of values read. */
@@ -150,7 +151,7 @@ beforeEach(async () => {
   node = new StubNode();
   server = new Server();
   limits = { userRequestsPerSecondMax: 0, userRequestsInFlightMax: 150 };
-  callers = new Callers(node, limits);
+  callers = new Callers(node, { limits });
   const operations = new Operations(partialNode(node));
   const heartbeats = new Heartbeats(
     () => Promise.resolve(),

@@ -13,9 +13,10 @@ export class Accounts {
   readonly logins: Logins;
   readonly transfer: AuthTransfer;
 
-  constructor(node: AuthNode, passwordBytesMin = 0) {
+  /** With `needsAuthentication`, the node would turn its clients away if authentication were off. */
+  constructor(node: AuthNode, passwordBytesMin = 0, needsAuthentication = false) {
     this.store = new AuthStore(node);
-    this.administration = new AuthAdministration(this.store);
+    this.administration = new AuthAdministration(this.store, needsAuthentication);
     this.logins = new Logins(node, this.store, passwordBytesMin);
     this.transfer = new AuthTransfer(node, this.store);
   }

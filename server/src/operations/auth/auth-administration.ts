@@ -49,9 +49,11 @@ export interface EnableOptions {
  */
 export class AuthAdministration {
   readonly #store: AuthStore;
+  readonly #needsAuthentication: boolean;
 
-  constructor(store: AuthStore) {
+  constructor(store: AuthStore, needsAuthentication = false) {
     this.#store = store;
+    this.#needsAuthentication = needsAuthentication;
   }
 
   /**
@@ -83,6 +85,12 @@ export class AuthAdministration {
   }
 
   async disable(caller: Caller): Promise<void> {
+    if (this.#needsAuthentication) {
+      throw new RequestError(
+        "INVALID_ARGUMENT",
+        "without authentication, this node would serve only its own machine: to open the cluster to everybody who can reach it, first restart each node with --insecure",
+      );
+    }
     await this.#store.write(caller, [], [deleteOf(authOnKey), deleteOf(inheritedUsersKey)]);
   }
 

@@ -74,7 +74,7 @@ describe("a call", () => {
   it("until the first administrator exists, only the root token is admitted, and only to read", () => {
     const node = { machine: state.machine, read: (fresh: ReadCallback) => fresh() };
     const rootToken = { isPending: true, matches: (token) => token === "root's" };
-    const pending = new Callers(node, undefined, undefined, rootToken);
+    const pending = new Callers(node, { rootToken });
     const admitted = [];
     for (const token of [undefined, "root's", secret]) {
       for (const purpose of ["read", "change", "stream"] as const) {
@@ -238,7 +238,7 @@ describe("a client that disconnects during authentication", () => {
     const node = { machine: state.machine, read: (fresh: ReadCallback) => void reads.push(fresh) };
     for (const [asked, token] of [
       [callers, "quorate_2"],
-      [new Callers(node, undefined, issuer), "a.b.c"],
+      [new Callers(node, { issuer }), "a.b.c"],
     ] as const) {
       const { connection, leave } = departedCredentials("shop", () => {
         throw new TypeError("Cannot read properties of null (reading 'raw')");

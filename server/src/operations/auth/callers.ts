@@ -1,10 +1,12 @@
+import { isLoopbackHost } from "@quorate/common/loopback";
 import { bounds } from "../../bounds.js";
+import { noQuorum } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { hashOf } from "../../node/tokens/new-token.js";
 import { operationBounds } from "../bounds.js";
-import { type Problem, problemOf, RequestError } from "../errors.js";
-import { type LimiterBounds, Limiters } from "../limits/limiters.js";
-import type { Credentials } from "./credentials.js";
+import { errorOf, type Problem, problemOf, RequestError } from "../errors.js";
+import { addressOf, type LimiterBounds, Limiters } from "../limits/limiters.js";
+import { type Credentials, withCachedCertificate } from "./credentials.js";
 import { isSigned, readLoginToken } from "./login-tokens.js";
 import { TokenRenewals } from "./token-renewals.js";
 
@@ -26,6 +28,8 @@ export interface Caller {
    * treated as anonymous.
    */
   readonly identifyAgain?: () => Caller | RequestError;
+  /** host:port of the client of a stream. */
+  readonly address?: string;
 }
 
 /** A caller without credentials, or one that needs none. */
@@ -48,9 +52,15 @@ export const unidentified = new RequestError(
 );
 
 /** The error for a call that arrives before `--root-token-file` has taken effect. */
-export const notSecuredYet = new RequestError(
+const notSecuredYet = new RequestError(
   "UNAVAILABLE",
   "this node is turning authentication on (--root-token-file): retry once it is ready",
+);
+
+/** The error for a call from another machine that only `--insecure` would admit. Other nodes may serve it. */
+export const onlyOwnMachine = new RequestError(
+  "UNAVAILABLE",
+  "authentication is off, so this node serves only its own machine: run `quorate auth enable` there, or restart the node with --insecure to let everybody in. `quorate init` prepares a secure cluster",
 );
 
 /** Ends a stream that was opened without credentials while authentication was off. */
@@ -70,7 +80,7 @@ export class DifferentUsers extends RequestError {
 }
 
 /** The node interface needed to identify callers. */
-export type IdentifyingNode = Pick<Node, "machine" | "read">;
+export type IdentifyingNode = Pick<Node, "machine" | "read" | "freshness">;
 
 /** The contents of a token that an external issuer signed. */
 export interface IssuedToken {
@@ -96,12 +106,23 @@ export interface Issuer {
 export interface RootToken {
   /** Whether authentication is off, and may have to be turned on before the node serves anyone. */
   readonly isPending: boolean;
+  /** What an operator must put right before authentication can be turned on, if anything. */
+  readonly obstacle: string | undefined;
   /** Whether a token is the one in the file. */
   matches(token: string | undefined): boolean;
 }
 
 /** What a caller is identified for: a single call that changes nothing, a change, or a stream. */
 export type Purpose = "read" | "change" | "stream";
+
+/** How callers are identified and limited. */
+export interface CallerSettings {
+  readonly limits?: LimiterBounds;
+  readonly issuer?: Issuer | undefined;
+  readonly rootToken?: RootToken | undefined;
+  /** Whether other machines are served only while authentication is on. */
+  readonly needsAuthentication?: boolean;
+}
 
 /** Matches a JWT (three base64url parts). The cluster's own tokens never match. */
 const issuedForm = /^[\w-]+\.[\w-]+\.[\w-]*$/;
@@ -116,6 +137,7 @@ export class Callers {
   readonly rootToken: RootToken | undefined;
   readonly #node: IdentifyingNode;
   readonly #issuer: Issuer | undefined;
+  readonly #needsAuthentication: boolean;
   readonly #renewals = new TokenRenewals();
   readonly #streamRechecks = new Set<() => void>();
   /** The streams that wait for their recheck, in order. */
@@ -124,12 +146,9 @@ export class Callers {
   #seenStamp: symbol | undefined;
   #isRechecking = false;
 
-  constructor(
-    node: IdentifyingNode,
-    limits: LimiterBounds = unlimited,
-    issuer?: Issuer,
-    rootToken?: RootToken,
-  ) {
+  constructor(node: IdentifyingNode, settings: CallerSettings = {}) {
+    const { limits = unlimited, issuer, rootToken, needsAuthentication = false } = settings;
+    this.#needsAuthentication = needsAuthentication;
     this.rootToken = rootToken;
     this.#node = node;
     this.#issuer = issuer;
@@ -141,6 +160,31 @@ export class Callers {
    */
   get awaitsAdministrator(): boolean {
     return this.rootToken?.isPending === true;
+  }
+
+  /** Whether the node turns other machines away, because authentication is off without `--insecure`. */
+  get servesOnlyOwnMachine(): boolean {
+    return this.#needsAuthentication && !this.#node.machine.auth.isOn && !this.awaitsAdministrator;
+  }
+
+  /** Why the node is not ready for clients although it has caught up; undefined if it is. */
+  get unreadyReason(): string | undefined {
+    if (this.awaitsAdministrator) return this.rootToken?.obstacle ?? "turning authentication on";
+    return this.servesOnlyOwnMachine ? onlyOwnMachine.message : undefined;
+  }
+
+  /** Returns the error for a client at this host:port if the node turns it away, whatever its credentials. */
+  checkAddress(address: string): RequestError | undefined {
+    return this.servesOnlyOwnMachine && !isLoopbackHost(addressOf(address)) ? onlyOwnMachine : undefined;
+  }
+
+  /**
+   * For the calls that need no credentials, but answer or act according to whether authentication is on:
+   * returns why this node must not serve one to the client at this host:port now.
+   */
+  checkOpenCall(address: string): RequestError | undefined {
+    if (this.#node.freshness.isJoining) return errorOf(noQuorum);
+    return this.awaitsAdministrator ? notSecuredYet : this.checkAddress(address);
   }
 
   /**
@@ -273,12 +317,12 @@ export class Callers {
    * Returns the reason why a previously admitted caller would now be rejected, or undefined if it is still
    * valid.
    */
-  problemOf({ user, tokenHash, isStillValid, identifyAgain }: Caller): RequestError | undefined {
+  problemOf({ user, tokenHash, isStillValid, identifyAgain, address }: Caller): RequestError | undefined {
     const { auth } = this.#node.machine;
     const known = identifyAgain?.();
     if (known instanceof RequestError) return known;
     if (known !== undefined && known !== nobody) return identifiedTooLate;
-    if (!auth.isOn) return undefined;
+    if (!auth.isOn) return address === undefined ? undefined : this.checkAddress(address);
     if (user === "") return enabledMeanwhile;
     if (tokenHash !== undefined ? this.#ownerOf(tokenHash) !== undefined : auth.person(user) !== undefined) {
       if (isStillValid === undefined || isStillValid()) return undefined;
@@ -334,23 +378,6 @@ export class Callers {
     }
     this.#isRechecking = false;
   }
-}
-
-/**
- * Caches a connection's certificate name on first use. Once the connection has closed, gRPC reports no
- * certificate or throws, and an exception in a read callback would stop the node.
- */
-function withCachedCertificate({ token, certificateName }: Credentials): Credentials {
-  let isCached = false;
-  let name: string | undefined;
-  return {
-    token,
-    certificateName: () => {
-      if (!isCached) name = certificateName();
-      isCached = true;
-      return name;
-    },
-  };
 }
 
 function hasCredentials({ token, certificateName }: Credentials): boolean {

@@ -14,3 +14,20 @@ export function bearerToken(authorization: string | undefined): string | undefin
   if (authorization === undefined) return undefined;
   return /^Bearer (\S+)$/i.exec(authorization)?.[1] ?? "";
 }
+
+/**
+ * Caches a connection's certificate name on first use. Once the connection has closed, gRPC reports no
+ * certificate or throws, and an exception in a read callback would stop the node.
+ */
+export function withCachedCertificate({ token, certificateName }: Credentials): Credentials {
+  let isCached = false;
+  let name: string | undefined;
+  return {
+    token,
+    certificateName: () => {
+      if (!isCached) name = certificateName();
+      isCached = true;
+      return name;
+    },
+  };
+}

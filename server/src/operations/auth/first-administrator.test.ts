@@ -43,7 +43,7 @@ const root = { user: "root", tokenHash: hashOf(TOKEN) };
 
 function start({ isFounder = false } = {}) {
   const first = new FirstAdministrator({ node, file, isFounder, logger: pino({ level: "silent" }) });
-  const callers = new Callers(node, undefined, undefined, first);
+  const callers = new Callers(node, { rootToken: first });
   const admit = (token?: string, purpose = "change") =>
     outcomeOf((done) => callers.identify({ token, certificateName: () => undefined }, done, purpose));
   const isOpen = () => admit(undefined, "read").then(Boolean, () => false);

@@ -58,7 +58,6 @@ export class FirstAdministrator implements RootToken {
     return !this.#isSettled && !this.#store.isOn;
   }
 
-  /** What an operator must put right before authentication can be turned on, if anything. */
   get obstacle(): string | undefined {
     return this.isPending ? this.#obstacle : undefined;
   }

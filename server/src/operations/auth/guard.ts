@@ -3,7 +3,7 @@ import { errorOf, type Problem, problemOf } from "../errors.js";
 import type { Audit, GivenRights } from "../observers/audit.js";
 import type { Client } from "../origin.js";
 import { type Caller, type Callers, type IdentifyingNode, isCaller } from "./callers.js";
-import type { Credentials } from "./credentials.js";
+import { type Credentials, withCachedCertificate } from "./credentials.js";
 
 /** Ends a tracked call: with its error code, or with undefined and its response. Idempotent. */
 export type EndCall = (code: string | undefined, response?: unknown) => void;
@@ -21,9 +21,9 @@ export class Guard {
     ["UNAUTHENTICATED", 0],
     ["PERMISSION_DENIED", 0],
   ]);
-  readonly #node: Pick<IdentifyingNode, "machine" | "read">;
+  readonly #node: IdentifyingNode;
 
-  constructor(callers: Callers, node: Pick<IdentifyingNode, "machine" | "read">, audit?: Audit) {
+  constructor(callers: Callers, node: IdentifyingNode, audit?: Audit) {
     this.callers = callers;
     this.audit = audit;
     this.#node = node;
@@ -31,34 +31,37 @@ export class Guard {
 
   /**
    * Calls `done` once, with the caller or the reason for the rejection, which is recorded. `address` is
-   * host:port of the client. `isStream` is set for streams: see `Callers.identify`.
+   * host:port of the client. A stream is admitted before its first request.
    */
   admit(
     call: Call,
     credentials: Credentials,
     address: string,
+    request: object | "stream",
     done: (caller: Caller | Problem) => void,
-    isStream = false,
   ): void {
-    this.#identify(
-      call,
-      credentials,
-      (caller) => {
-        const problem = isCaller(caller) ? this.#checkPolicy(call, caller) : caller;
-        if (problem === undefined) {
-          // Audit a stream when it starts: the client receives its secrets even if it never reads to the end.
-          if (isStream && isCaller(caller))
-            this.audit?.call(call, { user: caller.user, address }, [], undefined);
-          done(caller);
-          return;
-        }
-        const before = this.rejected.get(problem.code);
-        if (before !== undefined) this.rejected.set(problem.code, before + 1);
-        this.audit?.denied(`/${call.method}`, isCaller(caller) ? caller.user : "", address, problem);
-        done(problem);
-      },
-      isStream,
-    );
+    this.#identify(call, credentials, request, (caller) => {
+      if (!isCaller(caller)) {
+        done(this.#rejected(call, "", address, caller));
+        return;
+      }
+      const problem = this.callers.checkAddress(address) ?? this.#checkPolicy(call, caller);
+      if (problem !== undefined) done(this.#rejected(call, caller.user, address, problem));
+      else if (request !== "stream") done(caller);
+      else {
+        // Audit a stream when it starts: the client receives its secrets even if it never reads to the end.
+        this.audit?.call(call, { user: caller.user, address }, [], undefined);
+        done({ ...caller, address });
+      }
+    });
+  }
+
+  /** Counts and audits a rejection, and returns it. */
+  #rejected(call: Call, user: string, address: string, problem: Problem): Problem {
+    const before = this.rejected.get(problem.code);
+    if (before !== undefined) this.rejected.set(problem.code, before + 1);
+    this.audit?.denied(`/${call.method}`, user, address, problem);
+    return problem;
   }
 
   /**
@@ -107,8 +110,8 @@ export class Guard {
   #identify(
     call: Call,
     credentials: Credentials,
+    request: object | "stream",
     done: (caller: Caller | Problem) => void,
-    isStream: boolean,
   ): void {
     const identified = (caller: Caller | Problem): void => {
       if (isCaller(caller) && this.#checkPolicy(call, caller) !== undefined)
@@ -116,7 +119,31 @@ export class Guard {
       else done(caller);
     };
     const single = call.changes ? "change" : "read";
-    this.callers.identify(credentials, identified, isStream ? "stream" : single);
+    const identify = (presented: Credentials): void =>
+      this.callers.identify(presented, identified, request === "stream" ? "stream" : single);
+    if (!this.#mustCatchUp(call, request)) {
+      identify(credentials);
+      return;
+    }
+    const presented = withCachedCertificate(credentials);
+    presented.certificateName();
+    this.#node.read(
+      (failure) => (failure === undefined ? identify(presented) : done(failure)),
+      !call.isLimited,
+    );
+  }
+
+  /**
+   * Invariant: an outdated state admits nobody to anything newer than that state. The rest of a call may run
+   * on a later state, or on the leader, which do not see the caller's token.
+   */
+  #mustCatchUp({ policy, isLocal }: Call, request: object | "stream"): boolean {
+    const { isJoining, isCaughtUp } = this.#node.freshness;
+    if (isJoining) return true;
+    // A user's stream is checked again whenever the state changes.
+    if (request === "stream") return policy === "administrator";
+    // Administration is rare, so it is confirmed even on a node that does not know that it lags.
+    return (policy === "administrator" || !isCaughtUp) && isLocal?.(request) !== true;
   }
 
   #checkPolicy({ policy }: Call, { user }: Caller): Problem | undefined {

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import type { Done } from "../../../node/requests/proposals.js";
 import { Accounts } from "../../../operations/auth/accounts.js";
 import type { AuthNode } from "../../../operations/auth/auth-store.js";
+import { Callers } from "../../../operations/auth/callers.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
 import { RequestClient } from "../../../operations/origin.js";
 import { authKey, authValue, type Command } from "../../../state-machine/index.js";
@@ -29,7 +30,7 @@ it("authentication is enabled once root can log in, and adds no token or role", 
       accounts,
       new Headers(node, state.machine, 1),
       hasCertificates,
-      { awaitsAdministrator: false },
+      new Callers(node),
     );
     const method = methods.find(({ desc }) => desc === Auth.method.authEnable);
     return await method?.serve({} as never, new RequestClient("", "127.0.0.1:1", unlimited));
@@ -45,7 +46,8 @@ it("authentication is enabled once root can log in, and adds no token or role", 
 
 it("a login is to be retried while authentication is being turned on, so that no client drops its password", async () => {
   const accounts = { logins: { login: async () => ({ token: "" }) } };
-  const methods = userMethods({}, accounts, {}, false, { awaitsAdministrator: true });
+  const callers = new Callers({ freshness: {} }, { rootToken: { isPending: true } });
+  const methods = userMethods({}, accounts, {}, false, callers);
   const method = methods.find(({ desc }) => desc === Auth.method.authenticate);
   const login = method?.serve(
     { name: "ann", password: "secret" },

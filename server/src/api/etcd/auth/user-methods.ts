@@ -14,7 +14,7 @@ import {
   type AuthUserRevokeRoleResponse,
 } from "@quorate/proto/etcd";
 import type { Accounts } from "../../../operations/auth/accounts.js";
-import { type Callers, notSecuredYet } from "../../../operations/auth/callers.js";
+import type { Callers } from "../../../operations/auth/callers.js";
 import { checkAdministratorIsLeft } from "../../../operations/auth/last-administrator.js";
 import { TooManyPasswords } from "../../../operations/auth/login-failures.js";
 import { changes, reads } from "../../../operations/calls.js";
@@ -40,7 +40,7 @@ export function userMethods(
   { store, administration, logins }: Accounts,
   headers: Headers,
   hasCertificates: boolean,
-  callers: Pick<Callers, "awaitsAdministrator">,
+  callers: Pick<Callers, "checkOpenCall">,
 ): UnaryMethod[] {
   const found = async (name: string) => {
     await store.catchUp();
@@ -85,7 +85,8 @@ export function userMethods(
       { ...changes("open"), limitsAnonymousAudit: true },
       async ({ name, password }, client): Promise<Written<AuthenticateResponse>> => {
         // A client that hears that authentication is off goes on without a token.
-        if (callers.awaitsAdministrator) throw notSecuredYet;
+        const problem = callers.checkOpenCall(client.address);
+        if (problem !== undefined) throw problem;
         const login = { user: name, password, ttlMs: 0, isRenewed: true } as const;
         const who = { peer: client.address, user: "", isCancelled: () => client.isGone };
         const { token } = await logins.login(login, who).catch((thrown: unknown) => {

@@ -10,7 +10,7 @@ import {
   type StatusResponse,
 } from "@quorate/proto/etcd";
 import type { BeginBackup } from "../../../backup/requested-backup.js";
-import { changes, reads } from "../../../operations/calls.js";
+import { changes, local, reads } from "../../../operations/calls.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { StateView } from "../../../operations/state-reader.js";
@@ -38,7 +38,7 @@ export function maintenanceMethods(
   /** The same on all nodes that have applied the same entries. */
   const stateHash = (view: StateView): number => Number.parseInt(view.hash.slice(-8), 16);
   return [
-    unary(method.status, probe, () =>
+    unary(method.status, local(probe), () =>
       state.afterApply((view): Written<StatusResponse> => {
         const { status, leader, isLearner } = node;
         return {
@@ -68,18 +68,18 @@ export function maintenanceMethods(
     }),
     unary(
       method.defragment,
-      changes("administrator"),
+      local(changes("administrator")),
       // The state file needs no defragmentation.
       async (): Promise<Written<DefragmentResponse>> => ({
         $typeName: "etcdserverpb.DefragmentResponse",
         header: headers.now(),
       }),
     ),
-    unary(method.hash, reads("administrator"), async (): Promise<Written<HashResponse>> => {
+    unary(method.hash, local(reads("administrator")), async (): Promise<Written<HashResponse>> => {
       const hash = await state.afterApply(stateHash);
       return { $typeName: "etcdserverpb.HashResponse", header: headers.now(), hash };
     }),
-    unary(method.hashKV, reads("administrator"), ({ revision }) =>
+    unary(method.hashKV, local(reads("administrator")), ({ revision }) =>
       state.afterApply((view): Written<HashKVResponse> => {
         const hash = stateHash(view);
         const { compactedRevision: compactRevision, revision: now } = view;

@@ -67,7 +67,7 @@ export function memberMethods(
   return [
     unary(
       Cluster.method.memberList,
-      reads("user"),
+      { ...reads("user"), isLocal: (request) => !("linearizable" in request && request.linearizable) },
       async ({ linearizable }): Promise<Written<MemberListResponse>> => {
         const all = await (linearizable ? state.linearizableRead(members) : state.afterApply(members));
         return { $typeName: "etcdserverpb.MemberListResponse", header: headers.now(), members: all };

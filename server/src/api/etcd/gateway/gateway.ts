@@ -79,7 +79,7 @@ function serveOne(
   bodyOf(request, authorizer.bodyBytesMax)
     .then((text) => requestOf(method.desc.input, text))
     .then((message) =>
-      authorizer.admit(method, request, response, ({ client }) =>
+      authorizer.admit(method, message, request, response, ({ client }) =>
         authorizer.guard.serve(
           method.call,
           client,
@@ -191,7 +191,9 @@ function serveStream(
       handler.finished();
     });
   };
-  authorizer.admit(method, request, response, serve).catch((thrown: unknown) => end(toEtcdError(thrown)));
+  authorizer
+    .admit(method, "stream", request, response, serve)
+    .catch((thrown: unknown) => end(toEtcdError(thrown)));
 }
 
 /** The caller of an admitted request. */
@@ -218,19 +220,20 @@ class GatewayAuthorizer {
   }
 
   async admit<Reply>(
-    { call, ...method }: UnaryMethod | StreamMethod,
+    { call }: UnaryMethod | StreamMethod,
+    message: object | "stream",
     request: IncomingMessage,
     response: ServerResponse,
     serve: (admitted: Admitted) => Reply | Promise<Reply>,
   ): Promise<Reply> {
     const { remoteAddress, remotePort } = request.socket;
     const address = `${remoteAddress}:${remotePort}`;
-    const isStream = "open" in method;
+    const isStream = message === "stream";
     const presented = credentialsOf(request);
     const caller =
       call.policy === "open"
         ? nobody
-        : await outcomeOf<Caller>((done) => this.guard.admit(call, presented, address, done, isStream)).catch(
+        : await outcomeOf<Caller>((done) => this.guard.admit(call, presented, address, message, done)).catch(
             (thrown: unknown) => {
               throw toEtcdError(thrown);
             },

@@ -3,7 +3,7 @@ import { Alarms } from "../cluster/alarms.js";
 import { Reports } from "./reports.js";
 
 /** The response of a healthy voter, with `differences` overriding its status. */
-function get(url: string, differences: object = {}, awaitsAdministrator = false) {
+function get(url: string, differences: object = {}, unreadyReason?) {
   const budget = { isLow: false };
   const node = {
     readiness: { ready: true, reason: "ok" },
@@ -16,7 +16,7 @@ function get(url: string, differences: object = {}, awaitsAdministrator = false)
   const [path = "", query] = url.split("?");
   const differing = { ...node, ...differences } as never;
   const alarms = new Alarms(differing, { state: { raisedAlarms: [], isFull: false } } as never);
-  return new Reports(differing, alarms, { awaitsAdministrator }).find(path, new URLSearchParams(query));
+  return new Reports(differing, alarms, { unreadyReason }).find(path, new URLSearchParams(query));
 }
 
 const ok = { status: 200, body: "ok\n" };
@@ -43,7 +43,9 @@ it("a node without a leader fails only the check that needs one", () => {
 });
 
 it("a node that is turning authentication on is alive, but neither healthy nor ready", () => {
-  expect(["/livez", "/health", "/readyz"].map((url) => get(url, {}, true)?.status)).toEqual([200, 503, 503]);
+  expect(
+    ["/livez", "/health", "/readyz"].map((url) => get(url, {}, "turning authentication on")?.status),
+  ).toEqual([200, 503, 503]);
 });
 
 it("a learner is not ready, unless that check is left out", () => {

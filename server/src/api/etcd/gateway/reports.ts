@@ -18,13 +18,9 @@ type Checks = Readonly<Record<string, string>>;
 export class Reports {
   readonly #node: ReportingNode;
   readonly #alarms: Pick<Alarms, "members">;
-  readonly #callers: Pick<Callers, "awaitsAdministrator">;
+  readonly #callers: Pick<Callers, "unreadyReason">;
 
-  constructor(
-    node: ReportingNode,
-    alarms: Pick<Alarms, "members">,
-    callers: Pick<Callers, "awaitsAdministrator">,
-  ) {
+  constructor(node: ReportingNode, alarms: Pick<Alarms, "members">, callers: Pick<Callers, "unreadyReason">) {
     this.#callers = callers;
     this.#alarms = alarms;
     this.#node = node;
@@ -55,7 +51,7 @@ export class Reports {
   get #unreadyReason(): string {
     const { readiness } = this.#node;
     if (!readiness.ready) return readiness.reason;
-    return this.#callers.awaitsAdministrator ? "turning authentication on" : "";
+    return this.#callers.unreadyReason ?? "";
   }
 
   #readiness(): Checks {

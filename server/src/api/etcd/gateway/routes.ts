@@ -55,14 +55,18 @@ const paths: Readonly<Record<string, readonly string[]>> = {
 /** Older clients use the prefix `v3beta` or `v3alpha`. */
 const VERSION = /^\/v3(?:alpha|beta)?(?=\/)/;
 
+/** Returns the paths of a method below `/v3`. */
+export function gatewayPathsOf({ parent, name }: DescMethod): readonly string[] {
+  return paths[`${parent.typeName}.${name}`] ?? [];
+}
+
 /** Maps URL paths to methods. */
 export class Routes<Method extends { readonly desc: DescMethod }> {
   readonly #methods = new Map<string, Method>();
 
   constructor(methods: readonly Method[]) {
     for (const method of methods) {
-      const { parent, name } = method.desc;
-      for (const path of paths[`${parent.typeName}.${name}`] ?? []) this.#methods.set(path, method);
+      for (const path of gatewayPathsOf(method.desc)) this.#methods.set(path, method);
     }
   }
 

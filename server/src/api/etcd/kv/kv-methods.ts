@@ -31,10 +31,15 @@ import { buildRangeResponse, readOptionsOf, toRange } from "./ranges.js";
 import { buildTxnResponse, toTxn } from "./transactions.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
+const rangeCall = {
+  ...operationCalls.list,
+  isLocal: (request: object) => "serializable" in request && request.serializable === true,
+};
+
 /** Implements etcd's KV service. */
 export function kvMethods(operations: Operations, headers: Headers): UnaryMethod[] {
   return [
-    unary(KV.method.range, operationCalls.list, async (request, client) => {
+    unary(KV.method.range, rangeCall, async (request, client) => {
       const range = translated(operations, "list", client, request, toRange);
       const freshness = request.serializable ? 0 : "linearizable";
       const result = await outcomeOf<RangeResult>((done) => {

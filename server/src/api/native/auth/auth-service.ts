@@ -2,7 +2,7 @@ import { create, type DescMessage, type MessageInitShape, type MessageShape } fr
 import { AuthService, grpcServiceDefinition } from "@quorate/proto";
 import { hashOf } from "../../../node/tokens/new-token.js";
 import type { Accounts } from "../../../operations/auth/accounts.js";
-import { type Caller, type Callers, nobody, notSecuredYet } from "../../../operations/auth/callers.js";
+import { type Caller, type Callers, nobody } from "../../../operations/auth/callers.js";
 import { ROOT } from "../../../operations/auth/first-administrator.js";
 import { checkedName } from "../../../operations/auth/names.js";
 import { placeOfPath } from "../../../operations/auth/rule-paths.js";
@@ -27,6 +27,8 @@ export function addAuthService(
   const whoAmI = handler(calls.whoAmI, async (_request, call) => {
     await store.catchUp();
     const { user, tokenHash } = await identified(callers, call);
+    const problem = callers.checkAddress(call.client.address);
+    if (problem !== undefined) throw problem;
     const person = state.auth.person(user);
     return {
       enabled: store.isOn,
@@ -58,9 +60,10 @@ export function addAuthService(
   const methods = {
     whoAmI,
     check,
-    enable: handler(calls.enable, async ({ user, tokenHash }, { credentials: { token } }) => {
+    enable: handler(calls.enable, async ({ user, tokenHash }, { credentials: { token }, client }) => {
       // This call needs no credentials, so anyone could otherwise become the first administrator.
-      if (callers.awaitsAdministrator) throw notSecuredYet;
+      const problem = callers.checkOpenCall(client.address);
+      if (problem !== undefined) throw problem;
       // Whoever closes an open cluster with the token of the node's file can go on using that token.
       const rootToken = token !== undefined && callers.rootToken?.matches(token) ? hashOf(token) : undefined;
       return await auth.enable(user || ROOT, tokenHash, { rootToken });
@@ -96,7 +99,8 @@ export function addAuthService(
     }),
     login: handler(calls.login, async (request, call) => {
       // The response would say that no token is needed.
-      if (callers.awaitsAdministrator) throw notSecuredYet;
+      const problem = callers.checkOpenCall(call.client.address);
+      if (problem !== undefined) throw problem;
       const hasToken = call.credentials.token !== undefined;
       const { user } = hasToken ? await identified(callers, call).catch(() => nobody) : nobody;
       const login = { ...request, ttlMs: safeInteger(request.ttlMs, "a TTL") };

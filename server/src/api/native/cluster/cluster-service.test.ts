@@ -17,10 +17,11 @@ it("a node without a quorum fails the pings that request a confirmation, unless 
     unused,
     () => 7,
   );
+  const client = { isGone: false };
   const ping = (confirm: boolean, holdMs?: number) =>
-    new Map(methods).get(ClusterService.method.ping)?.({ request: { confirm, holdMs } } as never);
+    new Map(methods).get(ClusterService.method.ping)?.({ request: { confirm, holdMs }, client } as never);
   expect(await ping(false)).toMatchObject({ clients: 7n });
   expect(await ping(true)?.catch((error: unknown) => error)).toBe(noQuorum);
   expect(await ping(true, 2_000)).toMatchObject({ clients: 7n });
-  expect(quorum.waitForQuorum.mock.calls).toEqual([[2_000, expect.any(Function)]]);
+  expect(quorum.waitForQuorum.mock.calls).toEqual([[2_000, client]]);
 });

@@ -45,7 +45,7 @@ export interface ClusterIdentity {
   readonly clientEndpoint: string;
   /** Undefined while the node starts. */
   readonly reported: () => Reported | undefined;
-  /** What keeps the node from turning authentication on, and so from serving, until an operator acts. */
+  /** What keeps the node from serving until an operator turns authentication on, or lets it do so. */
   readonly authObstacle: () => string | undefined;
   /** Undefined if the node has no log of its own. */
   readonly logLevels: LogLevelSetting | undefined;
@@ -69,7 +69,8 @@ export function addClusterService(
    * could use it to brute-force a secret value.
    */
   const mayHaveHash = async (call: UnaryCall<unknown>): Promise<boolean> => {
-    if (!state.auth.isOn) return !callers.awaitsAdministrator;
+    if (callers.checkOpenCall(call.client.address) !== undefined) return false;
+    if (!state.auth.isOn) return true;
     const { user } = await callers.recognize(call.credentials);
     return state.auth.checkAdministrator(user) === undefined;
   };
@@ -80,7 +81,7 @@ export function addClusterService(
 
   const ping: Method<typeof ClusterService.method.ping> = async ({ request, client }) => {
     const { confirm, holdMs = 0 } = request;
-    if (confirm && holdMs > 0) await quorum.waitForQuorum(holdMs, () => !client.isGone);
+    if (confirm && holdMs > 0) await quorum.waitForQuorum(holdMs, client);
     else if (confirm) await quorum.confirm();
     return create(PingResponseSchema, { clients: BigInt(clientCount()) });
   };
