@@ -23,8 +23,11 @@ x-environment: &environment
   QUORATE_INITIAL_CLUSTER_STATE: ${QUORATE_INITIAL_CLUSTER_STATE:-new}
   # A node that has lost its volume rejoins by itself.
   QUORATE_AUTO_REPLACE: "on"
+  # No TLS and no authentication, so keep the ports below on 127.0.0.1. deploy/container/compose.secure.yaml adds both.
+  QUORATE_INSECURE: "true"
   # For `docker compose exec q1 quorate status`.
   QUORATE_ENDPOINTS: q1:7400,q2:7400,q3:7400
+  QUORATE_TLS: "off"
 
 services:
   q1:

@@ -26,7 +26,9 @@ function essence(objects: readonly KubernetesObject[]): Record<string, unknown> 
     if (key === "env") return value.filter(({ name }: { name: string }) => !name.endsWith("CLUSTER_STATE"));
     const ofCharts = ["imagePullPolicy", "labels", "app.kubernetes.io/instance", "checksum/configuration"];
     if (value?.["quorate/members"] !== undefined) return undefined;
-    return ofCharts.includes(key) ? undefined : value;
+    // The base leaves the choice between TLS and these to its overlay.
+    const ofOpenClusters = ["QUORATE_INSECURE", "QUORATE_TLS"];
+    return [...ofCharts, ...ofOpenClusters].includes(key) ? undefined : value;
   });
   const named = (JSON.parse(plain) as KubernetesObject[]).map((object) => [
     `${object.kind} ${object.metadata.name}`,
@@ -38,6 +40,19 @@ function essence(objects: readonly KubernetesObject[]): Record<string, unknown> 
 describe("the chart", () => {
   it("the chart's defaults render the same objects as deploy/kubernetes", ({ skip }) => {
     expect(essence(renderChart({}, skip, ["--no-hooks"]))).toEqual(essence(renderFolder("base", skip)));
+  });
+
+  it("renders an open cluster only on request, and no secrets that the next rendering would replace", ({
+    skip,
+  }) => {
+    const { data } = found<Configured>(renderChart({ insecure: true }, skip), "ConfigMap");
+    expect(data).toMatchObject({ QUORATE_INSECURE: "true", QUORATE_TLS: "off" });
+    for (const flags of [[], connected, ["--is-upgrade"]]) {
+      expect(() => renderChart({ insecure: false }, skip, flags)).toThrow("set insecure=true");
+    }
+    expect(() => renderChart({ tls: { clientSecret: "c" } }, skip)).toThrow("set insecure=true");
+    const secured = renderChart({ tls: { clientSecret: "c", peerSecret: "p" } }, skip, connected);
+    expect(JSON.stringify(secured)).not.toMatch(/QUORATE_INSECURE|"kind":"Secret"/);
   });
 
   it("the chart exposes the etcd port as the kustomize overlay does", ({ skip }) => {

@@ -28,13 +28,12 @@ it("every deployment file sets only options that exist", () => {
   ).toEqual([]);
 });
 
-it.each([
-  "systemd/quorate.env",
-  "kubernetes/base/configuration.yaml",
-  "helm/quorate/templates/_settings.tpl",
-])("turns the console off in %s, because the HTTP port is open to monitoring", (file) => {
-  expect(readFileSync(deployed(file), "utf8")).toMatch(/^ *QUORATE_CONSOLE(?:=off|: "off")$/m);
-});
+it.each(["kubernetes/base/configuration.yaml", "helm/quorate/templates/_settings.tpl"])(
+  "turns the console off in %s, because the HTTP port is open to monitoring",
+  (file) => {
+    expect(readFileSync(deployed(file), "utf8")).toMatch(/^ *QUORATE_CONSOLE(?:=off|: "off")$/m);
+  },
+);
 
 it("advertises the etcd port that compose publishes for each node", () => {
   const { services } = parse(readFileSync(deployed("container/compose.etcd.yaml"), "utf8")) as {

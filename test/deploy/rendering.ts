@@ -24,8 +24,9 @@ export function renderFolder(folder: string, skip: TestContext["skip"]): Kuberne
 }
 
 /**
- * Renders the objects that `helm install quorate` would send, with the given value overrides. Skips the test
- * if helm is not installed.
+ * Renders the objects that `helm install quorate` would send, with the given value overrides. Without a
+ * cluster the chart generates no secrets, so values without TLS get `insecure`. Skips the test if helm is not
+ * installed.
  */
 export function renderChart(
   values: object,
@@ -35,7 +36,7 @@ export function renderChart(
   const folder = mkdtempSync(join(tmpdir(), "quorate-helm-"));
   try {
     const file = join(folder, "values.yaml");
-    writeFileSync(file, JSON.stringify(values));
+    writeFileSync(file, JSON.stringify({ insecure: !("tls" in values || "tlsSecret" in values), ...values }));
     const text = outputOf("helm", [
       "template",
       "quorate",

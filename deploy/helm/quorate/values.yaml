@@ -24,7 +24,7 @@ allowOutageInRevision: 0
 
 # Additional server options, as environment variables: QUORATE_HISTORY_KEPT_MS: "3600000". Quote the values, because Helm reformats large
 # numbers. OpenTelemetry's variables enable tracing.
-# The console is off, because its port is open to probes and Prometheus. After `quorate auth enable`, set QUORATE_CONSOLE: "on" here.
+# The console is off, because its port has no TLS. To use it through `kubectl port-forward`, set QUORATE_CONSOLE: "on" here.
 options: {}
 
 # Memory for each node.
@@ -77,7 +77,12 @@ jobs:
   podAnnotations: {}
   podLabels: {}
 
-# Secrets of type kubernetes.io/tls with tls.crt, tls.key and ca.crt, as cert-manager writes them. See docs/kubernetes.md.
+# Whether the nodes may run without TLS or authentication. The chart then generates neither, and anyone who can reach the nodes can read and
+# change all data.
+insecure: false
+
+# Secrets of type kubernetes.io/tls with tls.crt, tls.key and ca.crt, as cert-manager writes them. Without any, `helm install` generates
+# both. See docs/kubernetes.md.
 tls:
   clientSecret: ""
   # From a CA that signs nothing else.
@@ -86,7 +91,7 @@ tls:
   requireClientCertificates: false
 
 # A secret with an administrator's token (`openssl rand -hex 32`). In a cluster without users, it turns authentication on and becomes the
-# token of root. Scaling and `helm test` use it. Without it or client certificates, anyone who can reach the nodes can change all data.
+# token of root. Scaling and `helm test` use it. Without it or client certificates, `helm install` generates one.
 auth:
   existingSecret: ""
   key: token

@@ -14,7 +14,10 @@ data:
   # QUORATE_INITIAL_CLUSTER_STATE: existing
   # A node that has lost its volume rejoins by itself.
   QUORATE_AUTO_REPLACE: "on"
-  # The HTTP port is open to probes and Prometheus, so it must not serve keys. Set "on" or "read-only" after `quorate auth enable`.
+  # Without TLS, the nodes start only with these. Anyone who can reach them can then read and change all data.
+  # QUORATE_INSECURE: "true"
+  # QUORATE_TLS: "off"
+  # The HTTP port is open to probes and Prometheus, and has no TLS. Set "on" or "read-only" after `quorate auth enable`.
   QUORATE_CONSOLE: "off"
   # For `kubectl exec quorate-0 -- quorate status`.
   QUORATE_ENDPOINTS: quorate-0.quorate-peers:7400,quorate-1.quorate-peers:7400,quorate-2.quorate-peers:7400

@@ -1,5 +1,4 @@
-# Three nodes. Set the image, and apply this to a dedicated namespace:
-#   kubectl kustomize deploy/kubernetes/base | kubectl apply --namespace quorate --filename -
+# Three nodes. They start only if an overlay adds components/tls, as overlays/tls does, or sets QUORATE_INSECURE in configuration.yaml.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

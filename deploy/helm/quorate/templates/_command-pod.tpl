@@ -4,7 +4,7 @@ succeeds, `state` maps variables to keys of the state ConfigMap, and `account` g
 */}}
 {{- define "quorate.commandPod" -}}
 {{- $values := .root.Values }}
-{{- $tlsSecret := $values.tlsSecret | default ($values.tls).clientSecret -}}
+{{- $tlsSecret := include "quorate.clientSecret" .root -}}
 restartPolicy: {{ if .retries }}OnFailure{{ else }}Never{{ end }}
 automountServiceAccountToken: {{ not (empty .account) }}
 {{- with .account }}
@@ -37,7 +37,7 @@ containers:
       {{- range $name, $value := include "quorate.clientOptions" .root | fromYaml }}
       - { name: {{ $name }}, value: {{ quote $value }} }
       {{- end }}
-      {{- if ($values.auth).existingSecret }}
+      {{- if include "quorate.tokenSecret" .root }}
       - {{ include "quorate.tokenVariable" .root }}
       {{- end }}
     resources: {{- include "quorate.commandResources" .root | nindent 6 }}

@@ -3,7 +3,7 @@
 {{- $name := include "quorate.fullname" . -}}
 {{- $memory := printf "%sMi" (include "quorate.memory" .) -}}
 {{- $secrets := dict -}}
-{{- range $volume, $secret := dict "tls" (.Values.tlsSecret | default (.Values.tls).clientSecret) "peer-tls" (.Values.tls).peerSecret "auth" (.Values.auth).existingSecret -}}
+{{- range $volume, $secret := dict "tls" (include "quorate.clientSecret" .) "peer-tls" (include "quorate.peerSecret" .) "auth" (include "quorate.tokenSecret" .) -}}
 {{- if $secret }}{{ $_ := set $secrets $volume $secret }}{{ end -}}
 {{- end -}}
 metadata:
@@ -54,11 +54,11 @@ spec:
         - { name: QUORATE_ETCD_LISTEN, value: "0.0.0.0:7403" }
         - { name: QUORATE_ETCD_ADVERTISE, value: $(QUORATE_NAME).{{ $name }}-peers.$(NAMESPACE).svc:7403 }
         {{- end }}
-        {{- if (.Values.auth).existingSecret }}
+        {{- if $secrets.auth }}
         # For `kubectl exec`. Only the file follows the secret, so commands prefer it, unless the caller changes QUORATE_TOKEN.
         - {{ include "quorate.tokenVariable" . }}
         - {{ include "quorate.tokenVariable" . | replace "name: QUORATE_TOKEN," "name: QUORATE_TOKEN_FILE_REPLACES," }}
-        - { name: QUORATE_TOKEN_FILE, value: /auth/{{ .Values.auth.key | default "token" }} }
+        - { name: QUORATE_TOKEN_FILE, value: /auth/{{ include "quorate.tokenKey" . }} }
         {{- end }}
       ports:
         - { name: client, containerPort: 7400 }

@@ -17,15 +17,17 @@ QUORATE_ENDPOINTS: {{ include "quorate.nodes" (dict "name" (include "quorate.ful
 QUORATE_TLS_CA: /tls/ca.crt
 QUORATE_TLS_CERT: /tls/quorate.crt
 QUORATE_TLS_KEY: /tls/quorate.key
-{{- else if (.Values.tls).clientSecret }}
+{{- else if include "quorate.clientSecret" . }}
 QUORATE_TLS_CA: /tls/ca.crt
 QUORATE_TLS_CERT: /tls/tls.crt
 QUORATE_TLS_KEY: /tls/tls.key
+{{- else }}
+QUORATE_TLS: "off"
 {{- end }}
 {{- end }}
 
 {{- define "quorate.tokenVariable" -}}
-{ name: QUORATE_TOKEN, valueFrom: { secretKeyRef: { name: {{ quote .Values.auth.existingSecret }}, key: {{ .Values.auth.key | default "token" | quote }} } } }
+{ name: QUORATE_TOKEN, valueFrom: { secretKeyRef: { name: {{ include "quorate.tokenSecret" . | quote }}, key: {{ include "quorate.tokenKey" . | quote }} } } }
 {{- end }}
 
 {{- /* The options of a node that do not depend on `replicas`. */}}
@@ -49,21 +51,23 @@ QUORATE_PEER_TLS_CERT: /tls/quorate-peer.crt
 QUORATE_PEER_TLS_KEY: /tls/quorate-peer.key
 QUORATE_PEER_TLS_CA: /tls/peer-ca.crt
 QUORATE_PEER_TLS_CRL: /tls/peer-ca.crl
-{{- end }}
-{{- if (.Values.tls).clientSecret }}
+{{- else if include "quorate.clientSecret" . }}
 QUORATE_CLIENT_TLS_CERT: /tls/tls.crt
 QUORATE_CLIENT_TLS_KEY: /tls/tls.key
-{{- if .Values.tls.requireClientCertificates }}
+{{- if (.Values.tls).requireClientCertificates }}
 QUORATE_CLIENT_TLS_CA: /tls/ca.crt
 {{- end }}
 {{- end }}
-{{- if (.Values.tls).peerSecret }}
+{{- if include "quorate.peerSecret" . }}
 QUORATE_PEER_TLS_CERT: /peer-tls/tls.crt
 QUORATE_PEER_TLS_KEY: /peer-tls/tls.key
 QUORATE_PEER_TLS_CA: /peer-tls/ca.crt
 {{- end }}
-{{- if (.Values.auth).existingSecret }}
-QUORATE_ROOT_TOKEN_FILE: /auth/{{ .Values.auth.key | default "token" }}
+{{- if include "quorate.tokenSecret" . }}
+QUORATE_ROOT_TOKEN_FILE: /auth/{{ include "quorate.tokenKey" . }}
+{{- end }}
+{{- if .Values.insecure }}
+QUORATE_INSECURE: "true"
 {{- end }}
 {{ include "quorate.clientOptions" . }}
 {{- end }}

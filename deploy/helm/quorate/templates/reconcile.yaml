@@ -26,7 +26,7 @@ record() { NODE_EXTRA_CA_CERTS=$account/ca.crt TOKEN=`cat $account/token` NAMESP
 }
 {{- end }}
 quorate member scale {{ $name }} "$MEMBERS"
-{{- if not (.Values.auth).existingSecret }} || { [ $? = 8 ] && echo "skipped: set auth.existingSecret"; }{{ end }} && exit $failed
+{{- if not (include "quorate.tokenSecret" .) }} || { [ $? = 8 ] && echo "skipped: set auth.existingSecret"; }{{ end }} && exit $failed
 {{- end }}
 
 {{- $name := include "quorate.fullname" . }}

@@ -22,6 +22,9 @@
 {{- if and $tls.requireClientCertificates (not $tls.clientSecret) }}
 {{- fail "tls.requireClientCertificates needs tls.clientSecret" }}
 {{- end }}
+{{- if not (or .Values.tlsSecret (include "quorate.peerSecret" .) (include "quorate.isInsecure" .)) }}
+{{- fail "without TLS between the nodes, anyone who can reach them could read and change all data. To run such a cluster, or to upgrade one, set insecure=true. Otherwise set tls.clientSecret, tls.peerSecret and auth.existingSecret: only `helm install` generates them, and only without any tls value. See docs/kubernetes.md" }}
+{{- end }}
 
 {{- if .Release.IsUpgrade }}
 {{- with (lookup "v1" "ConfigMap" .Release.Namespace $name).data }}
