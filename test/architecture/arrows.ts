@@ -201,6 +201,8 @@ const pureFolders = ["server/src/raft/", "server/src/state-machine/"];
  */
 const insiders = [
   ...["test/simulator/", "test/docs/", "test/deploy/", "test/promises/", "test/bench/turns/fill/"],
+  // It reads the tables of calls, so that it misses none.
+  "test/access/",
   // It runs a node in its own process, to see which objects are collected.
   "test/cluster/replaced-state.ci.test.ts",
   "test/cli/cli-run.ts",

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { TwoMachines } from "../access/two-machines.js";
 import { hasLess, hasShell, hasTmux } from "../cli/screen.js";
 import { SmallDisk } from "../cluster/small-disk.js";
 import { browserProgram } from "../console/browser.js";
@@ -123,6 +124,7 @@ export const optionalTools: readonly OptionalTool[] = [
     { path: "test/cluster/many-watchers.nightly.test.ts" },
     { path: "test/cluster/disk-faults.ci.test.ts" },
   ),
+  tool("network-namespaces", () => TwoMachines.isPossible, { path: "test/access/shipped-setups.ci.test.ts" }),
   tool("/proc", () => existsSync("/proc/self/fd"), {
     path: "server/src/storage/background-freeing.ci.test.ts",
   }),

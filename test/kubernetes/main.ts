@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import yargs from "yargs";
 import { Certificates } from "./certificates.js";
-import { runScenario } from "./scenario.js";
+import { modes, runScenario } from "./scenario.js";
 
 const required = (describe: string) => ({ type: "string", demandOption: true, describe }) as const;
 const options = yargs(process.argv.slice(2))
@@ -16,7 +16,7 @@ const options = yargs(process.argv.slice(2))
     image: required("NAME:TAG of this checkout's image, which the cluster must have"),
     "previous-image": required("NAME:TAG of the image of the release to upgrade from"),
     "previous-chart": required("The chart directory of that release"),
-    mode: { choices: ["plain", "secure"], describe: "Run only without, or only with TLS and authentication" },
+    mode: { choices: modes, describe: "Run only with the chart's own secrets, with given ones, or open" },
   })
   // kubectl and helm treat an empty path as a request for the default cluster.
   .check(({ kubeconfig }) => kubeconfig !== "" || "--kubeconfig must name a file")
@@ -26,9 +26,10 @@ const options = yargs(process.argv.slice(2))
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-kubernetes-"));
 try {
-  for (const mode of options.mode === undefined ? ["plain", "secure"] : [options.mode]) {
-    console.log(`${mode === "secure" ? "With" : "Without"} TLS and authentication`);
-    await runScenario({ ...options, certificates: mode === "secure" ? new Certificates(dir) : undefined });
+  for (const mode of options.mode === undefined ? modes : [options.mode]) {
+    console.log(`Mode: ${mode}`);
+    const certificates = mode === "own-secrets" ? new Certificates(dir) : undefined;
+    await runScenario({ ...options, mode, certificates });
   }
 } finally {
   rmSync(dir, { recursive: true });

@@ -16,8 +16,15 @@ import {
 } from "./events.js";
 import { Installation } from "./installation.js";
 import { Manual } from "./manual.js";
+import { checkStranger } from "./stranger.js";
 import { changeVersion, repairRollout, runUnderQuota, upgradeDuringReplacement } from "./upgrades.js";
 import { Workload } from "./workload.js";
+
+/**
+ * What a new installation is given: nothing, its own secrets, or `insecure=true`. The one that is upgraded
+ * has secrets in the second mode, and is open in the others.
+ */
+export const modes = ["default", "own-secrets", "insecure"] as const;
 
 /** The configuration of a test run. */
 export interface Scenario {
@@ -25,7 +32,8 @@ export interface Scenario {
   readonly image: string;
   readonly previousImage: string;
   readonly previousChart: string;
-  /** Undefined for a run without TLS and authentication. */
+  readonly mode: (typeof modes)[number];
+  /** The CAs of the mode `own-secrets`. */
   readonly certificates: Certificates | undefined;
 }
 
@@ -37,23 +45,28 @@ export async function runScenario({
   image,
   previousImage,
   previousChart,
+  mode,
   certificates,
 }: Scenario): Promise<void> {
-  const isSecure = certificates !== undefined;
+  const hasOwnSecrets = mode === "own-secrets";
   const suffix = randomBytes(3).toString("hex");
   using upgraded = new Installation(kubeconfig, `quorate-upgraded-${suffix}`);
   using fresh = new Installation(kubeconfig, `quorate-new-${suffix}`);
   using manual = new Manual(image);
   const workloads = new Map<Installation, Workload>();
 
-  const values = (name: string, secure: string): string[] => [
-    ...["--set", `machinesApart=false,cpu=50m${isSecure ? `,${secure}` : ""}`],
+  const values = (name: string, ...more: string[]): string[] => [
+    ...["--set", ["machinesApart=false", "cpu=50m", ...more].join()],
     ...["--set-string", name.replace(/^(.*):(.*)$/, "image.repository=$1,image.tag=$2")],
   ];
-  const newValues = values(
-    image,
-    "tls.clientSecret=client-tls,tls.peerSecret=peer-tls,auth.existingSecret=root",
-  );
+  const secrets = hasOwnSecrets
+    ? { tls: "client-tls", peerTls: "peer-tls", token: "root" }
+    : { tls: "quorate-client-tls", peerTls: "quorate-peer-tls", token: "quorate-root" };
+  const security =
+    mode === "insecure"
+      ? "insecure=true"
+      : `tls.clientSecret=${secrets.tls},tls.peerSecret=${secrets.peerTls},auth.existingSecret=${secrets.token}`;
+  const newValues = mode === "default" ? values(image) : values(image, security);
   const rootToken = `${randomBytes(32).toString("hex")}\n`;
   const install = (installation: Installation, flags = ["--wait"]): void => {
     certificates?.issue(installation, 100);
@@ -67,7 +80,8 @@ export async function runScenario({
   const startClient = async (installation: Installation): Promise<void> => {
     const workload = new Workload(installation);
     workloads.set(installation, workload);
-    await workload.start(image, isSecure);
+    const isOpen = mode === "insecure" || (installation === upgraded && !hasOwnSecrets);
+    await workload.start(image, isOpen ? undefined : secrets);
   };
   const step = async (
     title: string,
@@ -89,14 +103,14 @@ export async function runScenario({
     }
   };
 
-  const upgrade = () =>
-    changeVersion(upgraded, image, [
-      "upgrade",
-      "quorate",
-      chart,
-      "--reuse-values",
-      ...values(image, "auth.existingSecret=root"),
+  const upgradeCommand = ["upgrade", "quorate", chart, "--reuse-values", ...values(image)];
+  const upgrade = async (): Promise<void> => {
+    if (!hasOwnSecrets) assert.throws(() => upgraded.helm(...upgradeCommand), /set insecure=true/);
+    await changeVersion(upgraded, image, [
+      ...upgradeCommand,
+      ...(hasOwnSecrets ? [] : ["--set", "insecure=true"]),
     ]);
+  };
 
   await step("a namespace with a quota", async () => {
     using limited = new Installation(kubeconfig, `quorate-quota-${suffix}`);
@@ -110,7 +124,7 @@ export async function runScenario({
       "quorate",
       previousChart,
       "--wait",
-      ...values(previousImage, "tlsSecret=all-tls,auth.existingSecret=root"),
+      ...values(previousImage, ...(hasOwnSecrets ? ["tlsSecret=all-tls", "auth.existingSecret=root"] : [])),
     );
     await startClient(upgraded);
     await upgrade();
@@ -122,7 +136,10 @@ export async function runScenario({
   await step("install beside it, and helm test", async () => {
     install(fresh);
     fresh.helm("test", "quorate");
-    assert.equal(JSON.parse(fresh.quorate("auth", "whoami", "--output", "json")).enabled, isSecure);
+    assert.equal(
+      JSON.parse(fresh.quorate("auth", "whoami", "--output", "json")).enabled,
+      mode !== "insecure",
+    );
     await startClient(fresh);
   });
   await step("all pods of both installations deleted", () => deleteAllPods([upgraded, fresh]), {
@@ -132,6 +149,9 @@ export async function runScenario({
   workloads.delete(upgraded);
   upgraded[Symbol.dispose]();
 
+  if (mode !== "insecure") {
+    await step("a stranger's pod calls every port", () => checkStranger(fresh, image, manual.directory));
+  }
   await step("one pod deleted", () => restartOne(fresh));
   if (certificates !== undefined) {
     await step("certificates renewed", async () => {
@@ -145,6 +165,11 @@ export async function runScenario({
     stopClient(fresh);
     await copyVolumes(fresh, copy, image, manual);
     await startClient(fresh);
+    // The copied users know only the original's token.
+    if (mode === "default") {
+      const { data } = JSON.parse(fresh.kubectl("get", "secret", secrets.token, "--output", "json"));
+      copy.apply("Secret", secrets.token, { data });
+    }
     install(copy);
     await checkCopy(fresh, copy);
   });
@@ -170,7 +195,7 @@ export async function runScenario({
   await step("helm template and kubectl apply, with 5, 3 and 5 nodes", async () => {
     fresh.helm("uninstall", "quorate", "--wait");
     for (const replicas of [5, 3, 5]) {
-      const template = `helm template quorate '${chart}' ${newValues.join(" ")} --set replicas=${replicas}`;
+      const template = `helm template quorate '${chart}' ${values(image, security).join(" ")} --set replicas=${replicas}`;
       fresh.shell(`${template} | kubectl apply --filename -`, manual.directory);
       await awaitVoters(fresh, replicas);
     }

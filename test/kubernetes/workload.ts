@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { rolldown } from "rolldown";
-import { root } from "../simulator/build/bundle.js";
+import { standaloneProgram } from "../access/standalone-program.js";
 import type { ClientStatus } from "./client-pod.js";
 import { type Installation, retry } from "./installation.js";
 
@@ -15,31 +13,31 @@ export class Workload {
     this.#installation = installation;
   }
 
-  /** Starts the client with the Node.js in `image`, and waits until it holds its lock. */
-  async start(image: string, isSecure: boolean): Promise<void> {
+  /**
+   * Starts the client with the Node.js in `image`, and waits until it holds its lock. `secrets` names those
+   * with the certificates and the token, if the cluster has any.
+   */
+  async start(image: string, secrets?: { readonly tls: string; readonly token: string }): Promise<void> {
     const installation = this.#installation;
-    const bundle = await rolldown({
-      input: join(root, "test/dist/kubernetes/client-pod.js"),
-      platform: "node",
-      transform: { target: "node20", define: { __dirname: '"/program"' } },
-    });
-    const { output } = await bundle.generate({ format: "esm", codeSplitting: false, minify: true });
-    await bundle.close();
+    const program = await standaloneProgram("test/dist/kubernetes/client-pod.js");
     // A ConfigMap holds at most 1 MiB.
     installation.apply("ConfigMap", "client", {
-      binaryData: { "main.gz": gzipSync(output[0].code).toString("base64") },
+      binaryData: { "main.gz": gzipSync(program).toString("base64") },
     });
-    const token = { name: "QUORATE_TOKEN", valueFrom: { secretKeyRef: { name: "root", key: "token" } } };
+    const token = {
+      name: "QUORATE_TOKEN",
+      valueFrom: { secretKeyRef: { name: secrets?.token, key: "token" } },
+    };
     const volumes = [
       { name: "program", configMap: { name: "client" } },
-      ...(isSecure ? [{ name: "tls", secret: { secretName: "client-tls" } }] : []),
+      ...(secrets ? [{ name: "tls", secret: { secretName: secrets.tls } }] : []),
     ];
     const container = {
       name: "client",
       image,
       imagePullPolicy: "IfNotPresent",
       command: ["sh", "-c", "gzip -d </program/main.gz | node --input-type=module"],
-      env: [{ name: "NAMESPACE", value: installation.namespace }, ...(isSecure ? [token] : [])],
+      env: [{ name: "NAMESPACE", value: installation.namespace }, ...(secrets ? [token] : [])],
       // Without a CPU request, the pod gets too little CPU on a busy machine to keep its session alive.
       resources: { requests: { cpu: "100m" } },
       volumeMounts: volumes.map(({ name }) => ({ name, mountPath: `/${name}` })),
