@@ -3,7 +3,7 @@
 type Patterns = readonly (readonly [pattern: RegExp, why: string])[];
 
 const wildcard = /\*/;
-const severalPaths = [/[,;\s]\/|[,;\s]$/, "a rule takes one path: write a rule for each path"] as const;
+const severalPaths = [/[,; ]\/|[,; ]$/, "a rule takes one path: write a rule for each path"] as const;
 
 const inPaths: Patterns = [
   [wildcard, "* is not a wildcard. To cover a key and everything below it, end the path with a slash"],
