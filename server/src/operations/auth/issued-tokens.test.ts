@@ -154,7 +154,7 @@ describe("the keys at a URL", () => {
       asked += 1;
       // As Kubernetes' API server does.
       if (!request.headers.accept.includes("application/jwk-set+json")) answer.writeHead(406);
-      answer.end(JSON.stringify({ keys: keys.map(({ shown }) => shown) }));
+      answer.end(JSON.stringify({ keys: keys?.map(({ shown }) => shown) }));
     });
     await new Promise<void>((resolve) => server?.listen(0, "127.0.0.1", resolve));
     tokens = await issuer(`http://127.0.0.1:${(server.address() as AddressInfo).port}/keys`);
@@ -191,7 +191,7 @@ describe("the keys at a URL", () => {
     nowMs += operationBounds.issuerKeysPollMs;
     expect(await verdictOn(second)).toBe("valid");
     nowMs += 1;
-    await vi.waitFor(() => expect(isStillValid()).toBe(false), 30_000);
+    await eventuallyPasses(() => expect(isStillValid()).toBe(false));
   });
 
   it("while the issuer is down, the known keys stay in use, and no new one is rejected", async () => {
@@ -199,6 +199,15 @@ describe("the keys at a URL", () => {
     server.closeAllConnections();
     nowMs += operationBounds.issuerKeysPollMs;
     expect(await verdictOn(second)).toBe("UNAVAILABLE");
+    expect(await verdictOn(first)).toBe("valid");
+  });
+
+  it("a node that starts while the issuer fails reads the keys soon after it has recovered", async () => {
+    keys = undefined;
+    tokens = await issuer(`http://127.0.0.1:${(server.address() as AddressInfo).port}/keys`);
+    expect(await verdictOn(first)).toBe("UNAVAILABLE");
+    keys = [first];
+    nowMs += operationBounds.issuerKeysNewKeyPollMs;
     expect(await verdictOn(first)).toBe("valid");
   });
 

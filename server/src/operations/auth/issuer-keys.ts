@@ -90,7 +90,7 @@ export class IssuerKeys {
     if (isStale || this.#ageMs >= (isMissing() ? missingKeyPollMs : newKeyPollMs)) await this.#refresh();
     const key = await (isMissing() ? lookUp() : unlessMissing(lookUp));
     if (key === undefined)
-      throw new UnconfirmedKey("its key is new, and the issuer's keys will be read again");
+      throw new UnconfirmedKey("its key is unknown, and the issuer's keys have yet to be read");
     this.#sought.delete(name);
     return key;
   };
@@ -109,7 +109,7 @@ export class IssuerKeys {
   }
 
   #known(...given: Parameters<JWTVerifyGetKey>): ReturnType<JWTVerifyGetKey> {
-    if (this.#keys === undefined) throw new Error("its issuer's keys have not been loaded yet");
+    if (this.#keys === undefined) throw new errors.JWKSNoMatchingKey();
     return this.#keys(...given);
   }
 
