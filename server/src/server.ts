@@ -4,6 +4,7 @@ import { Server as GrpcServer, setLogger } from "@grpc/grpc-js";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import type { Logger } from "pino";
 import { exposesKeys } from "./api/console/exposure.js";
+import { addJoinService } from "./api/native/cluster/join-call.js";
 import type { LogLevelSetting } from "./api/native/cluster/log-level-call.js";
 import type { Reported } from "./api/native/cluster/report-call.js";
 import { Checklist, type ChecklistParts } from "./checklist/checklist.js";
@@ -156,7 +157,14 @@ class Server implements RunningServer {
       await listenHttp(this.#http, options.httpListen);
       const stored =
         (await this.#enroll()) ??
-        (await establishIdentity(directory, this.#known, options, logger, ports.joining));
+        (await establishIdentity(
+          directory,
+          this.#known,
+          options,
+          logger,
+          ports.joining,
+          ports.peers.dialling,
+        ));
       const identity = withNewStart(stored);
       const node = this.#openNode(identity);
       recordStart(directory, stored, identity);
@@ -267,6 +275,7 @@ class Server implements RunningServer {
       reported: () => this.#measured,
       authObstacle: () => this.#authObstacle,
       logLevels,
+      join: addJoinService(this.#peerServer, node, clusterId, options.peerTlsCa !== ""),
     };
     const clients = new ClientServices({
       node,

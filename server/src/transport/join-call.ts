@@ -23,7 +23,10 @@ export type JoinOutcome =
   /** No node was reached, or none that could decide. A retry may succeed. */
   | { readonly kind: "failed"; readonly reason: string };
 
-/** Calls Join on a member's client endpoint, to look up or claim this node's member. */
+/**
+ * Calls Join on a member's client endpoint, to look up or claim this node's member. If the member refers the
+ * call to its peer port, repeats it there with `peerDialling`.
+ */
 export async function requestJoin(
   endpoint: string,
   request: {
@@ -33,18 +36,22 @@ export async function requestJoin(
     readonly level: number;
   },
   dialling: Dialling,
+  peerDialling = dialling,
 ): Promise<JoinOutcome> {
-  try {
-    const response = await callOnce(endpoint, dialling, {
+  const call = (address: string, settings: Dialling): Promise<JoinOutcome> =>
+    callOnce(address, settings, {
       method,
-      request: create(JoinRequestSchema, request),
+      request: create(JoinRequestSchema, { ...request, followsReferral: true }),
       metadata: new Metadata(),
       timeoutMs: JOIN_MAX_MS,
-    });
-    return { kind: "answered", response };
-  } catch (error) {
-    return outcomeOf(error);
-  }
+    }).then((response) => ({ kind: "answered", response }), outcomeOf);
+
+  const first = await call(endpoint, dialling);
+  const referral = first.kind === "answered" ? first.response.referral : undefined;
+  if (referral === undefined) return first;
+  const second = await call(referral, peerDialling);
+  if (second.kind !== "failed") return second;
+  return { kind: "failed", reason: `at its peer port ${referral}, which requires TLS: ${second.reason}` };
 }
 
 function outcomeOf(error: unknown): JoinOutcome {

@@ -110,6 +110,7 @@ export async function establishIdentity(
   options: ServerOptions,
   logger: Logger,
   dialling: Dialling,
+  peerDialling?: Dialling,
 ): Promise<Identity> {
   if (known?.standing === "formed" || known?.standing === "disowned") {
     warnOfIgnoredOptions(directory, known, options, logger);
@@ -128,7 +129,8 @@ export async function establishIdentity(
       emptyDataDirectory(directory, known);
     }
     const before = wasFounder ? undefined : known;
-    return await joinCluster({ name, clientEndpoint, endpoints, dialling, level }, directory, before, logger);
+    const joining = { name, clientEndpoint, endpoints, dialling, peerDialling, level };
+    return await joinCluster(joining, directory, before, logger);
   }
   if (known !== undefined && known.founders.length > 0) return known;
   if (known !== undefined) {

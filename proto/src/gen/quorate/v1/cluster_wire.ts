@@ -1720,6 +1720,9 @@ export function readLogLevelResponse(r: WireReader, end: number): LogLevelRespon
 
 export function writeJoinRequest(w: WireWriter, m: Written<JoinRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.followsReferral !== undefined) {
+    w.bool(m.followsReferral, 40);
+  }
   if (m.level !== 0) {
     w.uint32(m.level, 32);
   }
@@ -1756,6 +1759,9 @@ export function readJoinRequest(r: WireReader, end: number): JoinRequest {
       case 32:
         m.level = r.uint32();
         break;
+      case 40:
+        m.followsReferral = r.bool();
+        break;
       default:
         r.leave();
     }
@@ -1766,6 +1772,9 @@ export function readJoinRequest(r: WireReader, end: number): JoinRequest {
 
 export function writeJoinResponse(w: WireWriter, m: Written<JoinResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.referral !== undefined) {
+    w.string(m.referral, 26);
+  }
   if (m.member !== undefined) {
     const end = w.length;
     writeMember(w, m.member);
@@ -1789,6 +1798,9 @@ export function readJoinResponse(r: WireReader, end: number): JoinResponse {
       case 18:
         if (m.member !== undefined) r.leave();
         m.member = readMember(r, r.end(end));
+        break;
+      case 26:
+        m.referral = r.string(end);
         break;
       default:
         r.leave();

@@ -4,7 +4,6 @@ import {
   ClusterService,
   grpcServiceDefinition,
   ImportResponseSchema,
-  JoinResponseSchema,
   MembersResponseSchema,
   type PingRequest,
   PingResponseSchema,
@@ -33,12 +32,13 @@ import {
 import { revision } from "../requests.js";
 import { administrationCalls } from "./administration-calls.js";
 import { toImport } from "./import-request.js";
+import type { JoinMethod } from "./join-call.js";
 import { type LogLevelSetting, logLevelCall } from "./log-level-call.js";
 import { toMember } from "./member-response.js";
 import { type Reported, reportCall } from "./report-call.js";
 import { snapshotCall } from "./snapshot-call.js";
 
-/** What the cluster service reports besides the state of the node. */
+/** What the cluster service needs besides the state of the node. */
 export interface ClusterIdentity {
   readonly clusterId: number;
   readonly version: string;
@@ -49,6 +49,7 @@ export interface ClusterIdentity {
   readonly authObstacle: () => string | undefined;
   /** Undefined if the node has no log of its own. */
   readonly logLevels: LogLevelSetting | undefined;
+  readonly join: JoinMethod;
 }
 
 /** How long `Members` waits for a quorum: half of the time that `quorate status` allows for the call. */
@@ -112,21 +113,13 @@ export function addClusterService(
     return create(ImportResponseSchema, { revision: BigInt(imported) });
   };
 
-  const join: Method<typeof ClusterService.method.join> = async ({ request }) => {
-    const member = await cluster.join(identity.clusterId, request.name, request.incarnation, request.level);
-    return create(JoinResponseSchema, {
-      clusterId: BigInt(identity.clusterId),
-      member: toMember(member, node.leader),
-    });
-  };
-
   // These calls skip the history ID check: they concern the node itself, and a joining node has no history ID
   // yet.
   const unbound = {
     status,
     report: reportCall(state, identity.reported),
     logLevel: logLevelCall(identity.logLevels),
-    join,
+    join: identity.join,
   };
   const bound = {
     members,
