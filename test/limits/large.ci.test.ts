@@ -85,7 +85,7 @@ describe("data larger than one gRPC message", () => {
 test("a transaction's response omits and flags the values that do not fit", async () => {
   const { results } = await client.txn({ then: paths.map((path) => op.get(path)) });
   const entries = results.map((result) => (result.kind === "get" ? result.entry : undefined));
-  const whole = entries.filter((entry) => entry?.value.length === value.length);
+  const whole = entries.filter((entry) => !entry?.valueOmitted && entry?.value.length === value.length);
   expect(whole.length).toBeGreaterThan(1);
   expect(entries.filter((entry) => entry?.valueOmitted)).toHaveLength(KEYS - whole.length);
   expect(() => entries.at(-1)?.text()).toThrow(TooLarge);

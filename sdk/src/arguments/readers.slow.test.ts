@@ -188,6 +188,7 @@ describe("argument validation", () => {
     [() => txn({ compare: [] }), "did you mean `compares`?"],
     [() => txn({}, { ifModRevision: 1 }), "add `compare.modRevision(path)"],
     [() => txn({ then: [{ ...op.delete("/a"), fence }] }), "spec.then[0]: unknown option `fence`"],
+    [() => txn({ then: [{ ...op.delete("/a"), revision: 5 }] }), "unknown option `revision`"],
     [() => op.put("/a", "b", { fence }), "pass it to the outermost `txn`"],
     [() => op.put("/a", "b", { ttlMs: 1_000 }), "call `grantLease(ttlMs)` first"],
     [() => op.delete("/a", { ifModRevision: undefined }), "add `compare.modRevision(path)"],

@@ -8,12 +8,14 @@ import type { RecipeTxn } from "../kv/txn.js";
 import type { ConnectionState } from "../options/options.js";
 import type { Departures } from "../process/departures.js";
 import type { ContenderReader, SessionClient } from "../recipes/ownership/queue-client.js";
+import type { RunningWork } from "../recipes/ownership/running-work.js";
 import type { Session } from "../session/session.js";
 import type { RecipeWatchOptions, Watch } from "../watch/watch-event.js";
 import type { ClientWatches } from "./client-watches.js";
 
 /** The parts of a client that are not tied to a session. */
-interface SharedParts extends Pick<SessionClient, "requestTimeoutMs" | "departures" | "reader" | "boundary"> {
+interface SharedParts
+  extends Pick<SessionClient, "requestTimeoutMs" | "departures" | "reader" | "boundary" | "work"> {
   readonly watches: ClientWatches;
 }
 
@@ -23,6 +25,7 @@ export class BoundClient implements SessionClient {
   readonly kv: KvClient;
   readonly requestTimeoutMs: number;
   readonly departures: Departures;
+  readonly work: RunningWork;
   readonly reader: ContenderReader;
   readonly boundary: ErrorBoundary;
   readonly #watches: ClientWatches;
@@ -32,6 +35,7 @@ export class BoundClient implements SessionClient {
     this.kv = new KvClient(session);
     this.requestTimeoutMs = shared.requestTimeoutMs;
     this.departures = shared.departures;
+    this.work = shared.work;
     this.reader = shared.reader;
     this.boundary = shared.boundary;
     this.#watches = shared.watches;
@@ -62,7 +66,7 @@ export class BoundClient implements SessionClient {
   }
 
   get state(): ConnectionState {
-    return this.session.state;
+    return this.session.isRetired ? "closed" : this.session.state;
   }
 
   get lapsed(): boolean {

@@ -238,6 +238,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
       this.#bound = new BoundClient(session, {
         requestTimeoutMs: this.requestTimeoutMs,
         departures: this.departures,
+        work: this.work,
         reader: this.contenderReader,
         boundary: this.#parts.boundary,
         watches: this.#parts.watches,

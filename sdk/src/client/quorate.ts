@@ -177,7 +177,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    */
   lease(ttlMs: number, options?: MutationOptions): Promise<Lease>;
   /**
-   * Waits for a mutex, runs `work` at most once while holding it, and releases it whatever happens. Resolves
+   * Waits for a mutex, runs `work` at most once while holding it, and releases it whatever happens. Until
+   * `work` settles, the lock is the default `fence` of the writes that it makes through this client. Resolves
    * with the result of `work`, or rejects with its error. Rejects with DeadlineExceeded, without running
    * `work`, if the lock is not acquired within `timeoutMs`, 30 s by default. If the lock was or may have been
    * lost, aborts the signal of `work`, waits for `work`, and rejects with Fenced or SessionExpired even if
@@ -350,9 +351,12 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    */
   observe(key: string, options?: ObserveOptions): AsyncGenerator<Leader | undefined, void, undefined>;
   /**
-   * Closes the session, which deletes its keys and releases its locks immediately, and closes all watches. A
-   * loop over a watch then throws Closed; call the watch's `return()` first, or catch the error. Never
-   * rejects.
+   * Closes the session, which deletes its keys and releases its locks, and closes all watches. Later calls and
+   * loops over a watch throw Closed. Never rejects.
+   *
+   * It first aborts the signals of the functions that run under `withLock` or the like, and waits for them
+   * for at most `sessionTtlMs`. If one has not ended by then, the session is left to expire. A function that
+   * calls `close` waits only for the others, and keeps its lock until it ends.
    */
   close(): Promise<void>;
 }

@@ -3,6 +3,7 @@ import type { Entry as WireEntry } from "@quorate/proto";
 import { parseJson } from "#common/json";
 import { TooLarge } from "../errors/quorate-error.js";
 import { exactLeaseId } from "./lease-id.js";
+import { failOnRead } from "./unreadable-field.js";
 
 /**
  * Maximum extra bytes of its message that a value may keep in memory. Node.js's pooled buffers have a similar
@@ -17,7 +18,7 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 export class Entry {
   /** Absolute path, for example "/app/db/primary". */
   readonly path: string;
-  /** The value. Empty if the request was for keys only, or if `valueOmitted` is set. */
+  /** The value. Empty if the request was for keys only. Reading it throws TooLarge if `valueOmitted` is set. */
   readonly value: Uint8Array;
   /** Revision at which the key was created: it changes when a deleted key is created again. */
   readonly createRevision: number;
@@ -60,15 +61,14 @@ export class Entry {
     if (exactLease !== undefined) this.exactLease = exactLease;
     this.user = wire.user;
     this.valueOmitted = wire.valueOmitted;
+    if (wire.valueOmitted) {
+      const message = `the value of ${wire.path} was omitted because the transaction's response was too large; read it with get`;
+      failOnRead<Entry>(this, "value", () => new TooLarge(message));
+    }
   }
 
   /** The value as UTF-8 text. Throws TooLarge when the value was omitted. */
   text(): string {
-    if (this.valueOmitted) {
-      throw new TooLarge(
-        `the value of ${this.path} was omitted because the transaction's response was too large; read it with get`,
-      );
-    }
     return decoder.decode(this.value);
   }
 

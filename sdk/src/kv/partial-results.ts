@@ -2,6 +2,7 @@ import { withUnknownOutcome } from "../errors/error-class.js";
 import { TooLarge } from "../errors/quorate-error.js";
 import type { DeleteOutcome, TxnOutcome } from "./outcome.js";
 import type { TxnBranches } from "./txn.js";
+import { failOnRead } from "./unreadable-field.js";
 
 // A write has one response, so the entries that it returns may not all fit. The call cannot fail then, because
 // it has been applied. Reading the incomplete field fails instead.
@@ -11,7 +12,7 @@ export function guardPrevious(path: string, outcome: DeleteOutcome): DeleteOutco
   const { previous, deleted, revision } = outcome;
   if (previous.length < deleted) {
     const advice = `read them with \`walk\` at revision ${revision - 1}`;
-    failOnRead(
+    markIncomplete(
       outcome,
       "previous",
       `delete ${path} was applied, but its ${deleted} entries do not fit in a response: ${advice}`,
@@ -31,7 +32,7 @@ export function guardResults(spec: TxnBranches, outcome: TxnOutcome): TxnOutcome
     }
     if (result.kind === "list" && operation?.kind === "list" && result.more && !operation.options.limit) {
       const advice = "use `list` outside the transaction, or pass `limit` to get a page";
-      failOnRead(
+      markIncomplete(
         result,
         "nodes",
         `txn was applied, but the list of ${operation.path} does not fit in a response: ${advice}`,
@@ -41,12 +42,6 @@ export function guardResults(spec: TxnBranches, outcome: TxnOutcome): TxnOutcome
   return outcome;
 }
 
-function failOnRead<Result extends object>(result: Result, field: keyof Result, message: string): void {
-  Object.defineProperty(result, field, {
-    // Logging the result does not fail.
-    enumerable: false,
-    get() {
-      throw withUnknownOutcome(new TooLarge(message));
-    },
-  });
+function markIncomplete<Result extends object>(result: Result, field: keyof Result, message: string): void {
+  failOnRead(result, field, () => withUnknownOutcome(new TooLarge(message)));
 }

@@ -61,9 +61,11 @@ class TxnReading {
 
   /** Reads one operation. */
   operation(value: unknown): TxnOp {
-    const fields = fieldsOfObject(value, "an operation made by `op`", operationFields);
+    const expected = "an operation made by `op`";
+    if (typeof value !== "object" || value === null) throw unexpected(expected, value);
+    const chosen = readAt(kind, Reflect.get(value, "kind"), ".kind");
+    const fields = fieldsOfObject(value, expected, operationFields[chosen]);
     const read = <T>(name: string, reader: Reader<T>): T => readAt(reader, fields(name), `.${name}`);
-    const chosen = read("kind", kind);
     switch (chosen) {
       case "get":
         return {
@@ -94,7 +96,13 @@ class TxnReading {
 }
 
 /** The known field names of operations, compares and compare targets. */
-const operationFields = ["kind", "path", "value", "revision", "options", "spec"];
+const operationFields = {
+  get: ["kind", "path", "revision"],
+  list: ["kind", "path", "options"],
+  put: ["kind", "path", "value", "options"],
+  delete: ["kind", "path", "options"],
+  txn: ["kind", "spec"],
+};
 const compareFields = ["path", "recursive", "relation", "target"];
 const targetFields = ["attribute", "bytes", "number"];
 

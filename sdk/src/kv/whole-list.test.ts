@@ -63,6 +63,14 @@ describe("entries that do not fit in the response of a write", () => {
     expect((await run(op.list("/d", { keysOnly: true }))).nodes).toHaveLength(12);
   });
 
+  it("cannot be mistaken for empty values", async () => {
+    const client = await withLargeDirectory();
+    const { nodes } = await client.list("/d", { keysOnly: true });
+    const { results } = await client.txn({ then: nodes.map(({ path }) => op.get(path)) });
+    expect(results[0].entry.value).toHaveLength(500_000);
+    expect(() => results[11].entry.value).toThrow("the value of /d/21 was omitted");
+  });
+
   it("cannot be mistaken for all that a delete removed", async () => {
     const client = await withLargeDirectory();
     const outcome = await client.delete("/d", { recursive: true, returnPrevious: true });

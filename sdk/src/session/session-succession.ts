@@ -115,12 +115,17 @@ export class SessionSuccession {
     while (this.isReopening || this.#current.isInDoubt) await (this.#next ?? this.#current.resolveDoubt());
   }
 
-  /** Closes the session, or cancels an attempt to open one. Never rejects. */
-  async close(): Promise<void> {
+  /**
+   * Closes the session, or cancels an attempt to open one. Never rejects. While `working` is pending, the
+   * session stays alive but takes no calls. If that resolves with false, it is left to expire.
+   */
+  async close(working?: Promise<boolean>): Promise<void> {
     this.#closing.abort(new Closed("the client was closed"));
     clearTimeout(this.#recheck);
+    if (working !== undefined) this.#current.retire();
+    const isLeftToExpire = working !== undefined && !(await working);
     await this.#next?.catch(() => undefined);
-    await this.#current.close();
+    await this.#current.close({ isLeftToExpire });
   }
 
   readonly #report = (change: StateChange): void => {

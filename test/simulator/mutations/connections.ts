@@ -83,8 +83,8 @@ export const connectionMutations: readonly Mutation[] = [
   ),
   outage("lapsed-session-is-connected", "`state` stays connected through a loss of quorum", "CLIENT", {
     file: "sdk/src/session/session.ts",
-    find: "notify(reason);\n    });\n    this.#states.suspended();",
-    replace: "notify(reason);\n    });",
+    find: "this.#notifyHolders(reason);\n    this.#states.suspended();",
+    replace: "this.#notifyHolders(reason);",
   }),
   {
     name: "replaced-cluster-is-polled",

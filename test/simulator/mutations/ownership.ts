@@ -89,8 +89,8 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: contender,
-        find: "departure ?? this.#leave();",
-        replace: "departure ?? (loss === undefined ? this.#leave() : Promise.resolve());",
+        find: "() => this.#leave());",
+        replace: "() => (loss === undefined ? this.#leave() : Promise.resolve()));",
       },
     ],
   },

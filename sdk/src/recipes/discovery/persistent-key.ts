@@ -237,6 +237,8 @@ export class PersistentKey {
       unsubscribe();
       watching.abort();
     }
+    // A closing client keeps its session while functions run under its locks.
+    if (this.#sessions.closed.aborted) void this.#deleteFrom(client);
     // The key was deleted when the session ended.
     this.#writtenVersion = 0;
     if (this.#modRevision !== undefined) this.#modRevision = 0;

@@ -172,7 +172,7 @@ export class Contender implements Ownership {
   #end(loss: QuorateError | undefined, departure?: Promise<void>): Promise<void> {
     if (this.#departure !== undefined) return this.#departure;
     this.#loss = loss;
-    this.#departure = departure ?? this.#leave();
+    this.#departure = departure ?? this.#client.work.releaseAfterUse(this, () => this.#leave());
     this.#disown();
     this.#unsubscribe();
     this.#own.stop();

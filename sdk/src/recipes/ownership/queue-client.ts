@@ -6,7 +6,7 @@ import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
 import type { RecipeTxn } from "../../kv/txn.js";
 import type { Leases } from "../../lease/leases.js";
 import type { ConnectionState } from "../../options/options.js";
-import type { CallOptions, WithdrawOptions } from "../../process/call-options.js";
+import type { CallOptions, CleanupOptions, WithdrawOptions } from "../../process/call-options.js";
 import type { Departures } from "../../process/departures.js";
 import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.js";
 import type { RunningWork } from "./running-work.js";
@@ -21,7 +21,7 @@ export interface ContenderReader extends Pick<Leases, "leaseStatus" | "leases"> 
 export interface QueueClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
   put(path: string, value: string | Uint8Array, options?: SinglePutOptions): Promise<PutOutcome>;
-  txn(spec: RecipeTxn, options?: MutationOptions & WithdrawOptions): Promise<TxnOutcome>;
+  txn(spec: RecipeTxn, options?: MutationOptions & WithdrawOptions & CleanupOptions): Promise<TxnOutcome>;
   watch(path: string, options?: RecipeWatchOptions): Watch;
   /**
    * Checks the session's connection until the returned function is called. For a waiter that must read the
@@ -35,6 +35,7 @@ export interface QueueClient {
   readonly requestTimeoutMs: number;
   /** The timeout for releases, shared by all handles of a client. */
   readonly departures: Departures;
+  readonly work: RunningWork;
   /** Whether the session may have expired, by the client's own clock. */
   readonly lapsed: boolean;
   /**

@@ -1,24 +1,11 @@
 import { describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import { codeOf, gate, workRecipes } from "../../../test-support/work-recipes.js";
 import { op } from "../../kv/op.js";
 import { untilAborted } from "../../process/abort-listeners.js";
 
 const { startNode, open } = scriptedCluster();
-
-function gate() {
-  let open = () => undefined;
-  const opened = new Promise((resolve) => {
-    open = resolve;
-  });
-  return { open, opened };
-}
-
-const codeOf = (call) =>
-  call.then(
-    () => "applied",
-    ({ code }) => code,
-  );
 
 async function setUp(options = {}) {
   const node = await startNode();
@@ -42,29 +29,8 @@ async function setUp(options = {}) {
   return { node, client, unlock, lose, afterLoss };
 }
 
-const recipes = [
-  ["withLock", (client, work) => client.withLock("/l", work)],
-  ["runWhileLocked", (client, work) => client.runWhileLocked("/l", work)],
-  ["runWhileLeading", (client, work) => client.runWhileLeading("/l", "a", work)],
-  ["everyCron", (client, work) => client.everyCron("/l", "* * * * * *", work)],
-  ["partitions", (client, work) => client.partitions("/l", 1, work, { settleMs: 1 })],
-  ["a Web Lock", (client, work) => client.lockManager("/l").request("a", (lock) => work(lock.signal, lock))],
-  [
-    "a shared Web Lock",
-    (client, work) =>
-      client.lockManager("/l").request("a", { mode: "shared" }, (lock) => work(lock.signal, lock)),
-  ],
-  [
-    "consume",
-    async (client, work) => {
-      await client.queue("/l").send("1");
-      await client.queue("/l").consume(work);
-    },
-  ],
-];
-
 describe("the writes of a function under a lock", () => {
-  it.each(recipes)("are fenced by %s, before the client knows of the loss", async (_, begin) => {
+  it.each(workRecipes)("are fenced by %s, before the client knows of the loss", async (_, begin) => {
     const { node, client, unlock } = await setUp();
     const codes = [];
     let hasRun = false;

@@ -1,5 +1,8 @@
-import { Fenced } from "../../errors/quorate-error.js";
+import { duration } from "../../errors/duration.js";
+import { Closed, Fenced } from "../../errors/quorate-error.js";
 import type { MutationOptions, Ownership } from "../../kv/options.js";
+import { Deadline } from "../../process/deadline.js";
+import { warn } from "../../process/warning.js";
 import { enclosingMarkers, runMarked } from "../../process/work-context.js";
 
 /** A lock, leadership, partition, cron run or message. */
@@ -14,6 +17,9 @@ class Run {
   readonly owned: Owned;
   /** Whether the function has released the lock itself, and so means to continue without it. */
   hasReleased = false;
+  hasCalledClose = false;
+  /** Releases the lock, if a closing client has postponed that. */
+  release: (() => unknown) | undefined;
 
   constructor(client: RunningWork, owned: Owned) {
     this.client = client;
@@ -22,15 +28,33 @@ class Run {
 }
 
 /**
- * Runs the functions that an application passes to one client's `withLock` and the like.
+ * Runs the functions that an application passes to one client's `withLock` and the like. Invariants, until
+ * such a function settles:
  *
- * Invariant: until such a function settles, a write that it makes through that client is applied only while
- * its lock is held, unless the write has a `fence` option or the function has released the lock itself.
+ * 1. A write that it makes through that client is applied only while its lock is held, unless the write has a
+ *    `fence` option or the function has released the lock itself.
+ * 2. Closing the client does not release its lock.
  */
 export class RunningWork {
+  /** The unsettled functions. Once the client is closing, only those that still had their locks then. */
+  readonly #runs = new Set<Run>();
+  #isClosed = false;
+  /** Set if closing the client has to wait for functions. Ends that wait. */
+  #onIdle: (() => void) | undefined;
+  /** Resolve the calls of `close` that the functions have made themselves. */
+  readonly #closers: (() => void)[] = [];
+
   /** Calls `work`, which `owned` protects. */
-  run<Result>(owned: Owned, work: () => Result): Promise<Awaited<Result>> {
-    return runMarked(new Run(this, owned), work);
+  async run<Result>(owned: Owned, work: () => Result): Promise<Awaited<Result>> {
+    const run = new Run(this, owned);
+    this.#runs.add(run);
+    try {
+      return await runMarked(run, work);
+    } finally {
+      this.#runs.delete(run);
+      run.release?.();
+      if (this.#onIdle !== undefined) this.#wakeClosers();
+    }
   }
 
   /** Returns a function that passes each call of `work` through `run`. */
@@ -51,12 +75,72 @@ export class RunningWork {
       if (!(run instanceof Run) || run.client !== this || run.hasReleased) continue;
       const { key, signal } = run.owned;
       if (signal.aborted) {
+        if (this.#isClosed) throw new Closed("the client is closed");
         const message = `${action}: not applied, because the calling function no longer holds ${key}; a write that does not need the lock can pass { fence: null }`;
         throw new Fenced(message, { cause: signal.reason });
       }
       fence = run.owned;
     }
     return fence === undefined ? options : { ...options, fence };
+  }
+
+  /**
+   * Begins to close the client. Returns undefined if no function has a lock. Otherwise resolves with whether
+   * all of them have settled within `timeoutMs`.
+   */
+  close(timeoutMs: number): Promise<boolean> | undefined {
+    this.#isClosed = true;
+    for (const run of this.#runs) if (run.owned.signal.aborted) this.#runs.delete(run);
+    if (this.#runs.size === 0) return undefined;
+    return new Promise((resolve) => {
+      const deadline = new Deadline(timeoutMs, () => {
+        const [first] = this.#runs;
+        warn(
+          "QUORATE_WORK_OUTLASTS_CLOSE",
+          `close: the function that holds ${first?.owned.key} has not ended within ${duration(timeoutMs)}, so the session is left to expire; let it end when its signal is aborted`,
+        );
+        resolve(false);
+      });
+      this.#onIdle = () => {
+        deadline.cancel();
+        resolve(true);
+      };
+    });
+  }
+
+  /**
+   * Returns what a caller of `close` waits for. A function that waited for `closing` would wait for itself,
+   * so it waits only for the functions that have not called `close`.
+   */
+  untilClosed(closing: Promise<void>): Promise<void> {
+    const markers = enclosingMarkers();
+    const callers = [...this.#runs].filter((run) => markers.includes(run));
+    if (callers.length === 0) return closing;
+    for (const run of callers) run.hasCalledClose = true;
+    return new Promise((resolve) => {
+      this.#closers.push(resolve);
+      void closing.then(resolve);
+      this.#wakeClosers();
+    });
+  }
+
+  /**
+   * Calls `release`, unless the client is closing and functions are running. A function's lock is then
+   * released when that function settles. Any other lock may be in use by one of them too, and ends with the
+   * session.
+   */
+  releaseAfterUse({ key, token }: Ownership, release: () => Promise<void>): Promise<void> {
+    if (this.#onIdle === undefined) return release();
+    for (const run of this.#runs) {
+      if (run.owned.key === key && run.owned.token === token) run.release = release;
+    }
+    return Promise.resolve();
+  }
+
+  #wakeClosers(): void {
+    if (this.#runs.size === 0) this.#onIdle?.();
+    for (const run of this.#runs) if (!run.hasCalledClose) return;
+    for (const resolve of this.#closers.splice(0)) resolve();
   }
 }
 

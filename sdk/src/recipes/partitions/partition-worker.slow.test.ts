@@ -168,7 +168,8 @@ describe("workers of a group", () => {
     await expect(client.put("/late", "1", { fence: there(stuck) })).rejects.toMatchObject({ code: "FENCED" });
   });
 
-  it("a worker does not wait for its work once its client is closed", async () => {
+  it("a worker waits for its work only as long as its closing client does", async () => {
+    expectWarnings("QUORATE_WORK_OUTLASTS_CLOSE");
     const client = await open(await startNode());
     const hang = (): Promise<void> => new Promise(() => undefined);
     const worker = await client.partitions(root, 1, hang, { settleMs: 20, drainMs: 600_000 });

@@ -43,7 +43,7 @@ interface WorkerParts {
  *
  * @example
  * await using worker = await quorate.partitions("/work/orders", 64, async (signal, partition) => {
- *   while (!signal.aborted) await handleOrders(partition.id, { fence: partition });
+ *   while (!signal.aborted) await handleOrders(partition.id);
  * });
  */
 export class PartitionWorker extends Handle implements AsyncDisposable {

@@ -184,7 +184,8 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    */
   #end(reason: QuorateError, gone?: Promise<void>): void {
     if (this.#lost.signal.aborted) return;
-    this.#givenBack = gone ?? giveBack(this.#client, this.#claim);
+    this.#givenBack =
+      gone ?? this.#client.work.releaseAfterUse(this, () => giveBack(this.#client, this.#claim));
     this.#lost.abort(reason);
     this.#unsubscribe();
   }

@@ -61,14 +61,12 @@ it("a callback that outlasts its lock causes a warning, unless it only waits for
   expect(messages()[0]).toMatch(/^\/l\/a: the lock was lost 6 s ago/);
 });
 
-it("after close(), a request waits for its callback, and warns if that keeps running", async () => {
-  const { messages } = collectWarnings();
+it("after close(), a request waits for its callback", async () => {
   const client = await open(await startNode());
   const { lock, finish, ended } = await lead(client);
-  await client.close();
+  void client.close();
   expect(lock.signal.aborted).toBe(true);
   expect(await Promise.race([ended, sleep(7_000)])).toBeUndefined();
-  expect(messages()).toEqual([expect.stringContaining("when you close the client")]);
   finish();
   expect(await ended).toMatchObject({ code: "CLOSED", outcome: "unknown" });
 });

@@ -17,7 +17,7 @@ const LOST_CALLBACK_GRACE_MS = 6_000;
  *
  * Invariant: a loss rejects at once, without waiting for the callback or for the release. Standard code leads
  * in a callback that never settles, and learns of a loss only from this rejection. The exception is the
- * program's own `close()`, after which a rejection would crash a clean shutdown or cut its work short.
+ * program's own `close()`, which keeps the lock for the callback. A rejection would crash a clean shutdown.
  */
 export function runCallback(lock: Held, callback: () => unknown): Promise<unknown> {
   const contender = Held.contenderOf(lock);
@@ -31,19 +31,17 @@ export function runCallback(lock: Held, callback: () => unknown): Promise<unknow
       isRunning = false;
     }
   };
-  const isClosed = (): boolean => contender.loss?.code === "CLOSED";
   const warnIfRunning = (): void => {
     if (!isRunning) return;
-    const when = isClosed() ? "when you close the client" : "when request rejects";
     warn(
       "QUORATE_WEB_LOCK_LOST",
-      `${queueAt(lock.key).key}: the lock was lost ${duration(LOST_CALLBACK_GRACE_MS)} ago, but its callback has not settled, and another client may hold the lock; ${when}, stop the callback's work or exit`,
+      `${queueAt(lock.key).key}: the lock was lost ${duration(LOST_CALLBACK_GRACE_MS)} ago, but its callback has not settled, and another client may hold the lock; when request rejects, stop the callback's work or exit`,
     );
   };
   return new Promise((resolve, reject) => {
     onAbort(lock.signal, () => {
-      if (contender.isReleased) return;
-      if (!isClosed()) reject(withUnknownOutcome(contender.loss));
+      if (contender.isReleased || contender.loss?.code === "CLOSED") return;
+      reject(withUnknownOutcome(contender.loss));
       setTimeout(warnIfRunning, LOST_CALLBACK_GRACE_MS).unref();
     });
     runOnce(lock, run, {}).then(resolve, reject);

@@ -1,0 +1,151 @@
+import { describe, expect, it } from "vitest";
+import { eventually, sleep } from "../../../test/eventually.js";
+import { expectWarnings } from "../../../test/warnings.js";
+import { scriptedCluster } from "../../test-support/scripted-cluster.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
+import { codeOf, gate, workRecipes } from "../../test-support/work-recipes.js";
+import { untilAborted } from "../process/abort-listeners.js";
+
+steadyClock();
+const { startNode, open } = scriptedCluster();
+
+async function setUp() {
+  const node = await startNode();
+  const [client, other] = [await open(node), await open(node)];
+  const isHeld = async ({ key, token }) =>
+    (await codeOf(other.txn({ fence: { key, token, shared: true } }))) === "applied";
+  /** Starts a function that ignores its signal, and ends on `finish`. */
+  const start = async (begin = (client, work) => client.withLock("/l", work)) => {
+    const [entered, finished] = [gate(), gate()];
+    const ended = codeOf(
+      begin(client, (signal, owned) => {
+        entered.open({ signal, owned });
+        return finished.opened;
+      }),
+    );
+    return { ...(await entered.opened), finish: finished.open, ended };
+  };
+  return { node, client, other, isHeld, start };
+}
+
+const isPending = (promise, ms) => Promise.race([promise.then(() => false), sleep(ms).then(() => true)]);
+
+describe("close", () => {
+  it.each(workRecipes)(
+    "aborts the function of %s, and keeps its lock until it has ended",
+    async (_, begin) => {
+      const { client, isHeld, start } = await setUp();
+      const { signal, owned, finish } = await start(begin);
+      const closes = [client.close(), client[Symbol.asyncDispose]()];
+      expect(signal.reason).toMatchObject({ code: "CLOSED" });
+      expect(await isPending(Promise.race(closes), 9_000)).toBe(true);
+      expect(await isHeld(owned)).toBe(true);
+      finish();
+      await Promise.all(closes);
+      expect(await isHeld(owned)).toBe(false);
+    },
+  );
+
+  it("leaves the lock of a function that does not end within the TTL to expire", async () => {
+    expectWarnings("QUORATE_WORK_OUTLASTS_CLOSE");
+    const { node, client, other, isHeld, start } = await setUp();
+    const { owned } = await start();
+    await client.close();
+    expect(client.state).toBe("closed");
+    expect(await isHeld(owned)).toBe(true);
+    await other.close();
+    const sent = () => node.requests.length + node.keepAlives.length;
+    const sentBefore = sent();
+    await sleep(11_000);
+    expect(sent()).toBe(sentBefore);
+  });
+
+  it("does not let one slow function delay waiters, registrations or the locks of other functions", async () => {
+    const { client, other, isHeld, start } = await setUp();
+    const slow = await start();
+    const quick = await start((client, work) => client.withLock("/quick", work));
+    await other.lock("/busy");
+    const waiting = codeOf(client.lock("/busy"));
+    await client.register("/services/api", "a:1");
+    const closing = client.close();
+    quick.finish();
+    expect([await waiting, await quick.ended]).toEqual(["CLOSED", "CLOSED"]);
+    await sleep(500);
+    expect([await isHeld(slow.owned), await isHeld(quick.owned)]).toEqual([true, false]);
+    expect((await other.who("/busy")).waiters).toEqual([]);
+    expect((await other.list("/services/api")).nodes).toEqual([]);
+    slow.finish();
+    await closing;
+  });
+
+  it("keeps the other locks that a running function may be using", async () => {
+    const { client, isHeld, start } = await setUp();
+    const { finish } = await start();
+    const { locks } = await client.lockAll(["/a", "/b"]);
+    const held = [...locks, await client.readLock("/r"), await client.semaphore("/s", 2)];
+    const closing = client.close();
+    await sleep(2_000);
+    expect(await Promise.all(held.map(isHeld))).toEqual([true, true, true, true]);
+    finish();
+    await closing;
+    expect(await Promise.all(held.map(isHeld))).toEqual([false, false, false, false]);
+  });
+
+  it("ends the calls and watches that a function waits for, and rejects its later ones", async () => {
+    const { client, other } = await setUp();
+    await other.lock("/busy");
+    let codes: string[] = [];
+    const entered = gate();
+    const running = client.withLock("/l", async () => {
+      const waits = [
+        client.watch("/w").next(),
+        client.lock("/busy"),
+        client.queue("/q").receive(),
+        client.barrier("/b", 2),
+      ];
+      entered.open();
+      codes = await Promise.all(waits.map(codeOf));
+      codes.push(await codeOf(client.put("/data", "1")), await codeOf(client.withLock("/m", () => 1)));
+    });
+    const ended = codeOf(running);
+    await entered.opened;
+    await sleep(500);
+    expect(await isPending(client.close(), 1_000)).toBe(false);
+    expect([...codes, await ended]).toEqual(Array(7).fill("CLOSED"));
+  });
+
+  it("does not wait for a function that has lost its lock", async () => {
+    const { client, start } = await setUp();
+    const { signal } = await start((client, work) => client.withLock("/l", work, { holdMaxMs: 100 }));
+    await untilAborted(signal);
+    expect(await isPending(client.close(), 1_000)).toBe(false);
+  });
+
+  // A SIGTERM handler that a function has installed also counts as that function.
+  it("waits only for the other functions if functions call it, and keeps their locks too", async () => {
+    const { client, isHeld, start } = await setUp();
+    const slow = await start();
+    const [told, finished] = [gate(), gate()];
+    const locks = [];
+    let closedCount = 0;
+    const closeInside = async (_, lock) => {
+      locks.push(lock);
+      await told.opened;
+      await client.close();
+      closedCount += 1;
+      await finished.opened;
+    };
+    const ends = ["/a", "/b"].map((key) => codeOf(client.withLock(key, closeInside)));
+    await eventually(() => locks.length === 2);
+    told.open();
+    await sleep(1_000);
+    expect(closedCount).toBe(0);
+    slow.finish();
+    await sleep(1_000);
+    expect(closedCount).toBe(2);
+    expect(await Promise.all(locks.map(isHeld))).toEqual([true, true]);
+    finished.open();
+    await Promise.all([...ends, client.close()]);
+    expect(await Promise.all(locks.map(isHeld))).toEqual([false, false]);
+  });
+});
