@@ -9,7 +9,6 @@ import { root } from "../cli/cli-run.js";
 import { Database } from "../cluster/database.test-support.js";
 import { eventually } from "../eventually.js";
 import { codeBlocks } from "../readme/code-block.js";
-import { expectWarnings } from "../warnings.js";
 import { Postgres } from "./postgres.js";
 import { postgresPrograms } from "./postgres-programs.js";
 
@@ -166,28 +165,25 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     }
   });
 
-  it("rejects a wrapper of a pool, also once the pool has only one free connection", async () => {
-    let target = pool;
-    const wrapper = { pool, query: (text, values) => target.query(text, values) };
-    await expect(fenceGate.transaction(wrapper, old, vi.fn())).rejects.toThrow(/pass the Pool itself/);
-    target = new Pool({ ...postgres.settings, max: 1 });
-    onTestFinished(() => target.end());
-    await expect(fenceGate.transaction(wrapper, old, vi.fn())).rejects.toThrow(/pass the Pool itself/);
+  it("rejects a wrapper of a pool with one connection, without running a statement", async () => {
+    const single = new Pool({ ...postgres.settings, max: 1 });
+    onTestFinished(() => single.end());
+    const wrapper = { pool: single, query: vi.fn((text, values) => single.query(text, values)) };
+    await expect(fenceGate.transaction(wrapper, old, vi.fn())).rejects.toMatchObject({
+      code: "INVALID_ARGUMENT",
+      message: expect.stringContaining("pass the Pool itself"),
+    });
+    expect(wrapper.query).not.toHaveBeenCalled();
   });
 
-  it("uses the connection that an object opens on first use, and not its pool, with a warning", async () => {
-    expectWarnings("QUORATE_GATE_CONNECTION_UNKNOWN");
-    let client: Client | undefined;
-    const query = async (text, values) => {
-      if (client === undefined) {
-        const opened = new Client(postgres.settings);
-        await opened.connect();
-        onTestFinished(() => opened.end());
-        client = opened;
-      }
-      return client.query(text, values);
+  it("accepts a wrapper of one client that has its transaction status", async () => {
+    const client = new Client(postgres.settings);
+    await client.connect();
+    onTestFinished(() => client.end());
+    const session = {
+      query: (text, values) => client.query(text, values),
+      getTransactionStatus: () => client.getTransactionStatus(),
     };
-    const session = { pool, query };
     await fenceGate.transaction(session, old, (db) => db.query("UPDATE accounts SET balance = 7"));
     const failed = fenceGate.transaction(session, old, async () => {
       await session.query("UPDATE accounts SET balance = 8");
@@ -195,7 +191,6 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     });
     await expect(failed).rejects.toThrow(RangeError);
     expect(await balance()).toBe(7);
-    expect(process.emitWarning.mock.calls[0][0]).toContain("other requests' writes can be lost");
   });
 
   it("does not depend on the application's type parsers", async () => {

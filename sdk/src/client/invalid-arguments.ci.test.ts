@@ -152,7 +152,7 @@ function sense(name: string, parameters: readonly Argument<unknown>[]): unknown[
     keys: [`/all/${used}`, `/all/${used}-2`],
     ownership: { key: "/lock", token: lock.token },
     lock: { key: "/detached", token: 1, lease: lease.id },
-    database: { query: () => Promise.resolve({ rows: [{ token: 1 }] }) },
+    database: { query: () => Promise.resolve({ rows: [{ token: 1 }] }), getTransactionStatus: () => "I" },
     rows: [{ token: 1 }],
     parties: 1,
     instance: { id: "1", address: "n1:80" },
@@ -241,8 +241,8 @@ async function expectWhole(): Promise<void> {
   expect(unhandled).toEqual([]);
 }
 
-// A damaged fallback and a scripted database are tolerated, with a warning.
-beforeEach(() => allowWarnings("QUORATE_FALLBACK_IGNORED", "QUORATE_GATE_CONNECTION_UNKNOWN"));
+// A damaged fallback is tolerated, with a warning.
+beforeEach(() => allowWarnings("QUORATE_FALLBACK_IGNORED"));
 
 beforeAll(async () => {
   process.on("unhandledRejection", note);

@@ -8,10 +8,14 @@ import { propertyOf } from "../../errors/property.js";
 import { ownership } from "../../kv/option-readers.js";
 import type { Ownership } from "../../kv/options.js";
 import type { GateOptions } from "./gated-transaction.js";
+import { isPoolOrConnection } from "./sql-connection.js";
 
 const database: Reader<unknown> = (given) => {
-  if (typeof propertyOf(given, "query") === "function") return given;
-  throw unexpected("a Pool or a Client of the package pg", given);
+  if (isPoolOrConnection(given)) return given;
+  if (typeof propertyOf(given, "query") !== "function") throw unexpected("a Pool or a Client of the package pg", given);
+  throw new BadArgument(
+    "this object may share its connection, so a rollback could undo the writes of other requests; pass the Pool itself, or give a wrapper of one Client that Client's getTransactionStatus",
+  );
 };
 
 /** An ownership, with its signal if it has one. */

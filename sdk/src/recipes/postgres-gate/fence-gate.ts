@@ -50,8 +50,8 @@ export const fenceGate = {
    *
    * `ownership` is a lock, an array of locks, or the result of `lockAll`. The connection that `work` receives
    * rejects BEGIN, COMMIT and ROLLBACK, and every statement after the transaction has ended. With a Client
-   * instead of a Pool, the call settles only once `work` has, or the connection is closed. Pass a pool
-   * itself: the call rejects with InvalidArgument if it sees a wrapper use several connections.
+   * instead of a Pool, the call settles only once `work` has, or the connection is closed. Any other
+   * `database`, such as a wrapper of a pool, is rejected with InvalidArgument.
    */
   async transaction<Client extends SqlClient, Result>(
     ...given: [

@@ -2,7 +2,6 @@ import { propertyOf } from "../../errors/property.js";
 import { InvalidArgument } from "../../errors/quorate-error.js";
 import { processWide } from "../../process/process-wide.js";
 import { unlessAborted } from "../../process/timeout.js";
-import { warn } from "../../process/warning.js";
 
 /** A connection to PostgreSQL, such as a `Client` or `PoolClient` of the package pg. */
 export interface SqlClient {
@@ -12,7 +11,7 @@ export interface SqlClient {
   on?(event: "error", listener: (error: Error) => void): unknown;
   /** Removes that listener. */
   off?(event: "error", listener: (error: Error) => void): unknown;
-  /** Returns "I" if the connection is outside a transaction. */
+  /** Returns "I" if the connection is outside a transaction. A wrapper of one connection must have it. */
   getTransactionStatus?(): string | null;
   /** Closes the connection. */
   end?(): unknown;
@@ -43,12 +42,6 @@ interface Reserved<Client> {
 
 const reserved = processWide("gated-connections", new WeakSet<SqlClient>());
 
-/** Whether the process has warned of an object that may hide a pool. */
-const unknownDatabase = processWide("gated-unknown-database", { isReported: false });
-
-/** Whether each object has ever used two connections. A busy pool does not always do that. */
-const hiddenPools = processWide("gated-hidden-pools", new WeakMap<SqlClient, boolean>());
-
 /** Takes a connection from the pool, or reserves the given one. Stops waiting when `signal` is aborted. */
 export async function reserve<Client extends SqlClient>(
   database: SqlPool<Client> | Client,
@@ -63,8 +56,6 @@ export async function reserve<Client extends SqlClient>(
     });
     return { client, giveBack: (state) => client.release(state !== "idle") };
   }
-  if (!isConnection(database) && !reserved.has(database))
-    await unlessAborted(rejectHiddenPool(database), signal);
   if (reserved.has(database)) throw busyError();
   reserved.add(database);
   return {
@@ -92,35 +83,15 @@ function busyError(): InvalidArgument {
 }
 
 /**
- * Rejects an object that runs concurrent statements on different connections: its BEGIN would capture other
- * callers' statements. A pool with one free connection looks like a connection, so the others get a warning.
- * The object's `pool` is no substitute: the object may be bound to one of its connections.
+ * Whether an object is known to be a pool or a single connection. Any other may lend its connection to other
+ * callers, whose statements the gate's rollback would undo.
  */
-async function rejectHiddenPool(database: SqlClient): Promise<void> {
-  const backend = async (): Promise<unknown> =>
-    propertyOf((await database.query("SELECT pg_backend_pid() AS pid")).rows[0], "pid");
-  // An object that connects on first use would open a connection for each of two concurrent statements.
-  if (!hiddenPools.has(database)) await backend();
-  const [first, second] = await Promise.all([backend(), backend()]);
-  const advice =
-    "pass the Pool itself, or a Client that nothing else uses. If it wraps one Client, perhaps behind PgBouncer, give it that Client's getTransactionStatus";
-  hiddenPools.set(database, hiddenPools.get(database) || first !== second);
-  if (hiddenPools.get(database)) {
-    throw new InvalidArgument(
-      `fenceGate.transaction: database: this object uses several connections; ${advice}`,
-    );
-  }
-  if (unknownDatabase.isReported) return;
-  unknownDatabase.isReported = true;
-  warn(
-    "QUORATE_GATE_CONNECTION_UNKNOWN",
-    `fenceGate.transaction: database is neither a Pool nor a Client of pg. If it wraps a pool or a shared connection, other requests' writes can be lost, even confirmed ones, when the gate rolls back; ${advice}`,
-  );
-}
-
-/** Older versions of pg have no transaction status. */
-function isConnection(database: SqlClient): boolean {
-  return "getTransactionStatus" in database || "connectionParameters" in database;
+export function isPoolOrConnection(database: unknown): boolean {
+  const hasMethod = (name: string): boolean => typeof propertyOf(database, name) === "function";
+  if (propertyOf(database, "totalCount") !== undefined) return hasMethod("connect");
+  // Older versions of pg have no transaction status.
+  const isConnection = hasMethod("getTransactionStatus") || propertyOf(database, "connectionParameters") !== undefined;
+  return isConnection && hasMethod("query");
 }
 
 function isPool<Client extends SqlClient>(database: SqlPool<Client> | Client): database is SqlPool<Client> {
