@@ -41,6 +41,7 @@ export function contendReadWrite(
   const rules: QueueRules = { shared, others: [other], lock: key, blocking };
   return Contender.acquire(client, own, options.value ?? "", options, {
     rules,
+    kind: { key, own: ["read", "write"], rivals: [["exclusive"], ["held"], ["turn"]] },
     preconditions: { vacant },
     listeners,
   });

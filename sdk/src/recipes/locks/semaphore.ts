@@ -5,7 +5,7 @@ import { Held } from "../ownership/held.js";
 import { untilConfirmed } from "../ownership/lapsed-session.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { type QueueRules, Taken } from "../ownership/queue-rules.js";
+import { type KindRule, type QueueRules, Taken } from "../ownership/queue-rules.js";
 import { waitInQueue } from "../ownership/queue-wait.js";
 import { WaitAccount } from "../ownership/wait-account.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
@@ -33,14 +33,27 @@ export class Permit extends Held {
     const onQueued = account.request(key, [holdersOf(key), waitersOf(key)]);
     const listeners = { onQueued, onWait: atMostOnce(options.onWait) };
     const rules: QueueRules = { shared: true, others: [], blocking };
+    const waiting: KindRule = {
+      key,
+      own: ["held", "turn"],
+      rivals: [["exclusive", "etcd"], ["read"], ["write"]],
+    };
+    // No other kind stays behind a waiter, except an etcd client, which would not wait for the newer entry.
+    const holding: KindRule = { key, own: [], rivals: [["etcd"]] };
     const acquire = async (stop: AbortController): Promise<Permit> => {
-      const asWaiter = { key: waitersOf(key), value, rules };
+      const asWaiter = { key: waitersOf(key), value, rules, kind: waiting };
       const { entry, own } = await waitInQueue(client, asWaiter, listeners, stop, (waiter) =>
         waitForPermit({ client, key, permits, signal: stop.signal }, waiter),
       );
       own.stop();
       try {
-        const asHolder = { key: holdersOf(key), value, rules, preconditions: { replaces: entry } };
+        const asHolder = {
+          key: holdersOf(key),
+          value,
+          rules,
+          kind: holding,
+          preconditions: { replaces: entry },
+        };
         const held = await waitInQueue(client, asHolder, listeners, stop, () =>
           untilConfirmed(client, stop.signal),
         );

@@ -11,7 +11,7 @@ import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
 import { deletedError, type OwnEntry } from "./own-entry.js";
 import { recordOwned } from "./owned-keys.js";
 import type { QueueClient } from "./queue-client.js";
-import { exclusiveRules, type QueueRules } from "./queue-rules.js";
+import { exclusiveRules, type KindRule, mutexKind, type QueueRules } from "./queue-rules.js";
 import { type Admitted, type QueueListeners, waitInQueue } from "./queue-wait.js";
 import { WaitAccount } from "./wait-account.js";
 import { atMostOnce, whileWaiting } from "./waiting.js";
@@ -19,6 +19,7 @@ import { atMostOnce, whileWaiting } from "./waiting.js";
 /** How a recipe contends for a key, if not as a plain mutex. */
 export interface Contention {
   readonly rules?: QueueRules;
+  readonly kind?: KindRule;
   readonly preconditions?: EntryPreconditions;
   /** `onWait` is the application's, and comes with its options. */
   readonly listeners?: Omit<QueueListeners, "onWait"> | undefined;
@@ -82,7 +83,7 @@ export class Contender implements Ownership {
     key: string,
     value: string | Uint8Array,
     options: AcquireOptions & WaitListener & HoldLimit,
-    { rules = exclusiveRules, preconditions, listeners }: Contention = {},
+    { rules = exclusiveRules, kind = mutexKind(key), preconditions, listeners }: Contention = {},
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
     const account = new WaitAccount(client, options.timeoutMs);
@@ -90,7 +91,7 @@ export class Contender implements Ownership {
     // A caller that listens for the entry also has the timeout, and explains it.
     const onQueued = listeners?.onQueued ?? account.request(lock, [key, ...rules.others]);
     const contend = async (stop: AbortController): Promise<Contender> => {
-      const request = { key, value, rules, preconditions };
+      const request = { key, value, rules, kind, preconditions };
       const admitted = await waitInQueue(client, request, { ...listeners, onQueued, onWait }, stop);
       return new Contender(client, admitted, rules.shared, options.holdMaxMs);
     };

@@ -1,3 +1,19 @@
+import type { QueueKind } from "#common/recipes/lock-queues";
+
+/** A contender's kind of lock, and the kinds that must not be in use on its key; see `mixed-kinds.ts`. */
+export interface KindRule {
+  /** The key that the application locks. */
+  readonly key: string;
+  readonly own: readonly QueueKind[];
+  /** Each group is read by one listing, which starts at the queue of its first kind. */
+  readonly rivals: readonly (readonly [QueueKind, ...QueueKind[]])[];
+}
+
+/** The kind of mutexes and elections. etcd clients share their queue. */
+export function mutexKind(key: string): KindRule {
+  return { key, own: ["exclusive"], rivals: [["held", "read", "turn", "write"]] };
+}
+
 /** The rules that decide which entries a contender must wait for, and whether it waits at all. */
 export interface QueueRules {
   /** Whether other contenders in the same queue may own the key concurrently. */

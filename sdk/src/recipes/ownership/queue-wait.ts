@@ -3,7 +3,7 @@ import { DeadlineExceeded, Fenced, type QuorateError } from "../../errors/quorat
 import { untilDeadline } from "../../process/timeout.js";
 import { endsWithSession, leaveQueue } from "./departure.js";
 import { type EntryRequest, enterQueue } from "./enter-queue.js";
-import { warnOfMixedKinds } from "./mixed-kinds.js";
+import { enterAgain, isOnlyKind, rejectRivals } from "./mixed-kinds.js";
 import { OwnEntry } from "./own-entry.js";
 import { awaitsGrant } from "./ownership-decision.js";
 import { type Waiter, waitForOwnership } from "./ownership-wait.js";
@@ -43,13 +43,11 @@ export async function waitInQueue(
   stop: AbortController,
   wait: (waiter: Waiter) => Promise<void> = waitForOwnership,
 ): Promise<Admitted> {
-  const { rules } = request;
+  const { rules, kind } = request;
   const { signal } = stop;
   const entered = await enterQueue(client, request, signal);
   const { entry } = entered;
   onQueued?.(entry);
-  const isMutex = !rules.shared && rules.lock === undefined;
-  if (isMutex) warnOfMixedKinds(client, entered);
 
   const own = new OwnEntry(client, entry, awaitsGrant(entered, rules));
   // The entry may have been deleted because the session was revoked. The response to a removal shows that,
@@ -58,6 +56,9 @@ export async function waitInQueue(
     void waitForRemoval(client, leaveQueue(client, entry), signal).then(() => stop.abort(reason));
   });
   try {
+    const arrival = { token: entry.token, listings: entered.listings };
+    if (kind !== undefined && !isOnlyKind(kind, arrival))
+      await rejectRivals(client, kind, arrival, rules.blocking, signal);
     await wait({ client, entered, rules, signal, onWait, grant: own.grant });
     signal.throwIfAborted();
     return { entry, own };
@@ -72,7 +73,8 @@ export async function waitInQueue(
     // Fenced means that a read found the entry missing. As above, a revoked session takes precedence.
     if (!(error instanceof Fenced)) keepDespiteAbort(error);
     await waitForRemoval(client, removal, signal);
-    throw error;
+    await enterAgain(client, error, signal);
+    return waitInQueue(client, request, { onQueued, onWait, onLeave }, stop, wait);
   }
 }
 

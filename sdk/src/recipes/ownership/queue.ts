@@ -76,7 +76,7 @@ export function isContender(key: string, entry: Entry | undefined): entry is Ent
  * Whether the entry is an ordinary sequential key rather than a lock contender. Both are named alike, but a
  * contender's entry is created with a lease. An ordinary key would block the queue forever.
  */
-function isItem({ lease, version }: Entry): boolean {
+export function isItem({ lease, version }: Entry): boolean {
   return lease === 0 && version === 1;
 }
 

@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
 import { eventually, sleep } from "../../../../test/eventually.js";
-import { expectWarnings } from "../../../../test/warnings.js";
 import { FakeLink } from "../../../test-support/fake-link.js";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../../test-support/scripted-node.js";
@@ -183,22 +182,4 @@ it("the waiters of a client share one explanation, which reads only the front of
     expect(wait).toMatchObject({ reason: "busy", holder: { token } });
   expect(limits.length).toBeLessThan(20);
   expect(new Set(limits)).toEqual(new Set([32]));
-});
-
-it.each([
-  ["readLock", []],
-  ["semaphore", [1]],
-])("a mutex is granted beside a %s on its key, with one warning", async (call, more) => {
-  expectWarnings("QUORATE_MIXED_LOCK_KINDS");
-  const client = await open(await startNode());
-  await client[call]("/l", ...more);
-  for (const _ of [1, 2]) await client.withLock("/l", () => undefined);
-  expect(process.emitWarning).toHaveBeenCalledOnce();
-});
-
-it("a lock below another lock's key, or data there, is no reason for a warning", async () => {
-  expectWarnings();
-  const client = await open(await startNode());
-  await Promise.all([client.readLock("/l/inner"), client.put("/m/read/data", "")]);
-  await client.lockAll(["/l", "/m"]);
 });
