@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { constants } from "node:os";
 import { type ExitCode, exitCode, signalExitCode } from "../errors/exit-code.js";
 import { startFailure } from "../errors/start-failure.js";
+import { endingSignalOf } from "../signals/signals.js";
 import { isWindows } from "./platform.js";
 
 /** The grace period between the termination signal and SIGKILL, in milliseconds. */
@@ -83,8 +83,4 @@ function signalAll({ pid, exitCode, signalCode }: ChildProcess, signal: NodeJS.S
   } catch {
     // All processes in the group have already exited.
   }
-}
-
-function endingSignalOf(reason: unknown): NodeJS.Signals {
-  return Object.keys(constants.signals).find((name): name is NodeJS.Signals => name === reason) ?? "SIGTERM";
 }

@@ -1,7 +1,7 @@
 import { CommandFailure } from "../errors/command-failure.js";
 import { type ExitCode, signalExitCode } from "../errors/exit-code.js";
 import type { Terminal } from "../terminal.js";
-import { type EndingSignal, endingSignals } from "./signals.js";
+import { type EndingSignal, endingSignals, isEndingSignal } from "./signals.js";
 
 /** Listens for termination signals until `stop` is called. */
 export interface Interruption {
@@ -26,11 +26,10 @@ export function listenForInterruption(onSignal: (count: number) => void = () => 
   let by: EndingSignal | undefined;
   let count = 0;
   const listener = (signal: NodeJS.Signals): void => {
-    const known = endingSignals.find((each) => each === signal);
-    if (known === undefined) return;
+    if (!isEndingSignal(signal)) return;
     count += 1;
-    by ??= known;
-    controller.abort(known);
+    by ??= signal;
+    controller.abort(signal);
     onSignal(count);
   };
   for (const signal of endingSignals) process.on(signal, listener);

@@ -16,3 +16,13 @@ const otherSignals = [
 export const forwardedSignals: readonly NodeJS.Signals[] = [...endingSignals, ...otherSignals].filter(
   (signal) => signal in constants.signals,
 );
+
+/** Whether a value, such as an abort's reason, names a signal that ends a command. */
+export function isEndingSignal(value: unknown): value is EndingSignal {
+  return endingSignals.some((each) => each === value);
+}
+
+/** The signal with which to end a program: the one that is the reason of an abort, or else SIGTERM. */
+export function endingSignalOf(reason: unknown): EndingSignal {
+  return isEndingSignal(reason) ? reason : "SIGTERM";
+}

@@ -11,6 +11,9 @@ interface ProcessRow {
   readonly identity: string;
   /** Undefined where there is no /proc. */
   readonly session: string | undefined;
+  readonly group: number;
+  /** Whether it has exited, and only waits for its parent to notice. */
+  readonly isZombie: boolean;
 }
 
 /**
@@ -37,6 +40,13 @@ export class CommandProcesses {
     else send(this.#pid, signal);
   }
 
+  /** Whether the command or one of its descendants still runs. */
+  isAnyRunning(): boolean {
+    const rows = processTable();
+    const found = this.#marker === undefined ? undefined : this.#find(rows);
+    return rows.some(({ pid, group, isZombie }) => !isZombie && (found?.has(pid) ?? group === this.#pid));
+  }
+
   #kill(): void {
     for (let pass = 0; pass < KILL_PASSES_MAX; pass += 1) {
       const before = this.#known.size;
@@ -46,8 +56,7 @@ export class CommandProcesses {
   }
 
   /** Returns the command first, so that a script does not go on to its next line when a child dies. */
-  #find(): Set<number> {
-    const rows = processTable();
+  #find(rows = processTable()): Set<number> {
     const own = rows.find(({ pid }) => pid === process.pid)?.session;
     const isMarked = ({ pid, session }: ProcessRow): boolean =>
       own !== undefined && session === own && procFile(pid, "environ").includes(`${this.#marker}=`);
@@ -69,15 +78,18 @@ function send(pid: number, signal: NodeJS.Signals): void {
 
 function processTable(): ProcessRow[] {
   if (procFile(process.pid, "stat") === "") {
-    const { stdout } = spawnSync("ps", ["-A", "-o", "pid=", "-o", "ppid=", "-o", "lstart="], {
-      encoding: "utf8",
-    });
-    return [...(stdout ?? "").matchAll(/^ *(\d+) +(\d+) (.*)$/gm)].map(([, pid, parent, start]) => ({
-      pid: Number(pid),
-      parent: Number(parent),
-      identity: `${pid} ${start}`,
-      session: undefined,
-    }));
+    const columns = ["pid", "ppid", "pgid", "stat", "lstart"].flatMap((name) => ["-o", `${name}=`]);
+    const { stdout } = spawnSync("ps", ["-A", ...columns], { encoding: "utf8" });
+    return [...(stdout ?? "").matchAll(/^ *(\d+) +(\d+) +(\d+) +(\S)\S* +(.*)$/gm)].map(
+      ([, pid, parent, group, state, start]) => ({
+        pid: Number(pid),
+        parent: Number(parent),
+        identity: `${pid} ${start}`,
+        session: undefined,
+        group: Number(group),
+        isZombie: state === "Z",
+      }),
+    );
   }
   const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
   return pids.map((pid) => {
@@ -85,7 +97,15 @@ function processTable(): ProcessRow[] {
     const fields = procFile(pid, "stat")
       .replace(/^.*\) /s, "")
       .split(" ");
-    return { pid, parent: Number(fields[1]), identity: `${pid} ${fields[19]}`, session: fields[3] };
+    const [state, parent, group, session] = fields;
+    return {
+      pid,
+      parent: Number(parent),
+      identity: `${pid} ${fields[19]}`,
+      session,
+      group: Number(group),
+      isZombie: state === "Z",
+    };
   });
 }
 

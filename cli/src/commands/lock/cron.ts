@@ -4,9 +4,9 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { requireProcessGroups } from "../../programs/platform.js";
-import { runProgram } from "../../programs/run-program.js";
 import { untilInterrupted } from "../../signals/interruption.js";
-import { readRequiredCommand } from "./hold-options.js";
+import { runHeldCommand } from "./held-command.js";
+import { jobOptions, readJobTimes, readRequiredCommand } from "./hold-options.js";
 
 /**
  * `quorate cron KEY PATTERN -- command`: runs a command on a schedule. Each run happens on only one of the
@@ -16,7 +16,7 @@ export const cron = defineCommand({
   name: "cron",
   summary: "Run a command on a cron schedule, on one machine at a time, until Ctrl-C",
   details:
-    "Start it on every machine: one runs the command, and another takes over if it fails. The command starts at most once per scheduled time, with QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_DUE (when it was due) in its environment.",
+    "Start it on every machine: one runs the command, and another takes over if it fails. The command starts at most once per scheduled time, with QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_DUE (when it was due) in its environment. It is stopped like that of `quorate lock`, so that it ends before another machine takes over.",
   positionals: {
     key: { describe: "The job, an absolute path", required: true, completes: "key", directory: true },
     pattern: {
@@ -31,27 +31,36 @@ export const cron = defineCommand({
       default: "UTC",
       describe: "Time zone of the pattern, such as Europe/Berlin",
     },
+    ...jobOptions,
   },
   afterDashes: "command…",
   examples: [['quorate cron /jobs/report "0 3 * * *" -- ./report.sh', "Run a job at 03:00 every night"]],
   async run(argv, context) {
     const { terminal } = context;
     const command = readRequiredCommand(context.afterDashes, "cron", "cron KEY PATTERN -- COMMAND…");
+    const times = readJobTimes(argv);
     requireProcessGroups();
     const interruptedBy = await untilInterrupted(terminal, (signal) =>
-      withClient(context, { session: "lasting", signal }, (client) =>
+      withClient(context, { session: "lasting", sessionTtlMs: times.sessionTtlMs, signal }, (client) =>
         client.everyCron(
           argv.key,
           argv.pattern,
-          async (stop, { key, token, at }) => {
-            const environment = {
-              QUORATE_LOCK_KEY: key,
-              QUORATE_FENCING_TOKEN: String(token),
-              QUORATE_DUE: at.toISOString(),
-            };
-            const code = await runProgram(command, { environment, input: undefined }, stop);
-            if (code === exitCode.ok || stop.aborted) return;
-            terminal.error(`quorate: ${command[0]} exited with ${code} for ${at.toISOString()}`);
+          async (_stop, { key, token, at, signal: ownership }) => {
+            const due = at.toISOString();
+            const env = { QUORATE_LOCK_KEY: key, QUORATE_FENCING_TOKEN: String(token), QUORATE_DUE: due };
+            const attachment = { kind: "background", input: undefined, stop: signal } as const;
+            const { exitCode: code, loss } = await runHeldCommand({
+              command,
+              env,
+              client,
+              ownership,
+              times,
+              attachment,
+            });
+            if (loss !== undefined)
+              terminal.error(`quorate: ${command[0]} was stopped for ${due}: ${loss.message}`);
+            else if (code !== exitCode.ok && !signal.aborted)
+              terminal.error(`quorate: ${command[0]} exited with ${code} for ${due}`);
           },
           { signal, timezone: argv.timezone },
         ),

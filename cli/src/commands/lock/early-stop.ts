@@ -1,48 +1,70 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { span } from "@quorate/common/format";
 import type { Quorate } from "@quorate/sdk";
-
-/** The fraction of the TTL within which a command must be dead. The rest allows for clock drift and kill. */
-const TTL_SHARE = 0.9;
+import { machineTimeMs } from "./guardian-message.js";
 
 /** Keepalives sent within one silence limit, so that a lost one does not stop the command. */
 const KEEPALIVES = 6;
 
-/** How long the cluster may be silent before a command must get SIGTERM, to be dead within the TTL. */
-export function silenceLimitMs(ttlMs: number, killGraceMs: number): number {
-  return TTL_SHARE * ttlMs - killGraceMs;
-}
+/** The client whose session holds the ownership. */
+export type SessionOwner = Pick<Quorate, "sessionId" | "keepLeaseAlive">;
 
 /**
- * Renews the client's session until `stop` is aborted. Resolves after the first renewal, with a signal that
- * is aborted `limitMs` after the last acknowledged renewal was sent. The session cannot expire until a TTL
- * after that renewal.
+ * Renews a client's session, and tracks when the work under it must be stopped: `silenceMs` after the last
+ * acknowledged renewal was sent. The session cannot expire until a TTL after that renewal.
  */
-export async function watchSilence(
-  client: Pick<Quorate, "sessionId" | "keepLeaseAlive">,
-  limitMs: number,
-  stop: AbortSignal,
-): Promise<AbortSignal> {
-  const { sessionId } = client;
-  const silence = new AbortController();
-  const over = AbortSignal.any([stop, silence.signal]);
-  let timer: NodeJS.Timeout | undefined;
-  const restart = (sinceMs: number): void => {
-    clearTimeout(timer);
-    const reason = new Error(`--stop-early: the cluster has not responded for ${span(limitMs)}`);
-    timer = setTimeout(() => silence.abort(reason), sinceMs + limitMs - performance.now()).unref();
-  };
-  const renew = async (): Promise<boolean> => {
-    const sentMs = performance.now();
-    const options = { signal: over, timeoutMs: limitMs };
-    const isRenewed = await client.keepLeaseAlive(sessionId, options).then(Boolean, () => false);
-    if (isRenewed) restart(sentMs);
-    return isRenewed;
-  };
-  const keepRenewing = async (): Promise<void> => {
-    while (await sleep(limitMs / KEEPALIVES, true, { signal: over }).catch(() => false)) await renew();
-  };
-  if (await renew()) void keepRenewing();
-  else silence.abort(new Error("--stop-early: the cluster did not confirm the session"));
-  return silence.signal;
+export class EarlyStop {
+  /** The reason with which `signal` is aborted. */
+  readonly reason: Error;
+  /** Resolves after the first renewal, before which the deadline is not known to be safe, or at the end. */
+  readonly confirmed: Promise<void>;
+  /** A time of {@link machineTimeMs}. */
+  deadlineMs = 0;
+  onPostponed: (() => void) | undefined;
+  readonly #overdue = new AbortController();
+  readonly #ended = new AbortController();
+  readonly #silenceMs: number;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(client: SessionOwner, silenceMs: number) {
+    this.reason = new Error(`the session was not renewed for ${span(silenceMs)}`);
+    this.#silenceMs = silenceMs;
+    this.#postpone(machineTimeMs());
+    this.confirmed = new Promise((confirm) => void this.#keepRenewing(client, confirm).finally(confirm));
+  }
+
+  /** Aborted at the deadline. */
+  get signal(): AbortSignal {
+    return this.#overdue.signal;
+  }
+
+  /** Stops renewing. */
+  end(): void {
+    clearTimeout(this.#timer);
+    this.#ended.abort();
+  }
+
+  async #keepRenewing(client: SessionOwner, onRenewed: () => void): Promise<void> {
+    // A later session of the client does not hold the ownership.
+    const { sessionId } = client;
+    const { signal } = this.#ended;
+    do {
+      const sentMs = machineTimeMs();
+      const renewal = client.keepLeaseAlive(sessionId, { signal, timeoutMs: Math.ceil(this.#silenceMs) });
+      if ((await renewal.then(Boolean, () => false)) && !signal.aborted) {
+        this.#postpone(sentMs);
+        onRenewed();
+      }
+    } while (await sleep(this.#silenceMs / KEEPALIVES, true, { signal }).catch(() => false));
+  }
+
+  #postpone(renewedMs: number): void {
+    this.deadlineMs = renewedMs + this.#silenceMs;
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => {
+      this.end();
+      this.#overdue.abort(this.reason);
+    }, this.deadlineMs - machineTimeMs());
+    this.onPostponed?.();
+  }
 }

@@ -3,4 +3,20 @@ export type GuardianMessage =
   | { readonly kind: "started"; readonly pid: number; readonly marker: string | undefined }
   /** The command could not be started. `code` is the system error code, such as ENOENT. */
   | { readonly kind: "failed"; readonly code: string; readonly reason: string }
-  | { readonly kind: "ended"; readonly code: number | null; readonly signal: NodeJS.Signals | null };
+  | { readonly kind: "ended"; readonly code: number | null; readonly signal: NodeJS.Signals | null }
+  /** The deadline passed, so the command is being stopped. An `ended` follows. */
+  | { readonly kind: "overdue" };
+
+/** A message to the guardian process. */
+export type GuardianOrder =
+  /** Signals the command, which decides whether to end. */
+  | { readonly kind: "forward"; readonly signal: NodeJS.Signals }
+  /** Signals the command, and kills it after the grace period. */
+  | { readonly kind: "stop"; readonly signal: NodeJS.Signals }
+  /** Moves the deadline to this time of {@link machineTimeMs}. */
+  | { readonly kind: "postpone"; readonly deadlineMs: number };
+
+/** A monotonic clock that, unlike `performance.now()`, is the same in all processes of the machine. */
+export function machineTimeMs(): number {
+  return Number(process.hrtime.bigint() / 1_000_000n);
+}

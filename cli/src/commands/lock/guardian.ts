@@ -1,22 +1,32 @@
 // The guardian process starts a command that may run only while a lock is held, and stays alive until the
-// command exits. If `quorate` is killed without notice (SIGKILL, the OOM killer), the IPC channel closes and
-// the guardian stops the command, which must not continue without the lock.
+// command exits. It stops the command without the help of `quorate` in two cases: if that is killed without
+// notice (SIGKILL, the OOM killer), which closes the IPC channel, and if it does not postpone the deadline,
+// because it is suspended or cannot renew its session.
 //
-// Arguments: the grace period in milliseconds; "group" to give the command its own process group, or
-// "terminal" to keep it in the terminal's foreground group; then the command.
+// Arguments: the grace period in milliseconds; the first deadline; "group" to give the command its own process
+// group, or "terminal" to keep it in the terminal's foreground group; then the command.
 import { CommandProcesses } from "./command-processes.js";
 import "@quorate/common/debugger-signal";
 import { spawn } from "node:child_process";
-import { forwardedSignals } from "../../signals/signals.js";
-import type { GuardianMessage } from "./guardian-message.js";
+import { setTimeout as sleep } from "node:timers/promises";
+import { forwardedSignals, isEndingSignal } from "../../signals/signals.js";
+import { type GuardianMessage, type GuardianOrder, machineTimeMs } from "./guardian-message.js";
 
-const [graceMs, place, program, ...args] = process.argv.slice(2);
+/** How often to look for the processes that a command has left behind, in milliseconds. */
+const POLL_MS = 20;
+
+const [grace, firstDeadline, place, program, ...args] = process.argv.slice(2);
 if (program === undefined) throw new Error("the guardian needs a command");
-const ownGroup = place === "group";
+const graceMs = Number(grace);
 
-// Ignore signals sent to the process group, which are meant for the command. By default they would kill this
-// process and leave the command unsupervised.
-for (const signal of forwardedSignals) process.on(signal, () => {});
+/** When the command is stopped. It is dead one grace period later, however late the timer fires. */
+let deadlineMs = Number(firstDeadline);
+let deadlineTimer: NodeJS.Timeout | undefined;
+let processes: CommandProcesses | undefined;
+let killTimer: NodeJS.Timeout | undefined;
+let isKilled = false;
+/** Whether the command was asked to end. Otherwise, it may leave a daemon behind on purpose. */
+let isEnding = false;
 
 function sendToParent(message: GuardianMessage): Promise<void> {
   return new Promise((resolve) => {
@@ -25,33 +35,91 @@ function sendToParent(message: GuardianMessage): Promise<void> {
   });
 }
 
-// Register the handlers before starting the command, so that it never runs unsupervised.
-let onOrphaned = (): void => process.exit(0);
-process.once("disconnect", () => onOrphaned());
-if (!process.connected) process.exit(0);
+function noteSignal(signal: NodeJS.Signals): void {
+  isEnding ||= isEndingSignal(signal);
+}
 
-const marker = ownGroup ? undefined : `QUORATE_GUARDIAN_${process.pid}_${Date.now()}`;
-const env = marker === undefined ? process.env : { ...process.env, [marker]: "1" };
-const child = spawn(program, args, { stdio: "inherit", detached: ownGroup, env });
-const processes = child.pid === undefined ? undefined : new CommandProcesses(child.pid, marker);
+function kill(): void {
+  isKilled = true;
+  processes?.signal("SIGKILL");
+}
 
-onOrphaned = () => {
-  processes?.signal("SIGTERM");
-  setTimeout(() => processes?.signal("SIGKILL"), Number(graceMs));
-};
+function killAfterGrace(): void {
+  killTimer ??= setTimeout(kill, Math.min(0, deadlineMs - machineTimeMs()) + graceMs);
+}
 
-child.once("error", (error: NodeJS.ErrnoException) => {
-  void sendToParent({ kind: "failed", code: error.code ?? "", reason: error.message }).then(() =>
-    process.exit(0),
-  );
-});
-// Send the PID immediately: `quorate` needs it to kill the command if this process is killed.
-if (child.pid !== undefined) void sendToParent({ kind: "started", pid: child.pid, marker });
-child.once("exit", (code, signal) => {
-  void sendToParent({ kind: "ended", code, signal }).then(() => {
-    // If the parent has exited, kill any processes left in the command's group: they must not run without the
-    // lock.
-    if (!process.connected) processes?.signal("SIGKILL");
-    process.exit(0);
+function stop(signal: NodeJS.Signals): void {
+  isEnding = true;
+  if (signal === "SIGKILL") kill();
+  else if (killTimer === undefined) processes?.signal(signal);
+  killAfterGrace();
+}
+
+function setDeadline(atMs: number): void {
+  deadlineMs = atMs;
+  clearTimeout(deadlineTimer);
+  deadlineTimer = setTimeout(() => {
+    void sendToParent({ kind: "overdue" });
+    stop("SIGTERM");
+  }, atMs - machineTimeMs());
+}
+
+function obey(order: GuardianOrder): void {
+  switch (order.kind) {
+    case "forward":
+      noteSignal(order.signal);
+      processes?.signal(order.signal);
+      return;
+    case "stop":
+      stop(order.signal);
+      return;
+    case "postpone":
+      setDeadline(order.deadlineMs);
+      return;
+  }
+}
+
+/** A script usually ends at a signal before its children do, and they must not run without the lock. */
+async function endDescendants(): Promise<void> {
+  killAfterGrace();
+  while (!isKilled && processes?.isAnyRunning()) await sleep(POLL_MS);
+}
+
+async function exitWith(message: GuardianMessage): Promise<never> {
+  await sendToParent(message);
+  process.exit(0);
+}
+
+function start(command: string): void {
+  const ownGroup = place === "group";
+  const marker = ownGroup ? undefined : `QUORATE_GUARDIAN_${process.pid}_${Date.now()}`;
+  const env = marker === undefined ? process.env : { ...process.env, [marker]: "1" };
+  const child = spawn(command, args, { stdio: "inherit", detached: ownGroup, env });
+  child.once("error", (error: NodeJS.ErrnoException) => {
+    void exitWith({ kind: "failed", code: error.code ?? "", reason: error.message });
   });
-});
+  if (child.pid === undefined) return;
+  processes = new CommandProcesses(child.pid, marker);
+  // Send the PID immediately: `quorate` needs it to kill the command if this process is killed.
+  void sendToParent({ kind: "started", pid: child.pid, marker });
+  child.once("exit", async (code, signal) => {
+    if (isEnding) await endDescendants();
+    await exitWith({ kind: "ended", code, signal });
+  });
+}
+
+// Signals sent to the process group are meant for the command. By default they would kill this process and
+// leave the command unsupervised.
+for (const signal of forwardedSignals) process.on(signal, noteSignal);
+
+if (!process.connected) process.exit(0);
+if (machineTimeMs() < deadlineMs) {
+  // No event is handled between these statements, so the command never runs unsupervised.
+  start(program);
+  process.once("disconnect", () => stop("SIGTERM"));
+  process.on("message", obey);
+  setDeadline(deadlineMs);
+} else {
+  void sendToParent({ kind: "overdue" });
+  void exitWith({ kind: "ended", code: null, signal: "SIGTERM" });
+}

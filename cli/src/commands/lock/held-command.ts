@@ -3,73 +3,94 @@ import { fileURLToPath } from "node:url";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { type ExitCode, exitCode, signalExitCode } from "../../errors/exit-code.js";
 import { startFailure } from "../../errors/start-failure.js";
-import { forwardedSignals } from "../../signals/signals.js";
+import { endingSignalOf, forwardedSignals, isEndingSignal } from "../../signals/signals.js";
 import { CommandProcesses } from "./command-processes.js";
-import type { GuardianMessage } from "./guardian-message.js";
+import { EarlyStop, type SessionOwner } from "./early-stop.js";
+import type { GuardianMessage, GuardianOrder } from "./guardian-message.js";
+import type { JobTimes } from "./hold-options.js";
 
-/** A command that may run only while a lock, permit or leadership is held. */
+/** How a command is attached to this process. */
+export type Attachment =
+  /** The only command of this process. It gets the process's stdin and signals. */
+  | { readonly kind: "foreground"; readonly onTerminal: boolean }
+  /** One of a series. It gets `input` on stdin, and is stopped by the signal that is the reason of `stop`. */
+  | { readonly kind: "background"; readonly input: Uint8Array | undefined; readonly stop: AbortSignal };
+
+/** A command that may run only while a lock, permit, leadership or message is held. */
 export interface HeldCommand {
   /** The program and its arguments. */
   readonly command: readonly [program: string, ...args: string[]];
   /** Variables added to the command's environment. */
   readonly env: Readonly<Record<string, string>>;
-  /** Aborted when the ownership may have been lost. */
+  readonly client: SessionOwner;
+  /** Aborted when the ownership may have been lost. A successor may then start, so the command is killed. */
   readonly ownership: AbortSignal;
-  /** If given, the command is killed when this is aborted, without the rest of its grace period. */
-  readonly deadline?: AbortSignal | undefined;
-  /** How long the command has between SIGTERM and SIGKILL, in milliseconds. */
-  readonly killGraceMs: number;
-  /** Whether the command shares a terminal with this process. */
-  readonly onTerminal: boolean;
+  readonly times: JobTimes;
+  readonly attachment: Attachment;
 }
 
 /** How a held command ended. */
-export type HeldOutcome =
-  | { readonly kind: "ended"; readonly exitCode: ExitCode }
-  /** Ownership was lost while the command ran, so the command was stopped. */
-  | { readonly kind: "lost" };
+export interface HeldOutcome {
+  /** A command that was stopped before its start has the exit code of that signal. */
+  readonly exitCode: ExitCode;
+  /** Why the ownership was lost or about to be, so that the command was stopped; otherwise undefined. */
+  readonly loss: Error | undefined;
+}
 
 const guardianUrl = new URL("./guardian.js", import.meta.url);
 /** Signals that a terminal sends to its whole foreground process group on Ctrl-C, Ctrl-\\ and resize. */
 const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(["SIGINT", "SIGQUIT", "SIGWINCH"]);
 
 /**
- * Runs a command while a lock, permit or leadership is held. Forwards signals to the command, and kills it if
- * ownership may have been lost. Resolves only after the command exits, so that the caller never releases too
- * early.
+ * Runs a command under an ownership. Resolves only after the command exits, so that the caller never releases
+ * too early.
  *
- * Invariant: however this process ends, the command outlives it by at most the grace period. A guardian
- * process starts the command, and stops it when the IPC channel to this process closes.
+ * Invariant: unless the machine is paused, the command is dead before the client's session can expire, even
+ * if this process is killed or suspended. A guardian process starts the command, and stops it unless this
+ * process keeps reporting renewals of the session.
  *
  * @param guardian the guardian's program.
  * @throws CommandFailure when the command cannot be started, or its guardian was killed.
  */
 export async function runHeldCommand(held: HeldCommand, guardian = guardianUrl): Promise<HeldOutcome> {
-  if (held.ownership.aborted) return { kind: "lost" };
-  const guarded = new GuardedCommand(held, guardian);
+  const { ownership, attachment } = held;
+  const early = new EarlyStop(held.client, held.times.silenceMs);
+  const lost = AbortSignal.any([ownership, early.signal]);
+  const ended = new AbortController();
+  const onAbort = (signal: AbortSignal, listener: () => void): void => {
+    if (signal.aborted) listener();
+    else signal.addEventListener("abort", listener, { once: true, signal: ended.signal });
+  };
+  // The command's start is delayed by a renewal, during which a signal means that it must not start.
+  let guarded: GuardedCommand | undefined;
+  let stoppedBy: NodeJS.Signals | undefined;
+  const order = (kind: "forward" | "stop", signal: NodeJS.Signals): void => {
+    if (guarded !== undefined) guarded.send({ kind, signal });
+    else if (kind === "stop" || isEndingSignal(signal)) {
+      stoppedBy = signal;
+      early.end();
+    }
+  };
+  const onTerminal = attachment.kind === "foreground" && attachment.onTerminal;
   const forward = (signal: NodeJS.Signals): void => {
-    if (held.onTerminal && terminalSignals.has(signal)) return;
-    guarded.signal(signal);
+    if (!(guarded !== undefined && onTerminal && terminalSignals.has(signal))) order("forward", signal);
   };
-  for (const signal of forwardedSignals) process.on(signal, forward);
-  let killTimer: NodeJS.Timeout | undefined;
-  const onLost = (): void => {
-    guarded.signal("SIGTERM");
-    killTimer = setTimeout(() => guarded.signal("SIGKILL"), held.killGraceMs);
-  };
-  held.ownership.addEventListener("abort", onLost, { once: true });
-  const kill = (): void => guarded.signal("SIGKILL");
-  held.deadline?.addEventListener("abort", kill, { once: true });
   try {
+    if (attachment.kind === "foreground") for (const signal of forwardedSignals) process.on(signal, forward);
+    else onAbort(attachment.stop, () => order("stop", endingSignalOf(attachment.stop.reason)));
+    onAbort(ownership, () => order("stop", "SIGKILL"));
+    await early.confirmed;
+    if (lost.aborted) return { exitCode: signalExitCode("SIGKILL"), loss: lost.reason };
+    if (stoppedBy !== undefined) return { exitCode: signalExitCode(stoppedBy), loss: undefined };
+
+    guarded = new GuardedCommand(held, onTerminal, early.deadlineMs, guardian);
+    early.onPostponed = () => guarded?.send({ kind: "postpone", deadlineMs: early.deadlineMs });
     const code = await guarded.ended;
-    return held.ownership.aborted ? { kind: "lost" } : { kind: "ended", exitCode: code };
+    return { exitCode: code, loss: lost.reason ?? (guarded.wasOverdue ? early.reason : undefined) };
   } finally {
-    held.ownership.removeEventListener("abort", onLost);
-    held.deadline?.removeEventListener("abort", kill);
-    clearTimeout(killTimer);
+    early.end();
+    ended.abort();
     for (const signal of forwardedSignals) process.off(signal, forward);
-    // Kill any processes left in the command's group: they must not run without the lock.
-    if (killTimer !== undefined) guarded.signal("SIGKILL");
   }
 }
 
@@ -77,38 +98,49 @@ export async function runHeldCommand(held: HeldCommand, guardian = guardianUrl):
 class GuardedCommand {
   /** Resolves with the command's exit code. */
   readonly ended: Promise<ExitCode>;
+  /** Whether the guardian has stopped the command at its deadline. */
+  wasOverdue = false;
   readonly #guardian: ChildProcess;
+  /** Set while the command runs. */
   #processes: CommandProcesses | undefined;
-  #ended = false;
-  /** Signals received before the command started. They are forwarded once it starts. */
-  #waiting: NodeJS.Signals[] = [];
 
-  constructor({ command, env, killGraceMs, onTerminal }: HeldCommand, guardian: URL) {
+  constructor(
+    { command, env, times, attachment }: HeldCommand,
+    onTerminal: boolean,
+    deadlineMs: number,
+    guardian: URL,
+  ) {
     const [program] = command;
     // Without a terminal, the command gets its own process group, so that its children are stopped with it.
     // The guardian also gets its own, so that it survives a signal to this process's group and can stop the
     // command. On a terminal, the command must stay in the foreground group to read the keyboard.
     this.#guardian = fork(
       fileURLToPath(guardian),
-      [String(killGraceMs), onTerminal ? "terminal" : "group", ...command],
+      [String(times.killGraceMs), String(deadlineMs), onTerminal ? "terminal" : "group", ...command],
       {
-        stdio: ["inherit", "inherit", "inherit", "ipc"],
+        stdio: [attachment.kind === "foreground" ? "inherit" : "pipe", "inherit", "inherit", "ipc"],
         env: { ...process.env, ...env },
         execArgv: [],
         detached: !onTerminal,
       },
     );
+    // A command need not read its stdin.
+    if (attachment.kind === "background")
+      this.#guardian.stdin?.on("error", () => undefined).end(attachment.input);
     this.ended = new Promise((resolve, reject) => {
       this.#guardian.on("message", (message: GuardianMessage) => {
         switch (message.kind) {
           case "started":
-            this.#started(new CommandProcesses(message.pid, message.marker));
+            this.#processes = new CommandProcesses(message.pid, message.marker);
             return;
           case "failed":
             reject(startFailure(program, message.code, message.reason));
             return;
+          case "overdue":
+            this.wasOverdue = true;
+            return;
           case "ended":
-            this.#ended = true;
+            this.#processes = undefined;
             resolve(
               message.signal === null ? (message.code ?? exitCode.failed) : signalExitCode(message.signal),
             );
@@ -116,25 +148,17 @@ class GuardedCommand {
         }
       });
       this.#guardian.once("error", (error) => reject(startFailure(program, "", error.message)));
-      // Emitted after the last message.
+      // Emitted after the last message. If the command still runs, this process must kill it.
       this.#guardian.once("close", () => {
-        if (this.#ended) return;
-        // The guardian has exited, so this process must kill the command.
-        this.signal("SIGKILL");
+        this.#processes?.signal("SIGKILL");
         const words = "its supervisor process was killed, so the command was killed too";
         reject(new CommandFailure(exitCode.failed, `${program}: ${words}`));
       });
     });
   }
 
-  #started(processes: CommandProcesses): void {
-    this.#processes = processes;
-    for (const signal of this.#waiting) this.signal(signal);
-    this.#waiting = [];
-  }
-
-  signal(signal: NodeJS.Signals): void {
-    if (this.#processes === undefined) this.#waiting.push(signal);
-    else this.#processes.signal(signal);
+  /** Sends an order to the guardian. If that has exited, `ended` reports it. */
+  send(order: GuardianOrder): void {
+    this.#guardian.send(order, () => undefined);
   }
 }

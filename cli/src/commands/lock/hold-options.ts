@@ -1,66 +1,93 @@
 import { parseDurationMs } from "../../arguments/duration.js";
-import type { Options } from "../../arguments/option.js";
+import type { ArgumentsOf, Options } from "../../arguments/option.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { silenceLimitMs } from "./early-stop.js";
 
-/** The shortest silence after which --stop-early may stop a command. An election takes almost as long. */
+/** The fraction of the TTL within which a command must be dead. The rest allows for clock drift and kill. */
+const TTL_SHARE = 0.9;
+
+/**
+ * How long the cluster may be silent before a command is stopped, with the default TTL. The command then
+ * survives any outage that a session of the SDK's default TTL is sure to survive.
+ */
+const DEFAULT_SILENCE_MS = 8_500;
+
+/** The default grace period, unless that is more than a third of the TTL. */
+const DEFAULT_GRACE_MS = 5_000;
+
+/** The shortest silence that --kill-grace may leave. An election takes almost as long. */
 const SILENCE_MS_MIN = 2_000;
 
-/** Options of commands that hold a lock, permit or leadership. */
+/** Options of commands that run a job under an ownership. */
+export const jobOptions = {
+  ttl: {
+    type: "string",
+    value: "TIME",
+    usual: "15s, or more with a longer --kill-grace",
+    describe: "How long ownership lasts after this process dies or is disconnected",
+  },
+  killGrace: {
+    type: "string",
+    value: "TIME",
+    usual: "5s, or a third of a shorter --ttl",
+    describe:
+      "Time between SIGTERM and SIGKILL. If the cluster stops responding, it starts early enough to end before --ttl does",
+  },
+} as const satisfies Options;
+
+/** Options of commands that wait for a lock, permit or leadership, and hold it. */
 export const holdOptions = {
   wait: {
     type: "string",
     value: "TIME",
     describe: "Exit with 1 if not acquired within this time; 0 does not wait (default: wait indefinitely)",
   },
-  ttl: {
-    type: "string",
-    value: "TIME",
-    default: "10s",
-    describe: "How long ownership lasts after this process dies or is disconnected",
-  },
-  killGrace: {
-    type: "string",
-    value: "TIME",
-    default: "5s",
-    describe:
-      "Time that the command gets between SIGTERM and SIGKILL after the lock is lost; the next holder may already be running",
-  },
+  ...jobOptions,
   stopEarly: {
     type: "boolean",
-    describe:
-      "If the cluster stops responding, send SIGTERM early enough, and SIGKILL at the latest when the lock may be lost, so that the command never overlaps the next holder's",
+    describe: "Has no effect: a command is always stopped before its lock expires",
   },
 } as const satisfies Options;
 
-/** The hold options in milliseconds. */
-export interface HoldTimes {
-  readonly waitMs: number | undefined;
+/** When a job is stopped, in milliseconds. */
+export interface JobTimes {
   readonly sessionTtlMs: number;
+  /** How long the cluster may be silent before the command gets SIGTERM. */
+  readonly silenceMs: number;
+  /** How long the command has between SIGTERM and SIGKILL. */
   readonly killGraceMs: number;
-  /** With --stop-early, how long the cluster may be silent before the command is stopped. */
-  readonly silenceMs: number | undefined;
+}
+
+/** The hold options in milliseconds. */
+export interface HoldTimes extends JobTimes {
+  readonly waitMs: number | undefined;
+}
+
+/** Checks the job options. Each of the two follows the other unless it is given. */
+export function readJobTimes({
+  ttl,
+  killGrace,
+}: ArgumentsOf<Record<never, never>, typeof jobOptions>): JobTimes {
+  const givenGraceMs = killGrace === undefined ? undefined : parseDurationMs("kill-grace", killGrace);
+  const roomyTtlMs = Math.round(
+    (DEFAULT_SILENCE_MS + Math.max(givenGraceMs ?? 0, DEFAULT_GRACE_MS)) / TTL_SHARE,
+  );
+  const sessionTtlMs = ttl === undefined ? roomyTtlMs : parseDurationMs("ttl", ttl);
+  const usualGraceMs = Math.min(DEFAULT_GRACE_MS, sessionTtlMs / 3);
+  const killGraceMs = givenGraceMs ?? usualGraceMs;
+  const silenceMs = TTL_SHARE * sessionTtlMs - killGraceMs;
+  if (killGraceMs > usualGraceMs && silenceMs < SILENCE_MS_MIN) {
+    throw new CommandFailure(
+      exitCode.usage,
+      `--ttl ${ttl} leaves too little time before --kill-grace ${killGrace}, which must end before the TTL does: raise --ttl or lower --kill-grace`,
+    );
+  }
+  return { sessionTtlMs, silenceMs, killGraceMs };
 }
 
 /** Checks the hold options. */
-export function readHoldTimes(argv: {
-  wait?: string | undefined;
-  ttl: string;
-  killGrace: string;
-  stopEarly: boolean;
-}): HoldTimes {
-  const waitMs = argv.wait === undefined ? undefined : waitMsOf(argv.wait);
-  const sessionTtlMs = parseDurationMs("ttl", argv.ttl);
-  const killGraceMs = parseDurationMs("kill-grace", argv.killGrace);
-  const silenceMs = argv.stopEarly ? silenceLimitMs(sessionTtlMs, killGraceMs) : undefined;
-  if (silenceMs !== undefined && silenceMs < SILENCE_MS_MIN) {
-    throw new CommandFailure(
-      exitCode.usage,
-      `--stop-early: --ttl ${argv.ttl} leaves too little time before --kill-grace ${argv.killGrace}: raise --ttl or lower --kill-grace`,
-    );
-  }
-  return { waitMs, sessionTtlMs, killGraceMs, silenceMs };
+export function readHoldTimes(argv: ArgumentsOf<Record<never, never>, typeof holdOptions>): HoldTimes {
+  return { ...readJobTimes(argv), waitMs: argv.wait === undefined ? undefined : waitMsOf(argv.wait) };
 }
 
 function waitMsOf(wait: string): number {

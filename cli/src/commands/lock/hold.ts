@@ -12,8 +12,8 @@ import {
   untilAborted,
 } from "../../signals/interruption.js";
 import type { Terminal } from "../../terminal.js";
-import { watchSilence } from "./early-stop.js";
-import { type HeldCommand, runHeldCommand } from "./held-command.js";
+import { EarlyStop } from "./early-stop.js";
+import { type HeldCommand, type HeldOutcome, runHeldCommand } from "./held-command.js";
 import type { HoldTimes } from "./hold-options.js";
 
 /** An acquired lock, permit or leadership. */
@@ -53,7 +53,9 @@ export interface HoldRequest {
   succeeded?(client: Quorate, held: Ownership): Promise<void>;
 }
 
-type TimedRequest = HoldRequest & Pick<HoldTimes, "waitMs" | "killGraceMs" | "silenceMs">;
+type TimedRequest = HoldRequest & HoldTimes;
+
+const released: HeldOutcome = { exitCode: exitCode.ok, loss: undefined };
 
 /**
  * Acquires ownership, runs the command (or waits for Ctrl-C if there is none), and releases ownership.
@@ -63,11 +65,11 @@ type TimedRequest = HoldRequest & Pick<HoldTimes, "waitMs" | "killGraceMs" | "si
  */
 export async function holdWhileRunning(
   context: CommandContext,
-  { sessionTtlMs, ...times }: HoldTimes,
+  times: HoldTimes,
   request: HoldRequest,
 ): Promise<void> {
   if (request.command !== undefined) requireProcessGroups();
-  await withClient(context, { session: "lasting", sessionTtlMs }, async (client) => {
+  await withClient(context, { session: "lasting", sessionTtlMs: times.sessionTtlMs }, async (client) => {
     if ((await request.isDone?.(client)) === true) return;
     context.exitWith(await acquireAndRun(client, { ...request, ...times }, context));
   });
@@ -80,29 +82,24 @@ async function acquireAndRun(
 ): Promise<ExitCode> {
   // Listen until the end: a signal must never kill this process between acquiring and releasing.
   const interruption = listenForInterruption();
-  const ended = new AbortController();
   try {
     const held = await acquire(client, request, interruption, context.options.timeoutMs);
     reportReleaseRequest(held, request, context.terminal);
     const isDone = (await request.isDone?.(client)) === true;
-    const { silenceMs } = request;
-    const early = silenceMs === undefined ? [] : [await watchSilence(client, silenceMs, ended.signal)];
-    const stop = early.length === 0 ? held.signal : AbortSignal.any([held.signal, ...early]);
-    const outcome = isDone ? exitCode.ok : await whileHeld(held, stop, request, context, interruption);
-    if (outcome === "lost") {
-      const { reason } = stop;
-      const why = reason instanceof Error ? reason.message : String(reason);
+    const { exitCode: code, loss } = isDone
+      ? released
+      : await whileHeld(client, held, request, context, interruption);
+    if (loss !== undefined) {
       throw new CommandFailure(
         exitCode.ownershipLost,
-        `${held.key}: the ${request.noun} may have been lost, so the work under it was stopped; fenced writes under token ${held.token} are rejected (${why})`,
+        `${held.key}: the ${request.noun} may have been lost, so the work under it was stopped; fenced writes under token ${held.token} are rejected (${loss.message})`,
       );
     }
-    if (!isDone && outcome === exitCode.ok) await request.succeeded?.(client, held);
+    if (!isDone && code === exitCode.ok) await request.succeeded?.(client, held);
     // Ignore a failed release: the work is done, and ownership ends when the session closes or expires.
     await held.giveUp().catch(() => undefined);
-    return outcome;
+    return code;
   } finally {
-    ended.abort();
     interruption.stop();
   }
 }
@@ -171,42 +168,40 @@ export async function acquire<Acquired extends { giveUp(): Promise<unknown> }>(
 }
 
 async function whileHeld(
+  client: Quorate,
   held: Held,
-  stop: AbortSignal,
-  { command, keyVariable, killGraceMs, silenceMs }: TimedRequest,
-  { output, terminal }: CommandContext,
+  request: TimedRequest,
+  context: CommandContext,
   interruption: Interruption,
-): Promise<ExitCode | "lost"> {
-  if (command === undefined) {
-    const { key, token } = held;
-    output.document({ key, token }, () => `${token}\n`);
-    return untilReleased(stop, interruption, terminal);
-  }
-  const outcome = await runHeldCommand({
+): Promise<HeldOutcome> {
+  const { command, keyVariable } = request;
+  if (command === undefined) return untilReleased(client, held, request, context, interruption);
+  if (interruption.by !== undefined) throw interruptedBefore("the command started", interruption.by);
+  return runHeldCommand({
     command,
     env: { [keyVariable]: held.key, QUORATE_FENCING_TOKEN: String(held.token) },
-    ownership: stop,
-    deadline: silenceMs === undefined ? undefined : held.signal,
-    killGraceMs,
-    onTerminal: process.stdin.isTTY === true,
+    client,
+    ownership: held.signal,
+    times: request,
+    attachment: { kind: "foreground", onTerminal: process.stdin.isTTY === true },
   });
-  switch (outcome.kind) {
-    case "ended":
-      return outcome.exitCode;
-    case "lost":
-      return "lost";
-  }
 }
 
 /**
- * Waits for Ctrl-C when no command was given. Also stops waiting if stdout is closed, since the fencing token
- * can then no longer be read.
+ * Prints the token, and waits for Ctrl-C. Also stops waiting if stdout is closed, since the token can then no
+ * longer be read. In an outage it ends as early as a command would, so that the caller can stop its work.
  */
 async function untilReleased(
-  ownership: AbortSignal,
+  client: Quorate,
+  { key, token, signal }: Held,
+  { silenceMs }: HoldTimes,
+  { output, terminal }: CommandContext,
   interruption: Interruption,
-  { closed }: Terminal,
-): Promise<ExitCode | "lost"> {
-  await untilAborted(ownership, interruption.signal, closed);
-  return ownership.aborted && interruption.by === undefined ? "lost" : exitCode.ok;
+): Promise<HeldOutcome> {
+  output.document({ key, token }, () => `${token}\n`);
+  const early = new EarlyStop(client, silenceMs);
+  const lost = AbortSignal.any([signal, early.signal]);
+  await untilAborted(lost, interruption.signal, terminal.closed);
+  early.end();
+  return interruption.by === undefined ? { ...released, loss: lost.reason } : released;
 }

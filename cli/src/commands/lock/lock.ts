@@ -8,8 +8,6 @@ import { holdOptions, readHoldTimes, readOptionalCommand } from "./hold-options.
 import { lockKeyOf } from "./lock-name.js";
 import { ownerNote } from "./owner-note.js";
 
-const { default: ttlDefault, ...ttlOption } = holdOptions.ttl;
-
 /**
  * `quorate lock KEY -- command`: runs a command while holding a lock, or without a command holds it until
  * Ctrl-C.
@@ -18,14 +16,12 @@ export const lock = defineCommand({
   name: "lock",
   summary: "Run a command only while holding a lock",
   details:
-    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and is killed (exit 5) if the lock may have been lost. `quorate lock` exits with the command's exit code. Without a command, it prints the token and holds the lock until Ctrl-C. By default, a command whose machine is cut off gets SIGTERM only when the lock expires, so it can overlap the next holder's command for up to --kill-grace; --stop-early prevents that.",
+    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and `quorate lock` exits with its exit code. It ends before the next holder's command starts, unless the machine is paused: it gets SIGTERM if `quorate lock` dies or cannot renew the lock in time (exit 5), and SIGKILL after --kill-grace or as soon as the lock is lost. Without a command, `quorate lock` prints the token and holds the lock until Ctrl-C.",
   positionals: {
     key: { describe: "The lock, an absolute path", required: true, completes: "key" },
   },
   options: {
     ...holdOptions,
-    // The default is applied after parsing, so that --renew can tell whether --ttl was given.
-    ttl: { ...ttlOption, usual: ttlDefault },
     detach: {
       type: "boolean",
       describe: "Print the token and exit; the lock stays held for --ttl, or until `quorate unlock`",
@@ -47,10 +43,10 @@ export const lock = defineCommand({
     ],
   ],
   async run(argv, context) {
-    const times = readHoldTimes({ ...argv, ttl: argv.ttl ?? ttlDefault });
+    const times = readHoldTimes(argv);
     const command = readOptionalCommand(context.afterDashes);
     const renewed = wholeNumber("renew", argv.renew, 1);
-    const modes = [argv.detach, renewed !== undefined, command !== undefined || argv.stopEarly];
+    const modes = [argv.detach, renewed !== undefined, command !== undefined];
     if (modes.filter(Boolean).length > 1) {
       throw new CommandFailure(
         exitCode.usage,

@@ -9,7 +9,7 @@ export const semaphore = defineCommand({
   name: "semaphore",
   summary: "Run a command only while holding a permit of a semaphore",
   details:
-    "Works like `quorate lock`, and sets QUORATE_SEMAPHORE_KEY. All callers must specify the same number of permits.",
+    "Works like `quorate lock`, and sets QUORATE_SEMAPHORE_KEY. A caller waits while as many as its own --permits are held, so the number can be changed one machine at a time.",
   positionals: {
     key: { describe: "The semaphore, an absolute path", required: true, completes: "key", directory: true },
   },

@@ -1,19 +1,19 @@
-import type { Message } from "@quorate/sdk";
+import type { Message, Quorate } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { requireProcessGroups } from "../../programs/platform.js";
-import { runProgram } from "../../programs/run-program.js";
 import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
-import { readRequiredCommand } from "../lock/hold-options.js";
+import { runHeldCommand } from "../lock/held-command.js";
+import { jobOptions, readJobTimes, readRequiredCommand } from "../lock/hold-options.js";
 
 /** `quorate queue consume KEY -- command`: runs a command for each message, until Ctrl-C. */
 export const queueConsume = defineCommand({
   name: "queue consume",
   summary: "Run a command for each message, until Ctrl-C",
   details:
-    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries it is moved to the dead-letter queue (see `queue redrive`). The command is stopped if its message may be redelivered to another receiver. If `quorate` itself is killed by SIGKILL, the command keeps running, but writes with its token are rejected.",
+    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries it is moved to the dead-letter queue (see `queue redrive`). It is stopped like the command of `quorate lock`, so that it ends before another receiver gets its message.",
   positionals: {
     key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
   },
@@ -30,6 +30,7 @@ export const queueConsume = defineCommand({
       value: "COUNT",
       describe: "Exit after this many messages have succeeded",
     },
+    ...jobOptions,
   },
   afterDashes: "command…",
   examples: [
@@ -41,34 +42,46 @@ export const queueConsume = defineCommand({
     const countMax = wholeNumber("count", argv.count, 1);
     let count = 0;
     const command = readRequiredCommand(context.afterDashes, "queue consume", "consume KEY -- COMMAND…");
+    const times = readJobTimes(argv);
     requireProcessGroups();
     const unusable = new AbortController();
-    const work = async (signal: AbortSignal, message: Message): Promise<void> => {
-      const environment = {
+    const work = async (client: Quorate, stop: AbortSignal, message: Message): Promise<void> => {
+      const env = {
         QUORATE_LOCK_KEY: message.key,
         QUORATE_FENCING_TOKEN: String(message.token),
         QUORATE_ATTEMPT: String(message.attempt),
       };
-      const code = await runProgram(command, { environment, input: message.value }, signal).catch(
-        (error: unknown) => {
-          // Stop consuming: the command would fail to start for every other message too.
-          unusable.abort(error);
-          throw error;
-        },
-      );
+      const attachment = { kind: "background", input: message.value, stop } as const;
+      const job = { command, env, client, ownership: message.signal, times, attachment };
+      const { exitCode: code, loss } = await runHeldCommand(job).catch((error: unknown) => {
+        // Stop consuming: the command would fail to start for every other message too.
+        unusable.abort(error);
+        throw error;
+      });
       if (code === exitCode.ok) {
         count += 1;
         return;
       }
-      context.terminal.error(`quorate: ${command[0]} exited with ${code} for ${message.path}`);
+      const why = loss === undefined ? "" : `, after it was stopped: ${loss.message}`;
+      context.terminal.error(`quorate: ${command[0]} exited with ${code} for ${message.path}${why}`);
       throw new Error(`exit code ${code}`);
     };
     const interruptedBy = await untilInterrupted(context.terminal, (signal) =>
-      withClient(context, { session: "lasting", signal }, async (client) => {
-        const ending = AbortSignal.any([signal, unusable.signal]);
-        await client.queue(argv.key).consume(work, { signal: ending, concurrency, countMax });
-        unusable.signal.throwIfAborted();
-      }),
+      withClient(
+        context,
+        { session: "lasting", sessionTtlMs: times.sessionTtlMs, signal },
+        async (client) => {
+          const ending = AbortSignal.any([signal, unusable.signal]);
+          await client
+            .queue(argv.key)
+            .consume((stop, message) => work(client, stop, message), {
+              signal: ending,
+              concurrency,
+              countMax,
+            });
+          unusable.signal.throwIfAborted();
+        },
+      ),
     );
     // Ctrl-C counts as success unless `--count` was given.
     if (interruptedBy !== undefined && countMax !== undefined && count < countMax) {

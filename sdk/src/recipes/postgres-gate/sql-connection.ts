@@ -90,7 +90,8 @@ export function isPoolOrConnection(database: unknown): boolean {
   const hasMethod = (name: string): boolean => typeof propertyOf(database, name) === "function";
   if (propertyOf(database, "totalCount") !== undefined) return hasMethod("connect");
   // Older versions of pg have no transaction status.
-  const isConnection = hasMethod("getTransactionStatus") || propertyOf(database, "connectionParameters") !== undefined;
+  const isConnection =
+    hasMethod("getTransactionStatus") || propertyOf(database, "connectionParameters") !== undefined;
   return isConnection && hasMethod("query");
 }
 

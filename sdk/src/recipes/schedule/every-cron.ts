@@ -26,6 +26,8 @@ const CLOCKS_DIFFER_MAX_MS = 600_000;
 export interface CronRun extends Ownership {
   /** The scheduled time of this run. */
   readonly at: Date;
+  /** Aborted when the lock of the job may have been lost, but not when the job is stopped. */
+  readonly signal: AbortSignal;
 }
 
 /**
@@ -79,8 +81,9 @@ export async function everyCron(
         await pauseUnlessAborted(Math.min(bounds.clockRefreshMs, at.getTime() - Date.now()), stop);
         continue;
       }
-      // `fenceGate` reads the signal. It is not enumerable, so that a run stays plain data.
-      const owned = Object.defineProperty({ key, token: lock.token, at }, "signal", { value: lock.signal });
+      // The signal is not enumerable, so that a run stays plain data.
+      const owned = { key, token: lock.token, at, signal: lock.signal };
+      Object.defineProperty(owned, "signal", { enumerable: false });
       const run = (): unknown => sessions.work.run(lock, () => work(stop, owned));
       await begin(at);
       last = at;
