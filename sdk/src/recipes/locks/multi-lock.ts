@@ -54,10 +54,12 @@ export class MultiLock extends Handle implements AsyncDisposable {
           if (holdMaxMs !== undefined) for (const lock of locks) Held.contenderOf(lock).limitHold(holdMaxMs);
           return new MultiLock(locks);
         } catch (error) {
+          // If a lock already held was lost while waiting for another, start over. The releases below also
+          // abort `waiting`.
+          const wasLost = waiting.signal.aborted && !signal.aborted;
           // A release that times out continues in the background.
           for (const lock of locks) lock.release().catch(() => undefined);
-          // A lock already held was lost while waiting for another: start over.
-          if (signal.aborted || !waiting.signal.aborted) throw error;
+          if (!wasLost) throw error;
         } finally {
           forget();
         }
