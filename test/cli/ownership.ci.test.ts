@@ -246,12 +246,11 @@ describe("lock KEY -- command", () => {
     const command = Number(held.stdout);
     held.signal("SIGSTOP");
     expect((await quorate("lock", "/locks/slept", "--wait", "60s", "--", "true")).code).toBe(0);
-    expect(isAlive(command)).toBe(true);
+    expect(isAlive(command)).toBe(false);
     held.signal("SIGCONT");
     const { code, stderr } = await held.end();
     expect(code).toBe(5);
     expect(stderr).toMatch(/^quorate: \/locks\/slept: the lock may have been lost[^\n]*\n$/);
-    expect(isAlive(command)).toBe(false);
   });
 
   it("kills the command and exits 5 when the cluster is gone for too long", async () => {

@@ -1,13 +1,11 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Quorate } from "@quorate/sdk";
-import { TcpProxy } from "@quorate/testing/network";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
-import { type CliEnd, CliProcess, cli, commandLine, isAlive } from "./cli-run.js";
+import { type CliEnd, cli, commandLine } from "./cli-run.js";
 
 let cluster: LocalCluster;
 let client: Quorate;
@@ -161,47 +159,5 @@ describe("lock --detach", () => {
     expect((await quorate("lock", "/own", "--detach", "--", "true")).code).toBe(2);
     const { token } = await client.lock("/own");
     expect((await quorate("lock", "/own", "--renew", String(token))).code).toBe(2);
-  });
-});
-
-describe("lock --stop-early", () => {
-  it("warns and kills a cut-off command before its successor acquires the lock", async () => {
-    const dir = mkdtempSync(join(tmpdir(), "quorate-early-"));
-    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
-    // The command follows the leader to its advertised address, so that must be the proxy's.
-    await using own = await LocalCluster.start({ nodes: 1 });
-    using proxy = await TcpProxy.open(own.node(0).clientPort);
-    await own.shutDown(0);
-    own.launch(0, ["--client-advertise", proxy.address]);
-    await own.waitForLeader();
-    await using successor = await own.connect({ followLeader: false });
-    const stubborn = 'trap "touch $DIR/warned" TERM; echo $$; while :; do sleep 0.1; done';
-    const args = [
-      "lock",
-      "/cut",
-      "--stop-early",
-      "--ttl",
-      "8s",
-      "--kill-grace",
-      "3s",
-      "--",
-      "sh",
-      "-c",
-      stubborn,
-    ];
-    await using holder = new CliProcess(args, { endpoints: [proxy.address], env: { DIR: dir } });
-    await holder.prints(/^\d+\n/);
-    // Outlast the limit on silence while the cluster responds.
-    await sleep(5_000);
-    expect(existsSync(join(dir, "warned"))).toBe(false);
-    proxy.close();
-    await successor.lock("/cut", { timeoutMs: 60_000 });
-    expect([existsSync(join(dir, "warned")), isAlive(Number(holder.stdout))]).toEqual([true, false]);
-    expect((await holder.end()).code).toBe(5);
-  });
-
-  it("rejects a TTL that leaves no time for the grace period", async () => {
-    const end = await quorate("lock", "/cut", "--stop-early", "--ttl", "5s", "--", "true");
-    expect(end).toMatchObject({ code: 2, stderr: expect.stringContaining("raise --ttl") });
   });
 });

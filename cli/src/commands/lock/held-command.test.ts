@@ -18,7 +18,11 @@ const runHeldCommand = (held: HeldCommand): Promise<HeldOutcome> => run(held, gu
 
 const owned = new AbortController().signal;
 const shell = (script: string) => ["sh", "-c", script] as const;
-const base = { env: {}, ownership: owned, killGraceMs: 5_000, onTerminal: false };
+const responsive = { sessionId: 1, keepLeaseAlive: () => Promise.resolve(60_000) };
+const times = { sessionTtlMs: 120_000, silenceMs: 60_000, killGraceMs: 30_000 };
+const foreground = { kind: "foreground", onTerminal: false } as const;
+const base = { env: {}, client: responsive, ownership: owned, times, attachment: foreground };
+const lost = { loss: expect.anything() };
 
 /** Resolves once `file` exists and is not empty. */
 async function written(file: string): Promise<string> {
@@ -49,14 +53,12 @@ describe("a command run under a lock", () => {
   it("passes the token in the command's environment and returns its exit code", async () => {
     const command = shell('[ "$QUORATE_FENCING_TOKEN" = 42 ] && exit 7');
     expect(await runHeldCommand({ ...base, command, env: { QUORATE_FENCING_TOKEN: "42" } })).toEqual({
-      kind: "ended",
       exitCode: 7,
     });
   });
 
   it("returns 128 plus the signal number when a signal kills the command", async () => {
     expect(await runHeldCommand({ ...base, command: shell("kill -9 $$") })).toEqual({
-      kind: "ended",
       exitCode: 137,
     });
   });
@@ -74,7 +76,7 @@ describe("a command run under a lock", () => {
       ownership: AbortSignal.abort(),
       command: shell(`echo x > ${file}`),
     });
-    expect(outcome).toEqual({ kind: "lost" });
+    expect(outcome).toMatchObject(lost);
     expect(() => readFileSync(file)).toThrow();
   });
 
@@ -89,7 +91,7 @@ describe("a command run under a lock", () => {
     const pid = Number(await written(file));
     expect(runs(pid)).toBe(true);
     ownership.abort();
-    expect(await running).toEqual({ kind: "lost" });
+    expect(await running).toMatchObject(lost);
     await eventually(() => !runs(pid));
   });
 
@@ -102,24 +104,65 @@ describe("a command run under a lock", () => {
     const file = join(directory, "pid");
     const ownership = new AbortController();
     const command = shell(script.replace("FILE", file));
-    const running = runHeldCommand({ ...base, onTerminal: true, ownership: ownership.signal, command });
+    const running = runHeldCommand({
+      ...base,
+      attachment: { ...foreground, onTerminal: true },
+      ownership: ownership.signal,
+      command,
+    });
     const pid = Number(await written(file));
     ownership.abort();
-    expect(await running).toEqual({ kind: "lost" });
+    expect(await running).toMatchObject(lost);
     await eventually(() => !runs(pid));
   });
 
-  it("kills a command that ignores SIGTERM", async () => {
-    const file = join(directory, "ready");
-    const ownership = new AbortController();
+  /** Runs a script in the background, and stops it once it has written a line to FILE. */
+  async function stopped(script: string, killGraceMs: number) {
+    const file = join(directory, "log");
+    const stop = new AbortController();
     const running = runHeldCommand({
       ...base,
-      killGraceMs: 50,
-      ownership: ownership.signal,
-      command: shell(`trap '' TERM; echo ready > ${file}; while :; do sleep 1; done`),
+      times: { ...times, killGraceMs },
+      attachment: { kind: "background", input: undefined, stop: stop.signal },
+      command: shell(script.replaceAll("FILE", file)),
     });
     await written(file);
-    ownership.abort();
-    expect(await running).toEqual({ kind: "lost" });
+    stop.abort();
+    return { ...(await running), log: readFileSync(file, "utf8") };
+  }
+
+  it("kills a command that ignores SIGTERM", async () => {
+    const script = "trap '' TERM; echo ready > FILE; while :; do sleep 1; done";
+    expect(await stopped(script, 50)).toMatchObject({ exitCode: 137, loss: undefined });
+  });
+
+  it("waits for a child that winds down after its script has ended", async () => {
+    const child =
+      'trap "sleep 0.3; echo done >> FILE; exit" TERM; echo ready > FILE; while :; do sleep 0.05; done';
+    expect(await stopped(`sh -c '${child}' 2>/dev/null; true`, 30_000)).toMatchObject({
+      log: "ready\ndone\n",
+    });
+  });
+
+  it("leaves the daemon of a command that ends by itself", async () => {
+    const file = join(directory, "pid");
+    await runHeldCommand({ ...base, command: shell(`sleep 1000 >/dev/null 2>&1 & echo $! > ${file}`) });
+    const pid = Number(await written(file));
+    expect(runs(pid)).toBe(true);
+    process.kill(pid, "SIGKILL");
+  });
+
+  it("does not start the command if the session cannot be renewed", async () => {
+    const file = join(directory, "started");
+    const outcome = await runHeldCommand({
+      ...base,
+      client: { ...responsive, keepLeaseAlive: () => Promise.reject(new Error("down")) },
+      times: { ...times, silenceMs: 100 },
+      command: shell(`echo x > ${file}`),
+    });
+    expect([outcome.loss?.message, existsSync(file)]).toEqual([
+      expect.stringContaining("not renewed"),
+      false,
+    ]);
   });
 });
