@@ -16,9 +16,9 @@ beforeAll(() => installQuorate(dir, sqlitePackages));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 it.each([
-  ["0", "illegal"],
-  ["1", "ok"],
-])("the ticket example with FENCE=%s gets the verdict %s", (FENCE, verdict) => {
+  ["off", "illegal"],
+  ["on", "ok"],
+])("a counter under withLock, with paused clients and FENCE=%s, gets the verdict %s", (FENCE, verdict) => {
   cpSync(join(installed, "examples/tickets.mjs"), join(dir, "tickets.mjs"));
   const [, command = ""] =
     /quorate-jepsen (run .*)/.exec(readFileSync(join(dir, "tickets.mjs"), "utf8")) ?? [];
