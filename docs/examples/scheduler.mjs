@@ -1,5 +1,5 @@
-// The scheduler of docs/tutorial.md. Its copies elect a leader, which adds each job that you type to a shared
-// schedule:
+// The scheduler of docs/tutorial.md. Its copies elect a leader, which adds each job that you type to the
+// schedule in store.mjs:
 //
 //   node scheduler.mjs NAME [--fence]
 //
@@ -7,7 +7,7 @@
 // Without --fence, its late write then overwrites the work of its successor.
 import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
-import { connect, QuorateError } from "quorate";
+import { connect } from "quorate";
 
 const { values: flags, positionals } = parseArgs({
   options: { fence: { type: "boolean" } },
@@ -15,6 +15,7 @@ const { values: flags, positionals } = parseArgs({
 });
 const [name = `scheduler-${process.pid}`] = positionals;
 const endpoints = process.env.QUORATE_ENDPOINTS ?? "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420";
+const storeUrl = `http://127.0.0.1:${process.env.STORE_PORT ?? 7490}/`;
 
 const quorate = await connect(endpoints, {
   connectTimeoutMs: 30_000,
@@ -40,8 +41,7 @@ async function lead(signal, leadership) {
     try {
       if (job.trim() !== "") await addJob(job, leadership, job !== line);
     } catch (error) {
-      if (!(error instanceof QuorateError)) throw error;
-      console.log(`${name} failed with ${error.code}: ${error.message}`);
+      console.log(`${name} failed: ${error instanceof Error ? error.message : error}`);
     }
     if (!signal.aborted) process.stdout.write("job> ");
   }
@@ -49,19 +49,37 @@ async function lead(signal, leadership) {
 }
 
 /**
- * Reads the schedule, and writes it back with one more job.
+ * Reads the schedule, writes it back with one more job, and announces that job in Quorate.
  *
  * @param {string} job
  * @param {import("quorate").Leadership} leadership
  * @param {boolean} pause Whether the operating system freezes this process before the write.
  */
 async function addJob(job, leadership, pause) {
-  const before = await quorate.get("/tutorial/schedule");
-  const schedule = before ? `${before.text()}, ${job}` : job;
+  const before = await callStore("GET", leadership);
+  const schedule = before ? `${before}, ${job}` : job;
 
   leadership.signal.throwIfAborted(); // checks that this process still leads
   if (pause) process.kill(process.pid, "SIGSTOP");
 
-  await quorate.put("/tutorial/schedule", schedule, flags.fence ? { fence: leadership } : {});
+  await callStore("PUT", leadership, schedule);
   console.log(`${name} saved: ${schedule}`);
+
+  await quorate.put("/tutorial/last-job", job);
+  console.log(`${name} announced: ${job}`);
+}
+
+/**
+ * Sends a request to the store, and returns the schedule.
+ *
+ * @param {"GET" | "PUT"} method
+ * @param {import("quorate").Leadership} leadership
+ * @param {string | null} body
+ */
+async function callStore(method, leadership, body = null) {
+  const headers = new Headers();
+  if (flags.fence) headers.set("fencing-token", String(leadership.token));
+  const response = await fetch(storeUrl, { method, headers, body });
+  if (!response.ok) throw new Error(await response.text());
+  return response.text();
 }

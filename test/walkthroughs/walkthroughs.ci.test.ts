@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { hasTmux } from "../cli/screen.js";
 import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
+import { unusedPort } from "../free-ports.js";
 import { installQuorate } from "../packages/quorate-package.js";
 import { sqlitePackages } from "../packages/sqlite.js";
 import { examplesOf } from "../readme/code-block.js";
@@ -37,18 +38,21 @@ function maskedTutorial(text: string): string {
     .replace(/(?:leader|follower)(?: +\d+){3} +[0-9a-f]{16}/g, "running");
 }
 
-it("the tutorial quotes the scheduler that the package contains", () => {
-  const program = readFileSync(join(installed, "docs/examples/scheduler.mjs"), "utf8").replace(/^ +/gm, "");
-  const excerpts = examplesOf(tutorial, "js");
+it("the tutorial quotes the programs that the package contains", () => {
+  const unindented = (code: string) => code.replace(/^ +/gm, "");
+  const program = ["scheduler.mjs", "store.mjs"]
+    .map((name) => unindented(readFileSync(join(installed, "docs/examples", name), "utf8")))
+    .join("");
+  const excerpts = examplesOf(tutorial, "js").map(unindented);
   expect(excerpts).not.toEqual([]);
   for (const excerpt of excerpts) expect(program).toContain(excerpt);
 });
 
 it.runIf(hasTmux)("on a terminal, the tutorial loses a job without the fence, and none with it", async () => {
   const steps = stepsOf(tutorial.replace(/^\$ quorate dev .*/m, "$& --port 0"));
-  expect(steps.flatMap(({ output }) => output).join("\n")).toMatch(/bob saved: .*bob failed with FENCED/s);
+  expect(steps.flatMap(({ output }) => output).join("\n")).toMatch(/bob saved: .*bob failed: token \d+ is older/s);
 
-  const env: Record<string, string> = { QUORATE_TIMEOUT: "60s" };
+  const env: Record<string, string> = { QUORATE_TIMEOUT: "60s", STORE_PORT: String(await unusedPort()) };
   using reader = new Reader({ dir, env, masked: maskedTutorial, polled: /^quorate status|--timeout 5s$/ });
   for (const step of steps) {
     const shown = await reader.follow(step);
