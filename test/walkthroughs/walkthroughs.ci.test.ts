@@ -50,7 +50,9 @@ it("the tutorial quotes the programs that the package contains", () => {
 
 it.runIf(hasTmux)("on a terminal, the tutorial loses a job without the fence, and none with it", async () => {
   const steps = stepsOf(tutorial.replace(/^\$ quorate dev .*/m, "$& --port 0"));
-  expect(steps.flatMap(({ output }) => output).join("\n")).toMatch(/bob saved: .*bob failed: token \d+ is older/s);
+  expect(steps.flatMap(({ output }) => output).join("\n")).toMatch(
+    /bob saved: .*bob failed: token \d+ is older/s,
+  );
 
   const env: Record<string, string> = { QUORATE_TIMEOUT: "60s", STORE_PORT: String(await unusedPort()) };
   using reader = new Reader({ dir, env, masked: maskedTutorial, polled: /^quorate status|--timeout 5s$/ });

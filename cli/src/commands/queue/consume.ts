@@ -72,13 +72,11 @@ export const queueConsume = defineCommand({
         { session: "lasting", sessionTtlMs: times.sessionTtlMs, signal },
         async (client) => {
           const ending = AbortSignal.any([signal, unusable.signal]);
-          await client
-            .queue(argv.key)
-            .consume((stop, message) => work(client, stop, message), {
-              signal: ending,
-              concurrency,
-              countMax,
-            });
+          await client.queue(argv.key).consume((stop, message) => work(client, stop, message), {
+            signal: ending,
+            concurrency,
+            countMax,
+          });
           unusable.signal.throwIfAborted();
         },
       ),
