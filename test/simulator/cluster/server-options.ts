@@ -49,6 +49,7 @@ export function serverOptions(
       ? { etcdListen: { host, port: ETCD_PORT }, etcdAdvertise: etcdAddress(host) }
       : {}),
     clusterToken: "simulation",
+    insecure: true,
     heartbeatMs,
     electionTimeoutMs,
     logEntriesKept: node.logEntriesKept,

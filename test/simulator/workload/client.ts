@@ -190,7 +190,7 @@ export class WorkloadClient {
       const quorate = await connect(options.endpoints, {
         // Set explicitly for determinism: the default depends on how the simulator was started.
         applicationName: "workload",
-        ...(token === undefined ? {} : { token }),
+        ...(token === undefined ? {} : { token, tls: false }),
         sessionTtlMs: options.sessionTtlMs,
         requestTimeoutMs: 4_000,
         connectTimeoutMs: 4_000,

@@ -55,7 +55,12 @@ export class Operator {
 
   async run(endpoints: readonly string[]): Promise<void> {
     const token = (): string => this.#credentials.secretOf("operator");
-    const quorate = await connect(endpoints, { session: false, requestTimeoutMs: CALL_TIMEOUT_MS, token });
+    const quorate = await connect(endpoints, {
+      session: false,
+      requestTimeoutMs: CALL_TIMEOUT_MS,
+      token,
+      tls: false,
+    });
     await this.#until(() => quorate.auth.setRole("operators", { administrator: true }));
     await this.#add(quorate, "operator", ["operators"]);
     for (const role of roles) await this.#until(() => this.#setRole(quorate, role));
