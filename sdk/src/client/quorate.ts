@@ -253,8 +253,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    */
   fenced(ownership: Ownership): FencedWrites;
   /**
-   * Waits for one of `permits` permits. Every client must give the same number for a key. Permits do not
-   * exclude other kinds of lock on that key.
+   * Waits for one of `permits` permits. It waits while that many are taken, whatever number their holders
+   * gave. Rejects with InvalidArgument while the key is in use as another kind of lock.
    */
   semaphore(key: string, permits: number, options?: LockOptions): Promise<Permit>;
   /** Takes a permit if one is free after those that waiters need; otherwise resolves with undefined. */

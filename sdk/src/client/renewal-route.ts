@@ -29,10 +29,13 @@ export class RenewalRoute implements Renewer {
   }
 
   /** Renews a lease in the background. Its error bypasses the boundary. */
-  renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
+  async renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
     const { sessions, keepAlives } = this.#parts;
     if (sessions === undefined || sessions.isReopening) return keepAlives.renew(leaseId, options);
-    return sessions.current.renew(leaseId, options);
+    const { current } = sessions;
+    const renewal = await current.renew(leaseId, options);
+    current.noteRenewal(leaseId, renewal);
+    return renewal;
   }
 
   /** Renews a lease once, at the application's request. */
