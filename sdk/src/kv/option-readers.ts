@@ -15,6 +15,7 @@ import {
 } from "../arguments/readers.js";
 import type { HistoryOptions } from "./history.js";
 import { isLeaseIdText, type LeaseId } from "./lease-id.js";
+import { noFence } from "./missing-lock.js";
 import type {
   DeleteFields,
   DeleteOptions,
@@ -80,7 +81,7 @@ export const historyOptions = optionsOf<HistoryOptions>({
 export const mutationOptions = optionsOf<MutationOptions>({
   ...callOptions.readers,
   fence: condition(
-    (value) => (value === null ? null : ownership(value)),
+    (value) => (value === null ? noFence() : ownership(value)),
     "check that the lock was acquired, or pass null to write without a fence",
   ),
 });

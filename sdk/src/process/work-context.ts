@@ -42,14 +42,13 @@ export function inCurrentContext<Event>(listener: (event: Event) => void): (even
 }
 
 /** Runs code that belongs to no function, whichever one caused it to run. */
-export function outsideWork(action: () => void): void {
-  runIn(NONE, action);
+export function outsideWork<Result>(action: () => Result): Result {
+  return runIn(NONE, action);
 }
 
-function runIn(frames: readonly Frame[], action: () => void): void {
+function runIn<Result>(frames: readonly Frame[], action: () => Result): Result {
   // `run` would turn the tracking on.
-  if (runningCount === 0) action();
-  else storage.run(frames, action);
+  return runningCount === 0 ? action() : storage.run(frames, action);
 }
 
 function unsettled(frames: readonly Frame[] = NONE): Frame[] {

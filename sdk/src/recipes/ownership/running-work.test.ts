@@ -64,6 +64,20 @@ describe("the writes of a function under a lock", () => {
     expect(codes).toEqual(["FENCED", "applied"]);
   });
 
+  it("cannot take the null of an unavailable Web Lock as their fence", async () => {
+    const { client } = await setUp();
+    await client.writeLock("/l/a");
+    const codes = await client
+      .lockManager("/l")
+      .request("a", { ifAvailable: true }, async (lock) => [
+        await codeOf(client.put("/data", "1", { fence: lock })),
+        await codeOf(client.put("/skipped", "1")),
+        await codeOf(client.requestRelease("/l/a")),
+        await codeOf(client.ids("/ids").next()),
+      ]);
+    expect(codes).toEqual(["INVALID_ARGUMENT", "applied", "applied", "applied"]);
+  });
+
   it("use an explicit fence instead", async () => {
     const { client, afterLoss } = await setUp();
     const other = await client.lock("/other");

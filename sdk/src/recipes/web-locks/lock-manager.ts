@@ -1,5 +1,6 @@
 import { allContenders } from "#common/recipes/lock-contenders";
 import type { Entry } from "../../kv/entry.js";
+import { runWithoutLock } from "../../kv/missing-lock.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { within } from "../../process/timeout.js";
 import { contendReadWrite } from "../locks/read-write-lock.js";
@@ -111,7 +112,7 @@ export class LockManager {
     try {
       contender = await this.#acquire(request);
     } catch (error) {
-      if (error instanceof Taken) return callback(null);
+      if (error instanceof Taken) return runWithoutLock((lock) => callback(lock));
       throw signal?.aborted ? signal.reason : error;
     }
     if (signal?.aborted) {
