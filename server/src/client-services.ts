@@ -24,6 +24,7 @@ import { addWatchService } from "./api/native/watch-service.js";
 import { PhysicalBackups } from "./backup/physical-backups.js";
 import { bounds } from "./bounds.js";
 import type { Node } from "./node/node.js";
+import { hashOf } from "./node/tokens/new-token.js";
 import type { Tracer } from "./node/traces/tracer.js";
 import { Accounts } from "./operations/auth/accounts.js";
 import { Callers, type Issuer, type RootToken } from "./operations/auth/callers.js";
@@ -77,7 +78,8 @@ export class ClientServices {
 
   constructor(parts: ClientServicesParts) {
     const { node, options, logger, identity, auditSink, issuer, tracer } = parts;
-    const audit = auditSink === undefined ? undefined : new Audit(auditSink, () => node.name);
+    const isToken = (text: string): boolean => node.machine.auth.token(hashOf(text)) !== undefined;
+    const audit = auditSink === undefined ? undefined : new Audit(auditSink, () => node.name, isToken);
     const thresholdMs = options.slowRequestMs || Number.POSITIVE_INFINITY;
     const requestLog = new RequestLog({ thresholdMs, logger, settling: () => node.settling });
     const operations = new Operations(node, bounds.minRevisionWaitMs, { audit, tracer, requestLog });

@@ -27,6 +27,7 @@ it.each([
   ["TLS and authentication", { ...allOpen, ...tls }, true, []],
   ["client certificates", { ...allOpen, ...tls, clientTlsCa: "c" }, false, []],
   ["no protection", allOpen, false, ["client port", "etcd port", "console", "peer port", "http port"]],
+  ["no --insecure", { ...allOpen, ...tls, insecure: false }, false, ["authentication"]],
   ["only TLS", { ...allOpen, ...tls }, false, ["client port", "etcd port", "console"]],
   ["only authentication", allOpen, true, ["client port", "etcd port", "peer port", "http port"]],
   ["only the etcd port open", { etcdListen: open }, false, ["etcd port", "backups"]],

@@ -1,5 +1,6 @@
 import { readableSecretsWarnings } from "@quorate/common/health/secret-warnings";
 import type { Logger } from "pino";
+import { portThatNeedsAuthentication } from "../options/open-ports.js";
 import type { ServerOptions } from "../options/server-options.js";
 import { certificateNameWarnings, type Presented } from "./certificate-names.js";
 import { type ConfigurationWarning, configurationWarnings } from "./configuration-warnings.js";
@@ -61,7 +62,8 @@ export class Checklist {
     this.#logNewWarnings();
     if (backupDir !== "") void this.#checkBackupDir();
     const secrets = [clientTlsKey, peerTlsKey, httpTlsKey, rootTokenFile].filter((path) => path !== "");
-    if (secrets.length > 0) void this.#checkCredentials(secrets);
+    const mayTurnAway = portThatNeedsAuthentication(this.#parts.options) !== undefined;
+    if (secrets.length > 0 || mayTurnAway) void this.#checkCredentials(secrets);
   }
 
   stop(): void {

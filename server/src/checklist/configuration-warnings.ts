@@ -1,7 +1,7 @@
 import { resolve, sep } from "node:path";
 import { exposesKeys } from "../api/console/exposure.js";
 import { type ListenAddress, textOf } from "../options/addresses.js";
-import { isReachable } from "../options/open-ports.js";
+import { isReachable, portThatNeedsAuthentication } from "../options/open-ports.js";
 import type { ServerOptions } from "../options/server-options.js";
 
 /** An item of the production checklist that a node does not meet. */
@@ -29,6 +29,7 @@ export function configurationWarnings(
 ): ConfigurationWarning[] {
   return [
     ...(isAuthOn ? [] : unusedRootToken(options, hasRoot)),
+    ...(isAuthOn ? [] : onlyOwnMachine(options)),
     ...advertisedEndpoint(options),
     ...clientPort("client port", options.clientListen, options, isAuthOn),
     ...clientPort("etcd port", options.etcdListen, options, isAuthOn),
@@ -49,6 +50,13 @@ function unusedRootToken({ rootTokenFile }: ServerOptions, hasRoot: boolean): Co
     : ["authentication", "the cluster has users, but not the administrator root, whom that option creates"];
   const problem = `authentication is off despite --root-token-file, so every client has full access: ${cause}`;
   return [{ check, problem, advice: "run `quorate auth enable` once your applications have credentials" }];
+}
+
+function onlyOwnMachine(options: ServerOptions): ConfigurationWarning[] {
+  if (portThatNeedsAuthentication(options) === undefined) return [];
+  const problem = "authentication is off, so this node serves only its own machine";
+  const advice = "run `quorate auth enable`, or restart the node with --insecure to let everybody in";
+  return [{ check: "authentication", problem, advice }];
 }
 
 function advertisedEndpoint({ clientAdvertise }: ServerOptions): ConfigurationWarning[] {

@@ -59,7 +59,7 @@ beforeEach(() => {
 });
 
 function clientOf(user = "", onEnd?: (ended: () => void) => void): RequestClient {
-  return new RequestClient(user, "", limiters.of(user, ""), () => false, onEnd);
+  return new RequestClient({ user }, "", limiters.of(user, ""), () => false, onEnd);
 }
 
 function run(body: Txn, origin: Partial<Origin> = {}, fence?: Command["fence"]): Promise<unknown> {

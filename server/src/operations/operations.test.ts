@@ -42,7 +42,7 @@ function limiterOf(userRequestsInFlightMax: number): Limiter {
 }
 
 it("a completed operation is counted, audited, and no longer counts towards the user's in-flight limit", async () => {
-  const client = new RequestClient("anna", "10.0.0.1:5000", limiterOf(1));
+  const client = new RequestClient({ user: "anna" }, "10.0.0.1:5000", limiterOf(1));
   for (const value of ["1", "2"]) {
     await outcomeOf((done) => operations.change({ client }, put("/a", value), done));
   }
@@ -61,7 +61,7 @@ it("a completed operation is counted, audited, and no longer counts towards the 
 it.each([{}, { end: "/b" }])(
   "a serializable read ahead of the node fails with advice on how to wait: %j",
   async (list) => {
-    const origin = { client: new RequestClient("", "", limiterOf(0)) };
+    const origin = { client: new RequestClient({ user: "" }, "", limiterOf(0)) };
     const told: unknown[] = [];
     for (const freshness of ["linearizable", 0] as const) {
       const asked = range("/a", { ...list, revision: 9 });
@@ -77,7 +77,7 @@ it.each([{}, { end: "/b" }])(
 it("an operation beyond its user's limits changes nothing, and is neither counted nor audited", () => {
   const limiter = limiterOf(1);
   limiter.begin();
-  const client = new RequestClient("anna", "", limiter);
+  const client = new RequestClient({ user: "anna" }, "", limiter);
   const outcomes: unknown[] = [];
   operations.change({ client }, put("/a"), (outcome) => outcomes.push(outcome));
   expect(outcomes).toMatchObject([{ code: "OVERLOADED" }]);
@@ -85,7 +85,7 @@ it("an operation beyond its user's limits changes nothing, and is neither counte
 });
 
 it("a request that could not be translated is audited as a refused operation", () => {
-  const client = new RequestClient("anna", "", limiterOf(1));
+  const client = new RequestClient({ user: "anna" }, "", limiterOf(1));
   const outcomes: Problem[] = [];
   const thrown = new RequestError("INVALID_ARGUMENT", "no path");
   operations.reject({ client }, "put", ["a b"], thrown, (problem) => outcomes.push(problem));
@@ -94,7 +94,7 @@ it("a request that could not be translated is audited as a refused operation", (
 });
 
 it("an operation fails with an error if its result cannot be converted to a response", () => {
-  const client = new RequestClient("anna", "", limiterOf(1));
+  const client = new RequestClient({ user: "anna" }, "", limiterOf(1));
   const outcomes: string[] = [];
   operations.change({ client }, put("/a"), (outcome) => {
     outcomes.push(isProblem(outcome) ? outcome.code : outcome.kind);
@@ -105,7 +105,7 @@ it("an operation fails with an error if its result cannot be converted to a resp
 });
 
 it("a read is skipped if its client has disconnected", () => {
-  const client = new RequestClient("anna", "", limiterOf(1), () => true);
+  const client = new RequestClient({ user: "anna" }, "", limiterOf(1), () => true);
   const outcomes: unknown[] = [];
   operations.read({ client }, range("/a"), (outcome) => outcomes.push(outcome));
   expect(outcomes).toMatchObject([{ code: "CANCELLED" }]);
@@ -117,7 +117,7 @@ it("an oversized range is rejected, and no longer counts towards the user's in-f
   // Overwrite the value: one that is shared with the current state does not count towards the response's
   // memory limit.
   state.run(put("/a", ""));
-  const client = new RequestClient("anna", "", limiterOf(1));
+  const client = new RequestClient({ user: "anna" }, "", limiterOf(1));
   const outcomes: unknown[] = [];
   const all = range("/", { end: "0", limit: 0, revision });
   operations.readUnpaged({ client }, all, (outcome) => outcomes.push(outcome));
@@ -142,7 +142,7 @@ it("revoking or listing an ownerless lease requires permission to delete or see 
   setRole("/a");
   state.run(put(authKey("user", "anna"), authValue<"user">({ id: "1", roles: ["some"] })));
   state.run(put(authOnKey, "1"));
-  const client = new RequestClient("anna", "", limiterOf(1));
+  const client = new RequestClient({ user: "anna" }, "", limiterOf(1));
   const revoke = () => outcomeOf((done) => operations.change({ client }, { kind: "revoke", lease: 7 }, done));
   const keys = (limit: number) =>
     outcomeOf<LeaseState>((done) =>
@@ -159,7 +159,7 @@ it("revoking or listing an ownerless lease requires permission to delete or see 
 });
 
 it("a keepalive overtakes queued writes, but closing their session does not", async () => {
-  const client = new RequestClient("", "10.0.0.1:5000", limiterOf(0));
+  const client = new RequestClient({ user: "" }, "10.0.0.1:5000", limiterOf(0));
   const sessionId = state.session();
   const ended: string[] = [];
   const note = (outcome: object): void => void ended.push(Reflect.get(outcome, "kind"));

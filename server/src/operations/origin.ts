@@ -1,4 +1,5 @@
 import type { TraceParent } from "../node/traces/tracer.js";
+import type { Caller } from "./auth/callers.js";
 import { CallMemory, type PipelinePlace } from "./limits/call-memory.js";
 import type { Limiter } from "./limits/limiters.js";
 import type { MutationLimits } from "./limits/mutation-limits.js";
@@ -22,6 +23,8 @@ export interface Client {
   readonly limiter: Limiter;
   /** Whether the client has stopped waiting. Reads that have not started are then skipped. */
   readonly isGone: boolean;
+  /** See `Caller.recheck`. */
+  readonly recheck?: Caller["recheck"];
   /** On a unary call: calls `ended` when the call has ended, with or without a response. */
   readonly onEnd?: ((ended: () => void) => void) | undefined;
   /**
@@ -66,13 +69,14 @@ export class RequestClient implements Client {
   readonly user: string;
   readonly address: string;
   readonly limiter: Limiter;
+  readonly recheck: Client["recheck"];
   readonly onEnd: Client["onEnd"];
   readonly memory: CallMemory | undefined;
   readonly #isGone: () => boolean;
 
   /** For unary calls, `onEnd` registers a callback that runs when the call ends. */
   constructor(
-    user: string,
+    { user, recheck }: Pick<Caller, "user" | "recheck">,
     address: string,
     limiter: Limiter,
     isGone: () => boolean = () => false,
@@ -82,6 +86,7 @@ export class RequestClient implements Client {
     this.onEnd = onEnd && ((ended) => (isGone() ? ended() : onEnd(ended)));
     this.memory = this.onEnd && new CallMemory(limiter, this.onEnd, pipeline);
     this.user = user;
+    this.recheck = recheck;
     this.address = address;
     this.limiter = limiter;
     this.#isGone = isGone;

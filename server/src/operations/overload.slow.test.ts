@@ -9,7 +9,7 @@ import { partialNode } from "./node.test-support.js";
 import { Operations } from "./operations.js";
 import { RequestClient } from "./origin.js";
 
-const client = new RequestClient("", "127.0.0.1:1", unlimited);
+const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -70,7 +70,11 @@ it("rejected large writes do not delay the writes of other clients", () => {
   const large = put("/large", "x".repeat(1_048_576));
   for (let sequence = 1; sequence <= 10; sequence++)
     operations.change({ client, sessionId: 7, sequence }, large, vi.fn());
-  operations.change({ client: new RequestClient("", "127.0.0.1:2", unlimited) }, put("/small"), vi.fn());
+  operations.change(
+    { client: new RequestClient({ user: "" }, "127.0.0.1:2", unlimited) },
+    put("/small"),
+    vi.fn(),
+  );
   vi.advanceTimersByTime(1);
   expect(submitted.filter(({ body }) => body.kind === "put")).toMatchObject([{ body: { key: "/small" } }]);
 });

@@ -56,7 +56,7 @@ it("the hash of a session secret permits only outcome queries", () => {
 it("a session keepalive requires the secret, or the session's own stream", () => {
   const renewed = (secret: PresentedSecret | undefined, sessionId = 0): string => {
     const answers: string[] = [];
-    const client = new RequestClient("", "", unlimited);
+    const client = new RequestClient({ user: "" }, "", unlimited);
     keepAlive(laggingNode().node, [1], { client, sessionId, secret }, ({ kind }) => answers.push(kind));
     return answers.join();
   };

@@ -8,7 +8,7 @@ import { checked, type StreamMonitor } from "./checked-method.js";
 import { etcdError } from "./errors.js";
 import { streaming } from "./method.js";
 
-const client = new RequestClient("", "127.0.0.1:1", unlimited);
+const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);
 const error = etcdError("requestTooLarge");
 const [valid, invalid] = [{ $typeName: "valid" }, { $typeName: "invalid" }];
 

@@ -69,9 +69,9 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
   endpoints.publish();
   const queue = new OwnerQueue(operations);
   const headers = new Headers(node, operations.state, clusterId);
-  const serving = new Serving(node, new FirstRevision(operations), operations.pace);
   const alarms = new Alarms(node, operations);
   const leaderLoss = new LeaderLoss(node, options.electionTimeoutMs);
+  const serving = new Serving(node, new FirstRevision(operations), operations.pace, leaderLoss);
   const encodings: SharedEncodings = new Map();
   const served: (UnaryMethod | StreamMethod)[] = [
     ...kvMethods(operations, headers),

@@ -40,7 +40,13 @@ export function addEtcdServices(
   guard: Guard,
 ): void {
   const calls = new Map(methods.map(({ desc, call }) => [`/${desc.parent.typeName}/${desc.name}`, call]));
-  const guarded = guardedServer(server, guard, { calls, credentialsOf, toError, toStreamError });
+  const guarded = guardedServer(server, guard, {
+    calls,
+    credentialsOf,
+    readmit: (call, attempt) => serving.admit(needsLeader(call), () => call.cancelled, attempt),
+    toError,
+    toStreamError,
+  });
   for (const service of new Set(methods.map(({ desc }) => desc.parent))) {
     const own = methods.filter(({ desc }) => desc.parent === service);
     guarded.addService(
@@ -123,7 +129,7 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, guard: Guard): 
   const caller = callerOf(call);
   const address = call.getPeer();
   const limiter = guard.callers.limiters.of(caller.user, address);
-  const client = new RequestClient(caller.user, address, limiter, () => call.cancelled);
+  const client = new RequestClient(caller, address, limiter, () => call.cancelled);
   acceptEncodedMessages(call);
   const batches = new ResponseBatches<Ready>(call);
   const handler = begin({

@@ -12,7 +12,7 @@ import { asStreamError, etcdError, etcdErrorOf } from "./errors.js";
 import { LeaderLoss } from "./leader-loss.js";
 import { streaming } from "./method.js";
 
-const client = new RequestClient("", "127.0.0.1:1", unlimited);
+const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);
 const noQuorum = new RequestError("NO_QUORUM", "no leader");
 
 it("a request waits for the next leader", async () => {

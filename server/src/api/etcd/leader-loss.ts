@@ -36,7 +36,10 @@ export class LeaderLoss {
    * Retries an attempt that failed with NO_QUORUM, which guarantees that it changed nothing. A partitioned
    * node fails without waiting, so that clients switch to another node.
    */
-  async retryOnLeaderLoss<Response>(client: Client, attempt: () => Promise<Response>): Promise<Response> {
+  async retryOnLeaderLoss<Response>(
+    client: Pick<Client, "isGone">,
+    attempt: () => Promise<Response>,
+  ): Promise<Response> {
     let deadlineMs: number | undefined;
     for (let pauseMs = CHECK_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
       try {

@@ -21,7 +21,7 @@ import type { UnaryMethod } from "./method.js";
 import { toEtcdError } from "./serving.js";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
-const client = new RequestClient("", "127.0.0.1:1", unlimited);
+const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);
 
 let state: TestMachine;
 let methods: UnaryMethod[];

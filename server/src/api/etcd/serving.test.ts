@@ -24,10 +24,12 @@ function startSend() {
   destroyWhenStalled(output);
   const serving = new Serving({ leader: 1 }, {} as never, { runLater: (step) => step() });
   const response = new LongResponse(WatchResponseSchema, {} as never, "events", []);
-  const outcome = serving.send(response, emitSlices, new RequestClient("", "", unlimited), output).then(
-    () => "sent",
-    () => "cancelled",
-  );
+  const outcome = serving
+    .send(response, emitSlices, new RequestClient({ user: "" }, "", unlimited), output)
+    .then(
+      () => "sent",
+      () => "cancelled",
+    );
   return { output, outcome };
 }
 

@@ -1,4 +1,5 @@
 import type { Writable } from "node:stream";
+import type { Caller } from "../../operations/auth/callers.js";
 import { cancelled, errorOf, problemOf } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import type { Client } from "../../operations/origin.js";
@@ -9,20 +10,39 @@ import type { FirstRevision } from "./first-revision.js";
 import type { LongResponse } from "./responses/long-response.js";
 import { encodeResponse, type Form, measureResponse } from "./responses/long-writing.js";
 
+/** Repeats an attempt while a leader is being elected. */
+interface LeaderWait {
+  retryOnLeaderLoss(client: Pick<Client, "isGone">, attempt: () => Promise<Caller>): Promise<Caller>;
+}
+
 /** Checks the preconditions of a call, for both gRPC and the gateway. */
 export class Serving {
   readonly #node: Pick<NodeInfo, "leader">;
   readonly #firstRevision: FirstRevision;
   readonly #pace: Pick<ReadPace, "runLater">;
+  readonly #leaderLoss: LeaderWait;
 
   constructor(
     node: Pick<NodeInfo, "leader">,
     firstRevision: FirstRevision,
     pace: Pick<ReadPace, "runLater">,
+    leaderLoss: LeaderWait,
   ) {
+    this.#leaderLoss = leaderLoss;
     this.#node = node;
     this.#firstRevision = firstRevision;
     this.#pace = pace;
+  }
+
+  /** Admits a call. A node that lags needs a leader for that, so the call waits for an election as in etcd. */
+  admit(needsLeader: boolean, isGone: () => boolean, attempt: () => Promise<Caller>): Promise<Caller> {
+    if (needsLeader && this.#node.leader === 0) return attempt();
+    const client = {
+      get isGone() {
+        return isGone();
+      },
+    };
+    return this.#leaderLoss.retryOnLeaderLoss(client, attempt);
   }
 
   /**

@@ -17,7 +17,7 @@ import { type Caller, isCaller, nobody } from "../../operations/auth/callers.js"
 import type { Credentials } from "../../operations/auth/credentials.js";
 import type { Guard } from "../../operations/auth/guard.js";
 import { type Call, isOperation } from "../../operations/calls.js";
-import { type Problem, problemOf } from "../../operations/errors.js";
+import { outcomeOf, type Problem, problemOf } from "../../operations/errors.js";
 import { type Limiter, unlimited } from "../../operations/limits/limiters.js";
 import { type Client, RequestClient } from "../../operations/origin.js";
 import type { CallWithCredentials } from "./credentials.js";
@@ -53,18 +53,20 @@ export function callerOf({ metadata }: { readonly metadata: Admitted }): Caller 
  * call's deadline has passed.
  */
 export function clientOf(call: { readonly metadata: Admitted; readonly cancelled: boolean }): Client {
-  return call.metadata[CLIENT] ?? new RequestClient(callerOf(call).user, "", unlimited, () => call.cancelled);
+  return call.metadata[CLIENT] ?? new RequestClient(callerOf(call), "", unlimited, () => call.cancelled);
 }
 
-function clientFor(call: UnaryCall, user: string, address: string, limiter: Limiter): Client {
+function clientFor(call: UnaryCall, caller: Caller, address: string, limiter: Limiter): Client {
   const onEnd = (ended: () => void): void => void call.once("cancelled", ended);
-  return new RequestClient(user, address, limiter, () => call.cancelled, onEnd);
+  return new RequestClient(caller, address, limiter, () => call.cancelled, onEnd);
 }
 
 function attachCaller(metadata: Admitted, caller: Caller, client?: Client): void {
   metadata[CALLER] = caller;
   if (client !== undefined) metadata[CLIENT] = client;
 }
+
+type AdmittedCall = CallWithCredentials & { readonly cancelled: boolean };
 
 /** The protocol-specific parts of call admission. */
 export interface GuardedProtocol {
@@ -74,6 +76,8 @@ export interface GuardedProtocol {
   readonly credentialsOf: (call: CallWithCredentials) => Credentials;
   /** Converts a problem to the protocol's gRPC status. The `quorate-error` metadata holds the code. */
   readonly toError: (problem: Problem) => StatusObject;
+  /** Repeats an admission that has failed with NO_QUORUM, for a protocol whose clients do not retry. */
+  readonly readmit?: (call: AdmittedCall, attempt: () => Promise<Caller>) => Promise<Caller>;
   /** Overrides `toError` for a stream that is not admitted. */
   readonly toStreamError?: (problem: Problem, call: { readonly metadata: Metadata }) => StatusObject;
 }
@@ -130,13 +134,34 @@ class GuardedCalls {
   readonly #guard: Guard;
   readonly #credentialsOf: GuardedProtocol["credentialsOf"];
   readonly #toError: GuardedProtocol["toError"];
+  readonly #readmit: GuardedProtocol["readmit"];
   readonly #toStreamError: NonNullable<GuardedProtocol["toStreamError"]>;
 
-  constructor(guard: Guard, { credentialsOf, toError, toStreamError = toError }: GuardedProtocol) {
+  constructor(guard: Guard, { credentialsOf, readmit, toError, toStreamError = toError }: GuardedProtocol) {
     this.#guard = guard;
     this.#credentialsOf = credentialsOf;
     this.#toError = toError;
+    this.#readmit = readmit;
     this.#toStreamError = toStreamError;
+  }
+
+  #admit(
+    call: AdmittedCall,
+    row: Call,
+    address: string,
+    request: object | "stream",
+    done: (caller: Caller | Problem) => void,
+  ): void {
+    const credentials = this.#credentialsOf(call);
+    this.#guard.admit(row, credentials, address, request, (caller) => {
+      if (isCaller(caller) || caller.code !== "NO_QUORUM" || this.#readmit === undefined || call.cancelled) {
+        done(caller);
+        return;
+      }
+      const attempt = (): Promise<Caller> =>
+        outcomeOf((decided) => this.#guard.admit(row, credentials, address, request, decided));
+      this.#readmit(call, attempt).then(done, (thrown: unknown) => done(problemOf(thrown)));
+    });
   }
 
   unary(handler: unknown, method: Method, row: Call): Unary {
@@ -153,21 +178,21 @@ class GuardedCalls {
     };
     if (row.policy === "open") {
       return (call, callback) => {
-        attachCaller(call.metadata, nobody, clientFor(call, "", call.getPeer(), unlimited));
+        attachCaller(call.metadata, nobody, clientFor(call, nobody, call.getPeer(), unlimited));
         serve(call, callback);
       };
     }
     return (call: UnaryCall, callback: sendUnaryData<unknown>) => {
       // gRPC no longer knows the address once the client is gone.
       const address = call.getPeer();
-      this.#guard.admit(row, this.#credentialsOf(call), address, call.request, (caller) => {
+      this.#admit(call, row, address, call.request, (caller) => {
         if (!isCaller(caller)) {
           callback(this.#toError(caller));
           return;
         }
         const { user } = caller;
         const limiter = row.isLimited ? this.#guard.callers.limiters.of(user, address) : unlimited;
-        attachCaller(call.metadata, caller, clientFor(call, user, address, limiter));
+        attachCaller(call.metadata, caller, clientFor(call, caller, address, limiter));
         const reply: typeof callback = (error, ...rest) => callback(this.#errorFor(call, error), ...rest);
         if (row.isLimited) this.#serveWithinMemory(call, row, method, limiter, reply, serve);
         else serve(call, reply);
@@ -302,7 +327,7 @@ class GuardedCalls {
         // Skip a call that is already cancelled, because its handler would never see the cancellation.
         if (!call.cancelled) serve(call);
       };
-      this.#guard.admit(row, this.#credentialsOf(call), call.getPeer(), "stream", done);
+      this.#admit(call, row, call.getPeer(), "stream", done);
     };
   }
 }

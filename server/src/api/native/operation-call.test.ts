@@ -32,7 +32,7 @@ import type { OpResponse } from "./responses/responses.js";
 
 const WAIT_MS = 700;
 
-const originFor = (user: string): Origin => ({ client: new RequestClient(user, "", unlimited) });
+const originFor = (user: string): Origin => ({ client: new RequestClient({ user }, "", unlimited) });
 const unnumbered = originFor("");
 
 function send(

@@ -155,6 +155,10 @@ class SessionCall implements Client, WaitingStream {
     call.on("error", () => this.#ended());
   }
 
+  get recheck(): Caller["recheck"] {
+    return this.#caller.recheck;
+  }
+
   get isGone(): boolean {
     return this.#state === "closed";
   }

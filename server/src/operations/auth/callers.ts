@@ -28,6 +28,11 @@ export interface Caller {
    * treated as anonymous.
    */
   readonly identifyAgain?: () => Caller | RequestError;
+  /**
+   * Set for a user whom a lagging node has admitted. Returns why the current state rejects the credentials, if
+   * it does. Whatever waits for a later state must call it before it uses that state.
+   */
+  readonly recheck?: () => RequestError | undefined;
   /** host:port of the client of a stream. */
   readonly address?: string;
 }

@@ -47,13 +47,19 @@ export class Guard {
       }
       const problem = this.callers.checkAddress(address) ?? this.#checkPolicy(call, caller);
       if (problem !== undefined) done(this.#rejected(call, caller.user, address, problem));
-      else if (request !== "stream") done(caller);
+      else if (request !== "stream") done(this.#withRecheck(caller));
       else {
         // Audit a stream when it starts: the client receives its secrets even if it never reads to the end.
         this.audit?.call(call, { user: caller.user, address }, [], undefined);
-        done({ ...caller, address });
+        done(this.#withRecheck({ ...caller, address }));
       }
     });
+  }
+
+  /** An anonymous caller needs none, because permissions are checked in the state that is read. */
+  #withRecheck(caller: Caller): Caller {
+    if (this.#node.freshness.isCaughtUp || caller.user === "") return caller;
+    return { ...caller, recheck: () => this.callers.problemOf(caller) };
   }
 
   /** Counts and audits a rejection, and returns it. */
@@ -135,7 +141,8 @@ export class Guard {
 
   /**
    * Invariant: an outdated state admits nobody to anything newer than that state. The rest of a call may run
-   * on a later state, or on the leader, which do not see the caller's token.
+   * on a later state, or on the leader, which do not see the caller's token. The calls that cannot wait here
+   * get `Caller.recheck` instead.
    */
   #mustCatchUp({ policy, isLocal }: Call, request: object | "stream"): boolean {
     const { isJoining, isCaughtUp } = this.#node.freshness;

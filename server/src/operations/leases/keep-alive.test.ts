@@ -23,7 +23,7 @@ async function renewed(ids: readonly number[]) {
     },
   } as unknown as Node;
   const answer = await new Promise<Parameters<Parameters<typeof keepAlive>[3]>[0]>((done) => {
-    keepAlive(node, ids, { client: new RequestClient("ann", "", unlimited) }, done);
+    keepAlive(node, ids, { client: new RequestClient({ user: "ann" }, "", unlimited) }, done);
   });
   return { parts, answer };
 }

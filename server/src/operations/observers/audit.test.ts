@@ -77,3 +77,19 @@ it("rate-limits audit records of anonymous rejections, but not those of known us
     undefined,
   ]);
 });
+
+it("hides a token without a known form that is passed as a name", () => {
+  const secret = "7f".repeat(32);
+  const hiding = new Audit(
+    { append: (record) => void records.push(record) },
+    () => "n1",
+    (text) => text === secret,
+  );
+  hiding.call(
+    { method: "Login", changes: true },
+    { user: "root", address: "" },
+    [secret, `${secret}\n`, "anna"],
+    undefined,
+  );
+  expect(records.at(-1)?.subjects).toEqual(["(hidden)", "(hidden)", "anna"]);
+});

@@ -74,11 +74,14 @@ const HIDDEN = "(hidden)";
 export class Audit {
   readonly #sink: AuditSink;
   readonly #node: () => string;
+  readonly #isToken: (text: string) => boolean;
   #minuteBeganMs = Number.NEGATIVE_INFINITY;
   #anonymousRecords = 0;
   #leftOut = 0;
 
-  constructor(sink: AuditSink, node: () => string) {
+  /** `isToken` recognizes the cluster's tokens. One from a file has no form that would tell. */
+  constructor(sink: AuditSink, node: () => string, isToken: (text: string) => boolean = () => false) {
+    this.#isToken = isToken;
     this.#sink = sink;
     this.#node = node;
   }
@@ -118,8 +121,8 @@ export class Audit {
       address,
       call: `/${call.method}`,
       outcome: code ?? "ok",
-      // A token from a file has no form by which it could be recognised.
-      subjects: call.method.endsWith("/DeleteToken") ? subjects.map(onlyTokenId) : subjects,
+      // What is passed for a token's ID may also be the token of another cluster.
+      subjects: subjects.map(call.method.endsWith("/DeleteToken") ? onlyTokenId : this.#withoutToken),
       ...(code === undefined ? given : {}),
     };
     if (user === "" && (code !== undefined || call.limitsAnonymousAudit)) this.#recordAnonymous(record);
@@ -146,6 +149,9 @@ export class Audit {
   regained(user: string): void {
     this.#record({ user: "", address: "", call: "auth regain", subjects: [user], outcome: "ok" });
   }
+
+  readonly #withoutToken = (name: string): string =>
+    name.length <= operationBounds.pathBytesMax && this.#isToken(name.trim()) ? HIDDEN : name;
 
   #recordAnonymous(record: Omit<AuditRecord, "time" | "node">): void {
     const nowMs = performance.now();

@@ -28,7 +28,7 @@ function recordingTracer() {
   return { tracer, context, notes };
 }
 
-const client = new RequestClient("", "", unlimited);
+const client = new RequestClient({ user: "" }, "", unlimited);
 const observers = { meter: new OperationMeter(), audit: undefined, requestLog: undefined };
 
 it("a span names the method and path, and omits an overlong path", () => {

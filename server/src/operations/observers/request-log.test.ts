@@ -11,7 +11,7 @@ import { RequestLog } from "./request-log.js";
 
 const { put: putCall, get: getCall } = operationCalls;
 const originFor = (user: string, numbers: Partial<Origin> = {}): Origin => ({
-  client: new RequestClient(user, "", unlimited),
+  client: new RequestClient({ user }, "", unlimited),
   ...numbers,
 });
 const anna = originFor("anna", { sessionId: 7, sequence: 9 });

@@ -53,7 +53,8 @@ export class KeyReads {
     const { node, pace } = this.#parts;
     const get = (): void => {
       const { machine } = node;
-      end(machine.auth.check(client.user, range) ?? withHint(machine.read(range), freshness));
+      const denial = client.recheck?.() ?? machine.auth.check(client.user, range);
+      end(denial ?? withHint(machine.read(range), freshness));
     };
     const read = (): void => this.#afterApply(end, get);
     const end = endWithinMemory<RangeResult>(pace, client, resultBytes, read, (found) =>
@@ -85,7 +86,7 @@ export class KeyReads {
     const bytesOf = (found: RangeResult): number => pagedBytes(client, bytesMax, found);
     const end = endWithinMemory(pace, client, bytesOf, read, (found) => operation.end(found));
     const list = (): void => {
-      const denial = node.machine.auth.check(client.user, range);
+      const denial = client.recheck?.() ?? node.machine.auth.check(client.user, range);
       if (denial !== undefined) {
         end(denial);
         return;

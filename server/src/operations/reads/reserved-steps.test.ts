@@ -30,7 +30,7 @@ it("only large ranges wait while unread responses take all the response memory",
   for (const path of ["/large", ...small]) {
     const range = { ...keyRange(`${path}/`), end: `${path}0`, limit: 0 };
     readInSteps<RangeResult>(pace, {
-      client: new RequestClient("", "", limiter, undefined, () => undefined),
+      client: new RequestClient({ user: "" }, "", limiter, undefined, () => undefined),
       bytesMax: bounds.unpagedResponseBytesMax,
       begin: (bytesMax) => readUnpagedInSteps(() => t.machine, range, bytesMax),
       done: (result) =>

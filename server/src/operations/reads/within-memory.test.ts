@@ -57,7 +57,7 @@ function call(read: Read, connection: number, user = "fleet") {
   };
   const [address, limiter] = [`${user}:${connection}`, limiters.of(user, "")];
   const onEnd = (ended: () => void): void => void ends.push(ended);
-  const client = new RequestClient(user, address, limiter, () => seen.isGone, onEnd);
+  const client = new RequestClient({ user }, address, limiter, () => seen.isGone, onEnd);
   read({ client }, (outcome) => Object.assign(seen, { outcome }));
   return seen;
 }

@@ -1,7 +1,7 @@
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { sessionless } from "../../node/requests/proposals.js";
-import type { ClientInfo } from "../../state-machine/index.js";
+import type { ClientInfo, Grant } from "../../state-machine/index.js";
 import { operationBounds } from "../bounds.js";
 import { isProblem, type Problem, RequestError } from "../errors.js";
 import { checkedGrant } from "../limits/mutation-bounds.js";
@@ -17,7 +17,7 @@ export type OpeningNode = Pick<Node, "machine" | "read" | "renewLeases" | "submi
 
 /** Dependencies of {@link SessionOpening}. */
 export interface SessionOpeningParts {
-  readonly client: Pick<Client, "user" | "address" | "limiter">;
+  readonly client: Pick<Client, "user" | "address" | "limiter" | "recheck">;
   readonly secret: PresentedSecret;
   /** The process that opens a new session, if it sent a description. */
   readonly clientInfo?: ClientInfo | undefined;
@@ -52,13 +52,24 @@ export class SessionOpening {
    * @throws RequestError for an invalid TTL.
    */
   begin(sessionId: number, ttlMs: bigint): void {
-    if (sessionId === 0) this.#open(ttlMs);
-    else this.#resume(sessionId);
+    if (sessionId !== 0) {
+      this.#resume(sessionId);
+      return;
+    }
+    const grant = this.#grantOf(ttlMs);
+    const { node, client, failed } = this.#parts;
+    const { recheck } = client;
+    if (recheck === undefined) this.#open(grant);
+    else {
+      node.read((failure) => {
+        const problem = failure ?? recheck();
+        if (problem === undefined) this.#open(grant);
+        else failed(problem);
+      });
+    }
   }
 
-  #open(ttlMs: bigint): void {
-    const { node, client, isWanted, opened, failed } = this.#parts;
-    const { user, limiter } = client;
+  #grantOf(ttlMs: bigint): Grant {
     const { hash: secretHash } = this.#parts.secret;
     const granted = checkedGrant({
       kind: "grant",
@@ -67,11 +78,16 @@ export class SessionOpening {
       session: true,
     });
     const { clientInfo } = this.#parts;
-    const grant = {
+    return {
       ...granted,
       ...(secretHash !== "" && { secretHash }),
       ...(clientInfo !== undefined && { client: sanitizeClientInfo(clientInfo) }),
     };
+  }
+
+  #open(grant: Grant): void {
+    const { node, client, isWanted, opened, failed } = this.#parts;
+    const { user, limiter } = client;
     const rejection = node.machine.auth.checkLeaseShare(user, grant) ?? limiter.begin();
     if (rejection !== undefined) {
       failed(rejection);
@@ -105,7 +121,10 @@ export class SessionOpening {
       else if (lost !== undefined) failed(lost);
       else if (session === undefined || !session.isSession) failed(expired(id));
       else {
-        const denial = machine.auth.checkLease(client.user, id) ?? checkSecret(session, this.#parts.secret);
+        const denial =
+          client.recheck?.() ??
+          machine.auth.checkLease(client.user, id) ??
+          checkSecret(session, this.#parts.secret);
         if (denial !== undefined) this.#reject(id, denial);
         else this.#renew(id);
       }

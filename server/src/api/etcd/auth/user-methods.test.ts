@@ -33,7 +33,7 @@ it("authentication is enabled once root can log in, and adds no token or role", 
       new Callers(node),
     );
     const method = methods.find(({ desc }) => desc === Auth.method.authEnable);
-    return await method?.serve({} as never, new RequestClient("", "127.0.0.1:1", unlimited));
+    return await method?.serve({} as never, new RequestClient({ user: "" }, "127.0.0.1:1", unlimited));
   };
   await expect(enable(false)).rejects.toThrow("root user has no password");
   expect(accounts.store.isOn).toBe(false);
@@ -51,7 +51,7 @@ it("a login is to be retried while authentication is being turned on, so that no
   const method = methods.find(({ desc }) => desc === Auth.method.authenticate);
   const login = method?.serve(
     { name: "ann", password: "secret" },
-    new RequestClient("", "127.0.0.1:1", unlimited),
+    new RequestClient({ user: "" }, "127.0.0.1:1", unlimited),
   );
   await expect(login).rejects.toMatchObject({ code: "UNAVAILABLE" });
 });

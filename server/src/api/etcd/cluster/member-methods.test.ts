@@ -7,7 +7,7 @@ import { RequestClient } from "../../../operations/origin.js";
 import { Headers } from "../header.js";
 import { memberMethods } from "./member-methods.js";
 
-const client = new RequestClient("", "127.0.0.1:1", unlimited);
+const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited);
 
 /** Calls a method of the service on a node that knows one member. */
 function serviceWith(member: Partial<KnownMember>) {

@@ -44,7 +44,7 @@ class Store {
 
   lock(lease: number) {
     const call: { isGone: boolean; outcome?: Acquired | Error } = { isGone: false };
-    const client = new RequestClient("", "127.0.0.1:1", unlimited, () => call.isGone);
+    const client = new RequestClient({ user: "" }, "127.0.0.1:1", unlimited, () => call.isGone);
     const settle = (outcome: Acquired | Error): void => void Object.assign(call, { outcome });
     acquire(this.#operations, this.#queue, { name: "/l", lease, value: undefined, client }).then(
       settle,

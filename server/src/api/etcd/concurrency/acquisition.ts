@@ -231,7 +231,7 @@ async function cleanUp(
   work: (cleaner: Client) => Promise<unknown>,
   attemptsLeft = CLEANUP_ATTEMPTS_MAX,
 ): Promise<void> {
-  const cleaner = new RequestClient(user, address, unlimited);
+  const cleaner = new RequestClient({ user }, address, unlimited);
   try {
     await work(cleaner);
   } catch (thrown) {

@@ -26,7 +26,7 @@ it("calls that have read a long queue hold no memory while they wait in it", asy
     ),
   );
   const ends: (() => void)[] = [];
-  const client = new RequestClient("", "host:1", limiter, undefined, (ended) => ends.push(ended));
+  const client = new RequestClient({ user: "" }, "host:1", limiter, undefined, (ended) => ends.push(ended));
   for (let count = 0; count < 3; count++) await queue.read("/election", client);
   expect(limiter.hasMemory("host:1", bounds.unreadBytesMax)).toBe(true);
   expect(ends).toHaveLength(1);

@@ -14,6 +14,7 @@ import { ReadPace } from "../../../operations/reads/read-pace.js";
 import { endWithinMemory } from "../../../operations/reads/within-memory.js";
 import { etcdError } from "../errors.js";
 import { Headers } from "../header.js";
+import { LeaderLoss } from "../leader-loss.js";
 import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.js";
 import { Serving } from "../serving.js";
 import { toWatchResponse } from "../watch/watch-responses.js";
@@ -36,7 +37,12 @@ afterEach(() => {
 
 /** Connects to a gateway that serves `method`. */
 async function gatewayWith(method: UnaryMethod | StreamMethod, audit?: Audit): Promise<Socket> {
-  const serving = new Serving({ leader: 1 }, { hasBegun: true } as never, new ReadPace());
+  const serving = new Serving(
+    { leader: 1 },
+    { hasBegun: true } as never,
+    new ReadPace(),
+    new LeaderLoss({ leader: 1 }, 1_000),
+  );
   const guard = new Guard({ limiters: { of: () => unlimited } } as never, {} as never, audit as never);
   server = createGateway([method], serving, guard, new Reports({} as never, { members: [] }, guard.callers), {
     requestLimits: bounds,

@@ -230,24 +230,18 @@ class GatewayAuthorizer {
     const address = `${remoteAddress}:${remotePort}`;
     const isStream = message === "stream";
     const presented = credentialsOf(request);
+    const isGone = (): boolean => outputOf(response).destroyed;
+    const attempt = (): Promise<Caller> =>
+      outcomeOf((done) => this.guard.admit(call, presented, address, message, done));
     const caller =
       call.policy === "open"
         ? nobody
-        : await outcomeOf<Caller>((done) => this.guard.admit(call, presented, address, message, done)).catch(
-            (thrown: unknown) => {
-              throw toEtcdError(thrown);
-            },
-          );
+        : await this.serving.admit(needsLeader(request), isGone, attempt).catch((thrown: unknown) => {
+            throw toEtcdError(thrown);
+          });
     const limiter = this.guard.callers.limiters.of(caller.user, address);
     const onEnd = isStream ? undefined : (ended: () => void): void => void response.once("close", ended);
-    const client = new RequestClient(
-      caller.user,
-      address,
-      limiter,
-      () => outputOf(response).destroyed,
-      onEnd,
-      placeInPipeline(response),
-    );
+    const client = new RequestClient(caller, address, limiter, isGone, onEnd, placeInPipeline(response));
     return this.serving.begin(needsLeader(request), () => serve({ caller, client }));
   }
 }

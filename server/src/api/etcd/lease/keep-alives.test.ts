@@ -13,7 +13,7 @@ it("a keepalive stream reads no more requests while its client reads no response
   const unread: (() => void)[] = [];
   const flow = { isPaused: false };
   const handler = keepAliveMethod({ keepAlive } as never, { now: () => undefined } as never, loss).open({
-    client: new RequestClient("", "127.0.0.1:1", unlimited),
+    client: new RequestClient({ user: "" }, "127.0.0.1:1", unlimited),
     caller: nobody,
     write: (_, sent) => void unread.push(sent),
     pause: () => Object.assign(flow, { isPaused: true }),
