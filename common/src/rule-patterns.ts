@@ -7,6 +7,10 @@ const severalPaths = [/[,; ]\/|[,; ]$/, "a rule takes one path: write a rule for
 
 const inPaths: Patterns = [
   [wildcard, "* is not a wildcard. To cover a key and everything below it, end the path with a slash"],
+  [
+    /\/(?:\.\+|\?+|[#+]|\[[^\]:]+\][+?]?)(?:\/|$)/,
+    "a path is literal, not a regular expression or a pattern",
+  ],
   [/\$(?!\{user\})|(?<!\$)\{/, `only \${user} is substituted, with the user's name`],
   severalPaths,
 ];

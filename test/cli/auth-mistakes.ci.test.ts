@@ -53,15 +53,22 @@ it("a range denies one key alone", async () => {
   expect(await readable("one")).toEqual([false, true]);
 });
 
-it.each(["/secrets/*", "/secrets/*.key", "/{secrets,keys}", "/a,/b", "/home/$USER", "prefix:/secrets/*"])(
-  "a rule that denies %s is rejected",
-  async (path) => {
-    expect(await quorate("role", "set", "pattern", "--deny", `read:${path}`)).toMatchObject({
-      code: 2,
-      stderr: expect.stringContaining("literal path"),
-    });
-  },
-);
+it.each([
+  "/secrets/*",
+  "/secrets/*.key",
+  "/secrets/.+",
+  "/secrets/[a-z]",
+  "/secrets/#",
+  "/{secrets,keys}",
+  "/a,/b",
+  "/home/$USER",
+  "prefix:/secrets/*",
+])("a rule that denies %s is rejected", async (path) => {
+  expect(await quorate("role", "set", "pattern", "--deny", `read:${path}`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("literal path"),
+  });
+});
 
 it("a key with an asterisk can be denied by its escaped form", async () => {
   expect(await quorate("role", "set", "literal", "--deny", "read:prefix:/a/%2a")).toMatchObject({ code: 0 });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { connect } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { cli } from "./cli-run.js";
 
 let cluster: LocalCluster;
@@ -82,4 +83,17 @@ it("the lease thread of a client with TLS turned off keeps its session alive", a
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 6_000);
   await client.put("/after", "1", { fence: lock });
   expect(lock.signal.aborted).toBe(false);
+});
+
+it("a session on loopback is refused if it could not move to the other members", async () => {
+  await using three = await LocalCluster.start({
+    flags: (name) => ["--client-advertise", `${name}.invalid:7400`],
+  });
+  const [endpoint] = three.endpoints;
+  const patient = { token: "quorate_unused", connectTimeoutMs: 60_000 };
+  await eventually(async () => {
+    const outcome = await connect(endpoint, patient).then((client) => client.close(), String);
+    return /\.invalid:7400.*tls: false/.test(outcome);
+  }, "the node to list the members");
+  await using _single = await connect(endpoint, { ...patient, followLeader: false });
 });

@@ -50,7 +50,9 @@ describe("the chart", () => {
     for (const flags of [[], connected, ["--is-upgrade"]]) {
       expect(() => renderChart({ insecure: false }, skip, flags)).toThrow("set insecure=true");
     }
-    expect(() => renderChart({ tls: { clientSecret: "c" } }, skip)).toThrow("set insecure=true");
+    for (const tls of [{ clientSecret: "c" }, { peerSecret: "p" }]) {
+      expect(() => renderChart({ tls }, skip)).toThrow("set insecure=true");
+    }
     const secured = renderChart({ tls: { clientSecret: "c", peerSecret: "p" } }, skip, connected);
     expect(JSON.stringify(secured)).not.toMatch(/QUORATE_INSECURE|"kind":"Secret"/);
   });

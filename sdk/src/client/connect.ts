@@ -32,7 +32,13 @@ export async function connect(
   const tls = validOptions.tls && new TlsSource(validOptions.tls);
   const setup = setUp(validEndpoints, validOptions, tls);
   const sessions = validOptions.session === false ? undefined : await openSession(setup, validOptions.signal);
-  return new QuorateClient(new ClientParts(setup, sessions));
+  const client = new QuorateClient(new ClientParts(setup, sessions));
+  // A session that could not move to the other members would be lost with its node.
+  const { learnsEndpoints, members, security } = setup.connections.pool;
+  const refused = learnsEndpoints ? members.filter((member) => !security.allowsConnection(member)) : [];
+  if (members.length < 2 || refused.length === 0) return client;
+  await client.close();
+  throw new InvalidArgument(plaintextRefusal(refused));
 }
 
 async function openSession(

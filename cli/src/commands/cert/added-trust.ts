@@ -21,7 +21,10 @@ export async function addedTrust(
 ): Promise<Map<string, string>> {
   const [caName, crlName] = [`${port}-ca.pem`, `${port}-crl.pem`];
   const current = readCertificate(authorityFile);
-  const others = certificatesIn(join(machine, caName)).filter(({ raw }) => !raw.equals(current.raw));
+  const copied = certificatesIn(authorityFile);
+  const others = certificatesIn(join(machine, caName)).filter(
+    ({ raw }) => !copied.some((ca) => raw.equals(ca.raw)),
+  );
   // New CAs have the names of the old ones, but so has any other CA from `cert init`.
   const certificate = certificateIn(join(machine, `${port}-cert.pem`));
   await recordOldAuthorities(

@@ -22,8 +22,8 @@
 {{- if and $tls.requireClientCertificates (not $tls.clientSecret) }}
 {{- fail "tls.requireClientCertificates needs tls.clientSecret" }}
 {{- end }}
-{{- if not (or .Values.tlsSecret (include "quorate.peerSecret" .) (include "quorate.isInsecure" .)) }}
-{{- fail "without TLS between the nodes, anyone who can reach them could read and change all data. To run such a cluster, or to upgrade one, set insecure=true. Otherwise set tls.clientSecret, tls.peerSecret and auth.existingSecret: only `helm install` generates them, and only without any tls value. See docs/kubernetes.md" }}
+{{- if not (or .Values.tlsSecret (and (include "quorate.clientSecret" .) (include "quorate.peerSecret" .)) (include "quorate.isInsecure" .)) }}
+{{- fail "without TLS for the nodes and their clients, anyone on the network could read and change all data. To run such a cluster, as behind a service mesh, or to upgrade one, set insecure=true. Otherwise set tls.clientSecret, tls.peerSecret and auth.existingSecret: only `helm install` generates them, and only without any tls value. See docs/kubernetes.md" }}
 {{- end }}
 
 {{- if .Release.IsUpgrade }}
