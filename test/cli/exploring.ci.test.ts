@@ -104,11 +104,16 @@ it("lists all services, with the reason why an instance is unhealthy", async () 
   });
   await quorate.put("/services/legacy/1", "python:80");
   expect(JSON.parse(await output("service", "ls", "-o", "json")).instances).toMatchObject([
-    { service: "/apis/shop", status: "unhealthy", reason: "no database", client: { application: "billing" } },
+    {
+      service: "/apis/shop",
+      status: "unhealthy",
+      reason: "the check failed",
+      client: { application: "billing" },
+    },
     { service: "/services/legacy", address: "python:80", status: "up" },
   ]);
   expect(await output("service", "ls", "--filter", "unhealthy")).toMatch(
-    /^SERVICE.*\n\/apis\/shop .* no database\n$/,
+    /^SERVICE.*\n\/apis\/shop .* the check failed\n$/,
   );
 });
 
