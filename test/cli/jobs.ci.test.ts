@@ -55,3 +55,45 @@ it.concurrent.each(cases)("%s warns and kills its job in time when it %s", async
   expect([holder.stdout, isAlive(job)]).toEqual([`${job}\nwarned\n`, false]);
   holder.signal("SIGKILL");
 });
+
+/** A job that gives up its work at SIGTERM, and exits with 0. */
+const OBLIGING = ["--", "sh", "-c", 'trap "exit 0" TERM; echo begun; while :; do sleep 0.1; done'];
+
+it("queue consume keeps the message of a job that it stopped in an outage", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using client = await cluster.connect();
+  await client.queue("/queue").send("task");
+  const line = ["queue", "consume", "/queue", "--ttl", "30s", "--kill-grace", "23s", ...OBLIGING];
+  await using consumer = new CliProcess(line, { endpoints: cluster.endpoints });
+  await consumer.prints(/begun/);
+  // The guardian stops the job after 4 s without a renewal, long before the session expires.
+  consumer.signal("SIGSTOP");
+  await sleep(5_000);
+  consumer.signal("SIGCONT");
+  await consumer.complains(/sh was stopped for .* so the message is not done: the session was not renewed/);
+  await consumer.prints(/begun\nbegun/);
+});
+
+it("queue consume keeps the message of a job that it stopped at a signal", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using client = await cluster.connect();
+  await client.queue("/queue").send("task");
+  const line = ["queue", "consume", "/queue", ...OBLIGING];
+  await using consumer = new CliProcess(line, { endpoints: cluster.endpoints });
+  await consumer.prints(/begun/);
+  consumer.signal("SIGTERM");
+  const { code, stderr } = await consumer.end();
+  const { ready, delayed } = await client.queue("/queue").count();
+  expect([code, ready + delayed, stderr]).toEqual([0, 1, expect.stringContaining("the message is not done")]);
+});
+
+it("once records no success for a job that was asked to end", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using client = await cluster.connect();
+  await using caller = new CliProcess(["once", "/job", ...OBLIGING], { endpoints: cluster.endpoints });
+  await caller.prints(/begun/);
+  caller.signal("SIGTERM");
+  const { code, stderr } = await caller.end();
+  expect([code, await client.get("/job")]).toEqual([143, undefined]);
+  expect(stderr).toContain("no success is recorded");
+});

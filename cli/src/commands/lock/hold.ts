@@ -49,7 +49,7 @@ export interface HoldRequest {
   readonly command: HeldCommand["command"] | undefined;
   /** Checks whether another process has already done the work, in which case the command is skipped. */
   isDone?(client: Quorate): Promise<boolean>;
-  /** Called after the command exits with 0, before ownership is released. */
+  /** Called after the command exits with 0 without having been asked to end, before ownership is released. */
   succeeded?(client: Quorate, held: Ownership): Promise<void>;
 }
 
@@ -95,7 +95,12 @@ async function acquireAndRun(
         `${held.key}: the ${request.noun} may have been lost, so the work under it was stopped; fenced writes under token ${held.token} are rejected (${loss.message})`,
       );
     }
-    if (!isDone && code === exitCode.ok) await request.succeeded?.(client, held);
+    if (!isDone && code === exitCode.ok && request.succeeded !== undefined) {
+      // A command that was asked to end may exit with 0 without having done its work.
+      if (interruption.by !== undefined)
+        throw interruptedBefore("the command had finished, so no success is recorded", interruption.by);
+      await request.succeeded(client, held);
+    }
     // Ignore a failed release: the work is done, and ownership ends when the session closes or expires.
     await held.giveUp().catch(() => undefined);
     return code;

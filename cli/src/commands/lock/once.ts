@@ -8,7 +8,7 @@ export const once = defineCommand({
   name: "once",
   summary: "Run a command once across all machines; if it fails, the next caller tries",
   details:
-    "The first caller runs the command under a lock, and the others wait. If it exits with 0, the success is recorded in the key, and all current and future callers exit with 0 without running it; delete the key to run it again. If it fails, `quorate once` exits with the command's exit code, and the next caller tries. If the machine fails just after the command has finished, the command may run again.",
+    "The first caller runs the command under a lock, and the others wait. If it exits with 0, the success is recorded in the key, and all current and future callers exit with 0 without running it; delete the key to run it again. If it fails, `quorate once` exits with the command's exit code, and the next caller tries. A command that is interrupted, such as by Ctrl-C, has not succeeded, whatever its exit code. If the machine fails just after the command has finished, the command may run again.",
   positionals: {
     key: {
       describe: "The key that records success, an absolute path",

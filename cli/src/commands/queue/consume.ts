@@ -13,7 +13,7 @@ export const queueConsume = defineCommand({
   name: "queue consume",
   summary: "Run a command for each message, until Ctrl-C",
   details:
-    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries it is moved to the dead-letter queue (see `queue redrive`). It is stopped like the command of `quorate lock`, so that it ends before another receiver gets its message.",
+    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries it is moved to the dead-letter queue (see `queue redrive`). It is stopped like the command of `quorate lock`, so that it ends before another receiver gets its message. If it is stopped, also by Ctrl-C, the message is not done, whatever the exit code.",
   positionals: {
     key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
   },
@@ -58,13 +58,19 @@ export const queueConsume = defineCommand({
         unusable.abort(error);
         throw error;
       });
-      if (code === exitCode.ok) {
-        count += 1;
-        return;
+      // A command that was stopped may exit with 0 without having done its work.
+      if (loss !== undefined || stop.aborted) {
+        const why = loss?.message ?? "the consumer is ending";
+        context.terminal.error(
+          `quorate: ${command[0]} was stopped for ${message.path}, so the message is not done: ${why}`,
+        );
+        throw new Error(`stopped: ${why}`);
       }
-      const why = loss === undefined ? "" : `, after it was stopped: ${loss.message}`;
-      context.terminal.error(`quorate: ${command[0]} exited with ${code} for ${message.path}${why}`);
-      throw new Error(`exit code ${code}`);
+      if (code !== exitCode.ok) {
+        context.terminal.error(`quorate: ${command[0]} exited with ${code} for ${message.path}`);
+        throw new Error(`exit code ${code}`);
+      }
+      count += 1;
     };
     const interruptedBy = await untilInterrupted(context.terminal, (signal) =>
       withClient(
