@@ -17,54 +17,65 @@ interface ProcessRow {
 }
 
 /**
- * The processes of a held command. Without a terminal they are a process group. On a terminal the group is
- * shared with the caller, so they are found by their parents or, on Linux, by an inherited variable.
+ * The processes of a held command: its descendants, and those of its session whose parent has exited. Without
+ * a terminal, the command leads that session. On a terminal the session is shared with the caller, so an
+ * inherited variable tells them apart. Where there is no /proc, a process group stands in for the session.
  */
 export class CommandProcesses {
   readonly #pid: number;
   readonly #marker: string | undefined;
+  /** The argument of kill(2) for the command: its process group, if it has its own. */
+  readonly #target: number;
   /** The identities found so far. A child stays known after its parent has exited. */
   readonly #known = new Set<string>();
 
-  /** `marker` is the name of that variable, or undefined if the command leads a process group. */
+  /** `marker` is the name of that variable, or undefined if the command leads a session. */
   constructor(pid: number, marker: string | undefined) {
     this.#pid = pid;
     this.#marker = marker;
+    this.#target = marker === undefined ? -pid : pid;
   }
 
   /** Signals the command. SIGTERM and SIGKILL always reach its descendants too. */
   signal(signal: NodeJS.Signals): void {
-    if (this.#marker === undefined) send(-this.#pid, signal);
-    else if (signal === "SIGTERM") for (const pid of this.#find()) send(pid, signal);
+    if (signal === "SIGTERM") this.#signalAll(signal);
     else if (signal === "SIGKILL") this.#kill();
-    else send(this.#pid, signal);
+    else send(this.#target, signal);
   }
 
   /** Whether the command or one of its descendants still runs. */
   isAnyRunning(): boolean {
-    const rows = processTable();
-    const found = this.#marker === undefined ? undefined : this.#find(rows);
-    return rows.some(({ pid, group, isZombie }) => !isZombie && (found?.has(pid) ?? group === this.#pid));
+    return this.#find().some(({ isZombie }) => !isZombie);
   }
 
   #kill(): void {
     for (let pass = 0; pass < KILL_PASSES_MAX; pass += 1) {
       const before = this.#known.size;
-      for (const pid of this.#find()) send(pid, "SIGKILL");
+      this.#signalAll("SIGKILL");
       if (pass > 0 && this.#known.size === before) return;
     }
   }
 
-  /** Returns the command first, so that a script does not go on to its next line when a child dies. */
-  #find(rows = processTable()): Set<number> {
+  /** Signals the command first, so that a script does not go on to its next line when a child dies. */
+  #signalAll(signal: NodeJS.Signals): void {
+    const rows = this.#find();
+    // A signal to a group also reaches a process that was forked after the search.
+    send(this.#target, signal);
+    for (const { pid, group } of rows) if (pid !== this.#pid && -group !== this.#target) send(pid, signal);
+  }
+
+  #find(): ProcessRow[] {
+    const rows = processTable();
     const own = rows.find(({ pid }) => pid === process.pid)?.session;
-    const isMarked = ({ pid, session }: ProcessRow): boolean =>
-      own !== undefined && session === own && procFile(pid, "environ").includes(`${this.#marker}=`);
-    const others = rows.filter((row) => this.#known.has(row.identity) || isMarked(row));
+    const isMember = ({ pid, session, group }: ProcessRow): boolean =>
+      this.#marker === undefined
+        ? Number(session ?? group) === this.#pid
+        : own !== undefined && session === own && procFile(pid, "environ").includes(`${this.#marker}=`);
+    const others = rows.filter((row) => this.#known.has(row.identity) || isMember(row));
     const found = new Set([this.#pid, ...others.map(({ pid }) => pid)]);
     for (const each of found) for (const { pid, parent } of rows) if (parent === each) found.add(pid);
     for (const { pid, identity } of rows) if (found.has(pid)) this.#known.add(identity);
-    return found;
+    return rows.filter(({ pid }) => found.has(pid));
   }
 }
 
