@@ -1,7 +1,7 @@
 import { TcpProxy } from "@quorate/testing/network";
 import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { sleep } from "../eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { CliProcess, isAlive } from "./cli-run.js";
 
 // Every command that runs a job ends it before its successor can start, without any option for that.
@@ -97,3 +97,33 @@ it("once records no success for a job that was asked to end", async () => {
   expect([code, await client.get("/job")]).toEqual([143, undefined]);
   expect(stderr).toContain("no success is recorded");
 });
+
+it("queue consume starts no supervisor for each message, and gives each job its own input and variables", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using client = await cluster.connect();
+  for (const text of ["a", "b", "c"]) await client.queue("/queue").send(text);
+  const script = 'echo "$PPID $QUORATE_FENCING_TOKEN $(cat)"';
+  const line = ["queue", "consume", "/queue", "--count", "3", "--", "sh", "-c", script];
+  await using consumer = new CliProcess(line, { endpoints: cluster.endpoints });
+  const jobs = (await consumer.end()).stdout.trim().split("\n");
+  const distinct = (column: number) => [...new Set(jobs.map((job) => job.split(" ")[column]))];
+  expect([distinct(0).length, distinct(1).length, distinct(2)]).toEqual([1, 3, ["a", "b", "c"]]);
+});
+
+it.runIf(process.platform === "linux")(
+  "lock kills what a job leaves behind after SIGHUP, except a daemon in its own session",
+  async () => {
+    await using cluster = await LocalCluster.start({ nodes: 1 });
+    const child = "sh -c 'echo $$; exec sleep 100 >/dev/null 2>&1'";
+    const script = `trap "" HUP; left=$(${child} &); daemon=$(setsid -f ${child}); trap "exit 0" HUP; echo $left $daemon; while :; do sleep 0.1; done`;
+    const line = ["lock", "/job", "--kill-grace", "200ms", "--", "sh", "-c", script];
+    await using holder = new CliProcess(line, { endpoints: cluster.endpoints });
+    await holder.prints(/^\d+ \d+\n/);
+    const [left, daemon] = holder.stdout.split(" ").map(Number);
+    holder.signal("SIGHUP");
+    expect((await holder.end()).code).toBe(0);
+    await eventually(() => !isAlive(left));
+    expect(isAlive(daemon)).toBe(true);
+    process.kill(daemon, "SIGKILL");
+  },
+);

@@ -7,8 +7,25 @@ export type GuardianMessage =
   /** The deadline passed, so the command is being stopped. An `ended` follows. */
   | { readonly kind: "overdue" };
 
+/** A command for the guardian process to run. */
+export interface Job {
+  readonly command: readonly [program: string, ...args: string[]];
+  /** Variables added to the command's environment. */
+  readonly env: Readonly<Record<string, string>>;
+  /** The command's stdin. If undefined, it inherits that of the guardian. */
+  readonly input: Uint8Array | undefined;
+  /** Whether the command stays in the terminal's foreground group. Otherwise it gets its own session. */
+  readonly onTerminal: boolean;
+  /** The time between SIGTERM and SIGKILL. */
+  readonly graceMs: number;
+  /** When the command is stopped, as a time of {@link machineTimeMs}. */
+  readonly deadlineMs: number;
+}
+
 /** A message to the guardian process. */
 export type GuardianOrder =
+  /** Starts a command. The previous one must have ended. */
+  | { readonly kind: "start"; readonly job: Job }
   /** Signals the command, which decides whether to end. */
   | { readonly kind: "forward"; readonly signal: NodeJS.Signals }
   /** Signals the command, and kills it after the grace period. */

@@ -1,5 +1,4 @@
-import { type ChildProcess, fork } from "node:child_process";
-import { fileURLToPath } from "node:url";
+import type { ChildProcess } from "node:child_process";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { type ExitCode, exitCode, signalExitCode } from "../../errors/exit-code.js";
 import { startFailure } from "../../errors/start-failure.js";
@@ -7,6 +6,7 @@ import { endingSignalOf, forwardedSignals, isEndingSignal } from "../../signals/
 import { CommandProcesses } from "./command-processes.js";
 import { EarlyStop, type SessionOwner } from "./early-stop.js";
 import type { GuardianMessage, GuardianOrder } from "./guardian-message.js";
+import { borrowGuardian, dismissGuardian, returnGuardian, startGuardian } from "./guardians.js";
 import type { JobTimes } from "./hold-options.js";
 
 /** How a command is attached to this process. */
@@ -101,7 +101,9 @@ class GuardedCommand {
   /** Whether the guardian has stopped the command at its deadline. */
   wasOverdue = false;
   readonly #guardian: ChildProcess;
-  /** Set while the command runs. */
+  /** Whether the command has ended, after which the guardian may be running another. */
+  #isReleased = false;
+  /** Set once the command has started. */
   #processes: CommandProcesses | undefined;
 
   constructor(
@@ -111,54 +113,53 @@ class GuardedCommand {
     guardian: URL,
   ) {
     const [program] = command;
-    // Without a terminal, the command gets its own process group, so that its children are stopped with it.
-    // The guardian also gets its own, so that it survives a signal to this process's group and can stop the
-    // command. On a terminal, the command must stay in the foreground group to read the keyboard.
-    this.#guardian = fork(
-      fileURLToPath(guardian),
-      [String(times.killGraceMs), String(deadlineMs), onTerminal ? "terminal" : "group", ...command],
-      {
-        stdio: [attachment.kind === "foreground" ? "inherit" : "pipe", "inherit", "inherit", "ipc"],
-        env: { ...process.env, ...env },
-        execArgv: [],
-        detached: !onTerminal,
-      },
-    );
-    // A command need not read its stdin.
-    if (attachment.kind === "background")
-      this.#guardian.stdin?.on("error", () => undefined).end(attachment.input);
+    const isBackground = attachment.kind === "background";
+    this.#guardian = isBackground ? borrowGuardian(guardian) : startGuardian(guardian, "inherit", onTerminal);
     this.ended = new Promise((resolve, reject) => {
-      this.#guardian.on("message", (message: GuardianMessage) => {
+      const onMessage = (message: GuardianMessage): void => {
         switch (message.kind) {
           case "started":
             this.#processes = new CommandProcesses(message.pid, message.marker);
             return;
           case "failed":
+            release();
             reject(startFailure(program, message.code, message.reason));
             return;
           case "overdue":
             this.wasOverdue = true;
             return;
           case "ended":
-            this.#processes = undefined;
+            release();
             resolve(
               message.signal === null ? (message.code ?? exitCode.failed) : signalExitCode(message.signal),
             );
             return;
         }
-      });
-      this.#guardian.once("error", (error) => reject(startFailure(program, "", error.message)));
-      // Emitted after the last message. If the command still runs, this process must kill it.
-      this.#guardian.once("close", () => {
+      };
+      const onError = (error: Error): void => reject(startFailure(program, "", error.message));
+      // Emitted after the last message. The command may still run, so this process must kill it.
+      const onClose = (): void => {
         this.#processes?.signal("SIGKILL");
         const words = "its supervisor process was killed, so the command was killed too";
         reject(new CommandFailure(exitCode.failed, `${program}: ${words}`));
-      });
+      };
+      const release = (): void => {
+        this.#isReleased = true;
+        this.#guardian.off("message", onMessage).off("error", onError).off("close", onClose);
+        if (isBackground) returnGuardian(this.#guardian);
+        else dismissGuardian(this.#guardian);
+      };
+      this.#guardian.on("message", onMessage).on("error", onError).on("close", onClose);
+    });
+    const input = isBackground ? attachment.input : undefined;
+    this.send({
+      kind: "start",
+      job: { command, env, input, onTerminal, graceMs: times.killGraceMs, deadlineMs },
     });
   }
 
   /** Sends an order to the guardian. If that has exited, `ended` reports it. */
   send(order: GuardianOrder): void {
-    this.#guardian.send(order, () => undefined);
+    if (!this.#isReleased) this.#guardian.send(order, () => undefined);
   }
 }
