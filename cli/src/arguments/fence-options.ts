@@ -4,19 +4,23 @@ import { exitCode } from "../errors/exit-code.js";
 import type { Options } from "./option.js";
 import { wholeNumber } from "./whole-number.js";
 
-/** The options that specify the lock and fencing token that guard a write. */
+/** The options that specify the lock and fencing token that guard a write. job-fence.ts has their default. */
 export const fenceOptions = {
   fenceKey: {
     type: "string",
     value: "KEY",
     completes: "key",
     describe:
-      "Write only if this lock or election is held with --fence-token; inside `quorate lock`, pass $QUORATE_LOCK_KEY",
+      "Write only if this lock or election is held with --fence-token. In a job of `quorate lock` or the like, the default is the job's lock",
   },
   fenceToken: {
     type: "string",
     value: "TOKEN",
-    describe: "The fencing token for --fence-key; inside `quorate lock`, pass $QUORATE_FENCING_TOKEN",
+    describe: "The fencing token for --fence-key",
+  },
+  unfenced: {
+    type: "boolean",
+    describe: "In a job of `quorate lock` or the like, write even if the job's lock is not held",
   },
 } as const satisfies Options;
 

@@ -46,6 +46,10 @@ export const environment: readonly Row[] = [
     "a file with the token, which running commands read again; used if QUORATE_TOKEN and QUORATE_TOKEN_FILE_REPLACES are equal or both unset",
   ],
   [
+    "QUORATE_FENCE",
+    "set for the job of `quorate lock` and the like: the default of --fence-token and --fence-key, as TOKEN:KEY",
+  ],
+  [
     "QUORATE_PAGER",
     "the pager for long lists on a terminal (default: PAGER, or less); set it to cat to disable paging",
   ],

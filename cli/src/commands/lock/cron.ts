@@ -1,3 +1,4 @@
+import { fenceVariables } from "../../arguments/job-fence.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -47,7 +48,7 @@ export const cron = defineCommand({
           argv.pattern,
           async (_stop, { key, token, at, signal: ownership }) => {
             const due = at.toISOString();
-            const env = { QUORATE_LOCK_KEY: key, QUORATE_FENCING_TOKEN: String(token), QUORATE_DUE: due };
+            const env = { QUORATE_LOCK_KEY: key, ...fenceVariables({ key, token }), QUORATE_DUE: due };
             const attachment = { kind: "background", input: undefined, stop: signal } as const;
             const { exitCode: code, loss } = await runHeldCommand({
               command,

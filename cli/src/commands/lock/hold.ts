@@ -1,4 +1,5 @@
 import type { Ownership, Quorate } from "@quorate/sdk";
+import { fenceVariables } from "../../arguments/job-fence.js";
 import { withClient } from "../../client/client.js";
 import type { CommandContext } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -18,6 +19,8 @@ import type { HoldTimes } from "./hold-options.js";
 
 /** An acquired lock, permit or leadership. */
 export interface Held extends Ownership {
+  /** What fences a write, if that has another key than the user named. */
+  readonly fence?: Ownership;
   /** Aborted when ownership may have been lost. */
   readonly signal: AbortSignal;
   /**
@@ -184,7 +187,7 @@ async function whileHeld(
   if (interruption.by !== undefined) throw interruptedBefore("the command started", interruption.by);
   return runHeldCommand({
     command,
-    env: { [keyVariable]: held.key, QUORATE_FENCING_TOKEN: String(held.token) },
+    env: { [keyVariable]: held.key, ...fenceVariables(held.fence ?? held) },
     client,
     ownership: held.signal,
     times: request,

@@ -16,7 +16,7 @@ export const lock = defineCommand({
   name: "lock",
   summary: "Run a command only while holding a lock",
   details:
-    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and `quorate lock` exits with its exit code. It ends before the next holder's command starts, unless the machine is paused: it gets SIGTERM if `quorate lock` dies or cannot renew the lock in time (exit 5), and SIGKILL after --kill-grace or as soon as the lock is lost. Without a command, `quorate lock` prints the token and holds the lock until Ctrl-C.",
+    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and `quorate lock` exits with its exit code. Its writes with `quorate put` and the like are fenced by the lock. It ends before the next holder's command starts, unless the machine is paused: it gets SIGTERM if `quorate lock` dies or cannot renew the lock in time (exit 5), and SIGKILL after --kill-grace or as soon as the lock is lost. Without a command, `quorate lock` prints the token and holds the lock until Ctrl-C.",
   positionals: {
     key: { describe: "The lock, an absolute path", required: true, completes: "key" },
   },
@@ -37,10 +37,7 @@ export const lock = defineCommand({
     ["quorate lock /locks/backup -- ./backup.sh --full", "Run only one backup at a time"],
     ["quorate lock /locks/backup --wait 1s -- ./backup.sh", "Skip the backup if another is running"],
     ["quorate lock /locks/deploy --detach --ttl 10m", "Hold a lock across the steps of a pipeline"],
-    [
-      `quorate lock /locks/x -- sh -c 'quorate put /x done --fence-key "$QUORATE_LOCK_KEY" --fence-token "$QUORATE_FENCING_TOKEN"'`,
-      "Make a write that is rejected if the lock was lost",
-    ],
+    ["quorate lock /locks/x -- quorate put /x done", "Make a write that is rejected if the lock was lost"],
   ],
   async run(argv, context) {
     const times = readHoldTimes(argv);

@@ -33,7 +33,14 @@ export const semaphore = defineCommand({
       async acquire(client, queueing) {
         const permit = await client.semaphore(argv.key, permits, { ...queueing, value: ownerNote() });
         const { token, signal, releaseRequested } = permit;
-        return { key: argv.key, token, signal, releaseRequested, giveUp: () => permit.release() };
+        return {
+          key: argv.key,
+          fence: permit,
+          token,
+          signal,
+          releaseRequested,
+          giveUp: () => permit.release(),
+        };
       },
     });
   },

@@ -1,4 +1,5 @@
 import type { Message, Quorate } from "@quorate/sdk";
+import { fenceVariables } from "../../arguments/job-fence.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
@@ -48,7 +49,7 @@ export const queueConsume = defineCommand({
     const work = async (client: Quorate, stop: AbortSignal, message: Message): Promise<void> => {
       const env = {
         QUORATE_LOCK_KEY: message.key,
-        QUORATE_FENCING_TOKEN: String(message.token),
+        ...fenceVariables(message),
         QUORATE_ATTEMPT: String(message.attempt),
       };
       const attachment = { kind: "background", input: message.value, stop } as const;

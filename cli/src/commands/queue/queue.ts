@@ -1,4 +1,5 @@
 import { parseDurationMs } from "../../arguments/duration.js";
+import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
@@ -19,6 +20,7 @@ const queueSend = defineCommand({
       describe: "Priority from 0 to 9; messages with a higher priority are delivered first",
     },
     delay: { type: "string", value: "TIME", describe: "Delay delivery by this long" },
+    ...fenceOptions,
   },
   examples: [
     ["quorate queue send /queues/mail ann@example.com", "Send a message for immediate delivery"],
@@ -30,9 +32,10 @@ const queueSend = defineCommand({
   async run(argv, context) {
     const priority = wholeNumber("priority", argv.priority, 0) ?? 0;
     const delayMs = argv.delay === undefined ? 0 : parseDurationMs("delay", argv.delay);
+    const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const message = argv.message === "-" ? await context.terminal.readInput() : argv.message;
     const { path } = await withClient(context, { session: "brief" }, (client) =>
-      client.queue(argv.key).send(message, { priority, delayMs }),
+      client.queue(argv.key).send(message, { priority, delayMs, ...fenced }),
     );
     context.output.document({ key: path }, () => `${path}\n`);
   },

@@ -1,0 +1,51 @@
+import type { Ownership } from "@quorate/sdk";
+import type { Command, CommandContext } from "../command.js";
+import { CommandFailure } from "../errors/command-failure.js";
+import { exitCode } from "../errors/exit-code.js";
+import { hasCode } from "../errors/has-code.js";
+import type { ArgumentValue } from "./option.js";
+
+/** The variables that pass an ownership to a job. In nested jobs, the innermost replaces the others. */
+export function fenceVariables({ key, token }: Ownership): Record<string, string> {
+  return { QUORATE_FENCING_TOKEN: String(token), QUORATE_FENCE: `${token}:${key}` };
+}
+
+/**
+ * Runs a command. If it has the fence options and none is given, they default to the fence of the job in which
+ * it runs.
+ */
+export async function runWithJobFence(
+  command: Command,
+  input: Readonly<Record<string, ArgumentValue>>,
+  context: CommandContext,
+): Promise<void> {
+  const inherited = context.terminal.env.QUORATE_FENCE ?? "";
+  const isExplicit = input.fenceKey !== undefined || input.fenceToken !== undefined;
+  if (isExplicit && input.unfenced === true) {
+    throw new CommandFailure(exitCode.usage, "--unfenced excludes --fence-key and --fence-token");
+  }
+  if (inherited === "" || command.options?.fenceKey === undefined || isExplicit || input.unfenced === true) {
+    return command.run(input, context);
+  }
+  const [, fenceToken, fenceKey] = /^([1-9]\d*):(.+)$/s.exec(inherited) ?? [];
+  if (fenceKey === undefined) {
+    throw new CommandFailure(
+      exitCode.usage,
+      "QUORATE_FENCE is not TOKEN:KEY, as `quorate lock` sets it: unset it",
+    );
+  }
+  try {
+    await command.run({ ...input, fenceKey, fenceToken }, context);
+  } catch (error) {
+    // Checking a fence takes the permission to list its key.
+    if (
+      hasCode(error, "FENCED") ||
+      (hasCode(error, "PERMISSION_DENIED") && error.message.includes(fenceKey))
+    ) {
+      context.terminal.error(
+        `quorate: this write is fenced by ${fenceKey}, the lock of the job that started it. If it does not depend on that lock, as in a daemon or on another cluster, pass --unfenced or unset QUORATE_FENCE`,
+      );
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,78 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { CLI, CliProcess, cli } from "./cli-run.js";
+
+let cluster: LocalCluster;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1 });
+});
+
+afterAll(async () => {
+  await cluster[Symbol.asyncDispose]();
+});
+
+const quorate = (args: string[], env = {}) => cli(args, { endpoints: cluster.endpoints, env });
+const self = [process.execPath, CLI];
+
+/** A job that makes a write, and then prints its fence. */
+const job = [
+  "--",
+  "sh",
+  "-c",
+  '"$@" put /written "$QUORATE_FENCE" >/dev/null && echo "$QUORATE_FENCE"',
+  "sh",
+  ...self,
+];
+
+it.each([
+  ["/lock", ["lock", "/lock"]],
+  ["/permits", ["semaphore", "/permits", "--permits", "2"]],
+  ["/leader", ["elect", "/leader", "a"]],
+  ["/once", ["once", "/once"]],
+  ["/queue/", ["queue", "consume", "/queue", "--count", "1"]],
+  ["/inner", ["lock", "/outer", "--", ...self, "lock", "/inner"]],
+])("a job's write is applied while %s is held, and rejected afterwards", async (key, args) => {
+  await quorate(["queue", "send", "/queue", "task"]);
+  const held = await quorate([...args, ...job]);
+  expect(held).toEqual({ code: 0, stdout: expect.stringContaining(key), stderr: "" });
+
+  const env = { QUORATE_FENCE: held.stdout.trim() };
+  for (const write of [
+    ["put", "/written", "late"],
+    ["del", "/written"],
+    ["queue", "send", "/other", "late"],
+  ]) {
+    expect(await quorate(write, env)).toMatchObject({
+      code: 5,
+      stderr: expect.stringContaining("--unfenced"),
+    });
+  }
+  expect((await quorate(["get", "/written"], env)).stdout).toContain(env.QUORATE_FENCE);
+});
+
+it("a job of cron writes under its fence", async () => {
+  await using cron = new CliProcess(["cron", "/cron", "* * * * * *", ...job], {
+    endpoints: cluster.endpoints,
+  });
+  await cron.prints(/^\d+:\/cron\n/);
+  cron.signal("SIGTERM");
+  await cron.end();
+});
+
+it("--unfenced, an empty variable and an explicit fence override the fence of the job", async () => {
+  await using client = await cluster.connect();
+  const { token } = await client.lock("/explicit");
+  const env = { QUORATE_FENCE: "1:/lost" };
+  const put = ["put", "/overridden", "x"];
+  const fence = ["--fence-key", "/explicit", "--fence-token", `${token}`];
+  const ends = [
+    await quorate(put, env),
+    await quorate([...put, "--unfenced"], env),
+    await quorate(put, { QUORATE_FENCE: "" }),
+    await quorate([...put, ...fence], env),
+    await quorate([...put, ...fence, "--unfenced"], env),
+    await quorate(put, { QUORATE_FENCE: "nonsense" }),
+  ];
+  expect(ends.map(({ code }) => code)).toEqual([5, 0, 0, 0, 2, 2]);
+});
