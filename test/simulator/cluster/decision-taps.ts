@@ -4,6 +4,7 @@ import { LowSpaceHandOver } from "../../../server/src/node/members/leadership/lo
 import { RaftCore } from "../../../server/src/raft/core.js";
 import { Raft } from "../../../server/src/raft/raft.js";
 import type { Decisions } from "../invariants/decisions.js";
+import { after, before, intercept } from "../method-observer.js";
 import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 import { Knowledge } from "./knowledge.js";
@@ -45,87 +46,65 @@ function judge(about: (checker: DecisionChecker, knowledge: Knowledge, nowMs: nu
   }
 }
 
-function deciding<Given extends unknown[]>(
-  by: NonNullable<typeof decider>,
-  tick: (this: never, ...given: Given) => void,
-): (...given: Given) => void {
-  return function (this: never, ...given: Given): void {
-    decider = by;
-    try {
-      tick.apply(this, given);
-    } finally {
-      decider = undefined;
-    }
-  };
+function deciding(by: NonNullable<typeof decider>, tick: () => void): void {
+  decider = by;
+  try {
+    tick();
+  } finally {
+    decider = undefined;
+  }
 }
 
-Autopilot.prototype.tick = deciding("autopilot", Autopilot.prototype.tick);
-LowSpaceHandOver.prototype.tick = deciding("shortage", LowSpaceHandOver.prototype.tick);
-
-const { step, changeMembership, transferLeadership, reportDisconnected, reportStarted } = Raft.prototype;
+intercept(Autopilot.prototype, "tick", ({ proceed }) => deciding("autopilot", proceed));
+intercept(LowSpaceHandOver.prototype, "tick", ({ proceed }) => deciding("shortage", proceed));
 
 /** Responses to a leader, and messages that only a leader sends. */
 const followerMessages: ReadonlySet<string> = new Set(["appendEntriesResult", "heartbeatResult"]);
 const leaderMessages: ReadonlySet<string> = new Set(["appendEntries", "heartbeat", "installSnapshot"]);
 
-Raft.prototype.step = function (this: Raft, from, message): void {
-  step.call(this, from, message);
+after(Raft.prototype, "step", (raft, [from, message]) => {
   // A message from an earlier term may be a delayed duplicate, so it does not show that the sender is alive.
-  if (!("term" in message) || message.term !== this.term) return;
-  judge((_court, knowledge, nowMs) => {
+  if (!("term" in message) || message.term !== raft.term) return;
+  judge((_checker, knowledge, nowMs) => {
     if (followerMessages.has(message.kind)) knowledge.answered(from, nowMs);
-    if (this.leader === from && leaderMessages.has(message.kind)) knowledge.leaderHeardMs = nowMs;
+    if (raft.leader === from && leaderMessages.has(message.kind)) knowledge.leaderHeardMs = nowMs;
   });
-};
+});
 
-Raft.prototype.changeMembership = function (this: Raft, change) {
-  const result = changeMembership.call(this, change);
+after(Raft.prototype, "changeMembership", (_raft, [change], result) => {
   if (result.accepted && decider === "autopilot" && change.kind === "remove")
     judge(({ decisions }, knowledge, nowMs) => decisions.removes(change.id, knowledge, nowMs));
   if (result.accepted && change.kind === "replace")
     judge(({ decisions, hasData }, knowledge, nowMs) =>
       decisions.replaces(change.id, hasData(change.id), knowledge, nowMs),
     );
-  return result;
-};
+});
 
-Raft.prototype.transferLeadership = function (this: Raft, to) {
-  const result = transferLeadership.call(this, to);
+after(Raft.prototype, "transferLeadership", (_raft, [to], result) => {
   if (result.accepted && decider === "shortage")
     judge(({ decisions }, knowledge) => decisions.transfersForSpace(to, knowledge));
-  return result;
-};
+});
 
-Raft.prototype.reportDisconnected = function (this: Raft, peer): void {
-  if (this.leader === peer)
-    judge((_court, knowledge) => {
-      knowledge.leaderHeardMs = undefined;
-    });
-  reportDisconnected.call(this, peer);
-};
-
-Raft.prototype.reportStarted = function (this: Raft): void {
-  judge((_court, knowledge) => {
+function forgetLeader(): void {
+  judge((_checker, knowledge) => {
     knowledge.leaderHeardMs = undefined;
   });
-  reportStarted.call(this);
-};
+}
 
-const { becomeLeader, becomePreCandidate } = RaftCore.prototype;
+before(Raft.prototype, "reportDisconnected", (raft, peer) => {
+  if (raft.leader === peer) forgetLeader();
+});
 
-RaftCore.prototype.becomeLeader = function (this: RaftCore): void {
-  judge((_court, knowledge, nowMs) => knowledge.leads(nowMs));
-  becomeLeader.call(this);
-};
+before(Raft.prototype, "reportStarted", forgetLeader);
 
-RaftCore.prototype.becomePreCandidate = function (this: RaftCore): void {
-  judge(({ decisions }, knowledge, nowMs) => decisions.campaigns(knowledge, nowMs));
-  becomePreCandidate.call(this);
-};
+before(RaftCore.prototype, "becomeLeader", () =>
+  judge((_checker, knowledge, nowMs) => knowledge.leads(nowMs)),
+);
 
-const { record } = LowSpaceControl.prototype;
+before(RaftCore.prototype, "becomePreCandidate", () =>
+  judge(({ decisions }, knowledge, nowMs) => decisions.campaigns(knowledge, nowMs)),
+);
 
-LowSpaceControl.prototype.record = function (this: LowSpaceControl, from, isLow): void {
-  judge((_court, knowledge) => knowledge.reportedSpace(from, isLow));
-  record.call(this, from, isLow);
-};
+before(LowSpaceControl.prototype, "record", (_control, from, isLow) =>
+  judge((_checker, knowledge) => knowledge.reportedSpace(from, isLow)),
+);

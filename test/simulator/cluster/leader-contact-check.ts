@@ -1,6 +1,7 @@
 import { Node } from "../../../server/src/node/node.js";
 import { PeerCalls } from "../../../server/src/node/peer-calls.js";
 import { violated } from "../invariants/violation.js";
+import { before } from "../method-observer.js";
 import { zoneOf } from "../network/names.js";
 import type { SimulationOptions } from "../run/options.js";
 import type { Process } from "../world/process.js";
@@ -24,23 +25,16 @@ export function nodeOf(process: Process): Node | undefined {
   return nodes.get(process);
 }
 
-const plainStart = Node.prototype.start;
-Node.prototype.start = function (this: Node, peers): void {
-  nodes.set(currentProcess(), this);
-  plainStart.call(this, peers);
-};
+before(Node.prototype, "start", (node) => nodes.set(currentProcess(), node));
 
-const plainReceive = PeerCalls.prototype.receive;
-PeerCalls.prototype.receive = function (this: PeerCalls, from, messages): void {
+before(PeerCalls.prototype, "receive", (_calls, from) => {
   const status = nodes.get(currentProcess())?.status;
-  if (status?.role === "leader" && zoneOf(currentProcess().host) === "") {
-    heard(from, currentProcess());
-    // Record the leader's own contact here, since a short leadership may begin and end between two periodic
-    // checks.
-    heard(status.id, currentProcess());
-  }
-  plainReceive.call(this, from, messages);
-};
+  if (status?.role !== "leader" || zoneOf(currentProcess().host) !== "") return;
+  heard(from, currentProcess());
+  // Record the leader's own contact here, since a short leadership may begin and end between two periodic
+  // checks.
+  heard(status.id, currentProcess());
+});
 
 /**
  * WATCH: a running node that has been unable to reach a leader for longer than the detection timeout serves

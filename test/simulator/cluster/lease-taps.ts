@@ -2,6 +2,7 @@ import { Lessor } from "../../../server/src/node/leases/lessor.js";
 import { PeerOutbox } from "../../../server/src/node/peer-outbox.js";
 import { Requests } from "../../../server/src/node/requests/requests.js";
 import type { Checkpoint } from "../../../server/src/state-machine/index.js";
+import { before, intercept } from "../method-observer.js";
 import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 
@@ -83,47 +84,38 @@ function here(): { readonly renewals: Renewals; readonly nowMs: number } {
   return { renewals: known, nowMs: process.monotonicMs(currentWorld().nowMs) };
 }
 
-const plainRenew = Lessor.prototype.renew;
-Lessor.prototype.renew = function (this: Lessor, ids, peek, done): void {
+intercept(Lessor.prototype, "renew", ({ given, proceed }) => {
+  const [ids, peek, done] = given;
+  if (!peek) {
+    const { renewals: mine, nowMs } = here();
+    mine.begin(ids.map(Number), nowMs);
+    given[2] = (outcome) => {
+      mine.end(ids.map(Number));
+      done(outcome);
+    };
+  }
+  proceed();
+});
+
+before(Lessor.prototype, "receive", (_lessor, from, message) => {
+  if (message.case !== "renewLeases" || message.value.peek) return;
   const { renewals: mine, nowMs } = here();
-  if (!peek) mine.begin(ids.map(Number), nowMs);
-  plainRenew.call(this, ids, peek, (outcome) => {
-    if (!peek) mine.end(ids.map(Number));
-    done(outcome);
-  });
-};
+  mine.passedOn(`${from} ${message.value.context}`, message.value.leaseIds.map(Number), nowMs);
+});
 
-const plainReceive = Lessor.prototype.receive;
-Lessor.prototype.receive = function (this: Lessor, from, message): void {
-  if (message.case === "renewLeases" && !message.value.peek) {
-    const { renewals: mine, nowMs } = here();
-    mine.passedOn(`${from} ${message.value.context}`, message.value.leaseIds.map(Number), nowMs);
-  }
-  plainReceive.call(this, from, message);
-};
-
-const plainSend = PeerOutbox.prototype.queue;
-PeerOutbox.prototype.queue = function (this: PeerOutbox, to, message): void {
+before(PeerOutbox.prototype, "queue", (_outbox, to, message) => {
   if (message.case === "renewLeasesResult") here().renewals.answered(`${to} ${message.value.context}`);
-  plainSend.call(this, to, message);
-};
+});
 
-const plainLeaderChanged = Lessor.prototype.leaderChanged;
-Lessor.prototype.leaderChanged = function (this: Lessor): void {
-  // A new leader resets the lease timers, and fails all previously pending renewals.
-  renewals.delete(currentProcess());
-  plainLeaderChanged.call(this);
-};
+// A new leader resets the lease timers, and fails all previously pending renewals.
+before(Lessor.prototype, "leaderChanged", () => renewals.delete(currentProcess()));
 
-const plainPropose = Requests.prototype.proposeOfLeases;
-Requests.prototype.proposeOfLeases = function (this: Requests, command, settled): void {
+before(Requests.prototype, "proposeOfLeases", (_requests, command) => {
   if (command.kind === "checkpoint") onCheckpoint(command);
-  if (command.kind === "expire") {
-    const { renewals: mine, nowMs } = here();
-    for (const id of command.leases) {
-      const underWayMs = mine.forMs(Number(id), nowMs);
-      if (underWayMs !== undefined) told(currentProcess(), Number(id), underWayMs);
-    }
+  if (command.kind !== "expire") return;
+  const { renewals: mine, nowMs } = here();
+  for (const id of command.leases) {
+    const underWayMs = mine.forMs(Number(id), nowMs);
+    if (underWayMs !== undefined) told(currentProcess(), Number(id), underWayMs);
   }
-  plainPropose.call(this, command, settled);
-};
+});

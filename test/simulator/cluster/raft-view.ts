@@ -1,5 +1,6 @@
 import { RaftCore } from "../../../server/src/raft/core.js";
 import type { LogEntry } from "../../../server/src/raft/index.js";
+import { before } from "../method-observer.js";
 import type { Membership, NodeView } from "../observation.js";
 import type { Process } from "../world/process.js";
 import { currentProcess } from "../world/world.js";
@@ -7,18 +8,12 @@ import { currentProcess } from "../world/world.js";
 const cores = new WeakMap<Process, RaftCore>();
 /** Number of pre-vote rounds started by each Raft core. */
 const campaigns = new WeakMap<RaftCore, number>();
-const { resetElectionTimer, becomePreCandidate } = RaftCore.prototype;
 
-// Every RaftCore resets its election timer on creation, so this hook lets `coreOf` find the instance of each
-// process.
-RaftCore.prototype.resetElectionTimer = function (this: RaftCore): void {
-  cores.set(currentProcess(), this);
-  resetElectionTimer.call(this);
-};
-RaftCore.prototype.becomePreCandidate = function (this: RaftCore): void {
-  campaigns.set(this, (campaigns.get(this) ?? 0) + 1);
-  becomePreCandidate.call(this);
-};
+// Every RaftCore resets its election timer on creation, which lets `coreOf` find the instance of each process.
+before(RaftCore.prototype, "resetElectionTimer", (core) => cores.set(currentProcess(), core));
+before(RaftCore.prototype, "becomePreCandidate", (core) =>
+  campaigns.set(core, (campaigns.get(core) ?? 0) + 1),
+);
 
 /** Returns the Raft core of a server process, or undefined if it has not been created yet. */
 export function coreOf(process: Process): RaftCore | undefined {

@@ -1,6 +1,7 @@
 import { Reads } from "../../../server/src/node/requests/reads.js";
 import { RaftCore } from "../../../server/src/raft/core.js";
 import { Raft } from "../../../server/src/raft/raft.js";
+import { before, intercept } from "../method-observer.js";
 import type { Process } from "../world/process.js";
 import { currentProcess } from "../world/world.js";
 
@@ -14,26 +15,26 @@ export interface ReadListener {
   collected(process: Process): () => void;
 }
 
-const plainReadIndex = Raft.prototype.readIndex;
-const plainGrant = RaftCore.prototype.grantRead;
-const plainCollect = Reads.prototype.collect;
+let told: ReadListener | undefined;
 
 /** Reports every linearizable read of every server. */
-export function observeReads(told: ReadListener): void {
-  Raft.prototype.readIndex = function (this: Raft, context): void {
-    told.began(currentProcess(), context);
-    plainReadIndex.call(this, context);
-  };
-  RaftCore.prototype.grantRead = function (this: RaftCore, from, context, index): void {
-    told.confirmed(currentProcess(), from, context, index);
-    plainGrant.call(this, from, context, index);
-  };
-  Reads.prototype.collect = function (this: Reads, fresh, isKeepAlive): void {
-    const served = told.collected(currentProcess());
-    const counted: typeof fresh = (failure) => {
-      if (failure === undefined) served();
-      fresh(failure);
-    };
-    plainCollect.call(this, counted, isKeepAlive);
-  };
+export function observeReads(listener: ReadListener): void {
+  told = listener;
 }
+
+before(Raft.prototype, "readIndex", (_raft, context) => told?.began(currentProcess(), context));
+
+before(RaftCore.prototype, "grantRead", (_core, from, context, index) =>
+  told?.confirmed(currentProcess(), from, context, index),
+);
+
+intercept(Reads.prototype, "collect", ({ given, proceed }) => {
+  const served = told?.collected(currentProcess());
+  const [fresh] = given;
+  given[0] = (failure) => {
+    if (failure === undefined) served?.();
+    fresh(failure);
+  };
+  given[2] = undefined; // TEMPORARY
+  proceed();
+});

@@ -1,6 +1,7 @@
 import { StateKeeper } from "../../../server/src/node/state/state-keeper.js";
 import { InvariantViolation } from "../../../server/src/raft/invariant.js";
 import { type Applied, type Command, loaded, StateMachine } from "../../../server/src/state-machine/index.js";
+import { after, intercept } from "../method-observer.js";
 import type { Process } from "../world/process.js";
 import { currentProcess } from "../world/world.js";
 
@@ -15,12 +16,9 @@ type ApplyListener = (
 /** Hash of the state restored or installed from a snapshot in this step. */
 export const restored: { hash: string | undefined } = { hash: undefined };
 
-const plainRestore = StateMachine.restore;
-StateMachine.restore = (...given): StateMachine => {
-  const machine = plainRestore(...given);
+after(StateMachine, "restore", (_class, _given, machine) => {
   restored.hash = machine.hash;
-  return machine;
-};
+});
 
 const revisions = new WeakMap<Process, number>();
 
@@ -29,51 +27,52 @@ export function revisionAt(process: Process): number | undefined {
   return revisions.get(process);
 }
 
-const plainPrepare = StateKeeper.prototype.prepareInstall;
-StateKeeper.prototype.prepareInstall = async function (this: StateKeeper, ...given): Promise<() => void> {
-  const install = await plainPrepare.apply(this, given);
+intercept(StateKeeper.prototype, "prepareInstall", async ({ instance: keeper, proceed }) => {
+  const install = await proceed();
   return () => {
     install();
-    restored.hash = this.machine.hash;
-    revisions.set(currentProcess(), this.machine.revision);
+    restored.hash = keeper.machine.hash;
+    revisions.set(currentProcess(), keeper.machine.revision);
   };
-};
+});
 
-const plainBegin = StateMachine.prototype.begin;
+let told: ApplyListener = () => undefined;
 
 /**
  * Reports each entry once a state machine has fully applied it. Reading the state between the steps of an
  * entry would block a real node until the entry is finished, so the simulator treats it as a fatal error.
  */
-export function observeApply(told: ApplyListener): void {
-  StateMachine.prototype.begin = function (this: StateMachine, ...given): ReturnType<StateMachine["begin"]> {
-    const [index, term, commands, configuration] = given;
-    // Pass `true` so that every node computes the results, even with no client waiting. The checkers compare
-    // them.
-    const entry = plainBegin.call(this, index, term, commands, configuration, true);
-    const plainStep = entry.step.bind(entry);
-    const plainFinish = entry.finish.bind(entry);
-    let isPart = false;
-    let reader: Error | undefined;
-    entry.finish = () => {
-      if (isPart)
-        reader ??= new InvariantViolation(`the state was read while entry ${index} was applied in part`);
-      return plainFinish();
-    };
-    entry.step = () => {
-      const outcome = plainStep();
-      isPart = outcome === undefined;
-      if (outcome === undefined) return undefined;
-      if (reader !== undefined) throw reader;
-      revisions.set(currentProcess(), this.revision);
-      // Load the previous values now, because the node may discard them before the checkers read them.
-      const changes = outcome.changes.map((change) => ({
-        ...change,
-        previous: change.previous && loaded(change.previous),
-      }));
-      told(currentProcess(), index, commands, { ...outcome, changes }, this);
-      return outcome;
-    };
-    return entry;
-  };
+export function observeApply(listener: ApplyListener): void {
+  told = listener;
 }
+
+intercept(StateMachine.prototype, "begin", ({ instance: machine, given, proceed }) => {
+  const [index, , commands] = given;
+  // Every node computes the results, even with no client waiting, because the checkers compare them.
+  given[4] = true;
+  const entry = proceed();
+  const plainStep = entry.step.bind(entry);
+  const plainFinish = entry.finish.bind(entry);
+  let isPart = false;
+  let reader: Error | undefined;
+  entry.finish = () => {
+    if (isPart)
+      reader ??= new InvariantViolation(`the state was read while entry ${index} was applied in part`);
+    return plainFinish();
+  };
+  entry.step = () => {
+    const outcome = plainStep();
+    isPart = outcome === undefined;
+    if (outcome === undefined) return undefined;
+    if (reader !== undefined) throw reader;
+    revisions.set(currentProcess(), machine.revision);
+    // Load the previous values now, because the node may discard them before the checkers read them.
+    const changes = outcome.changes.map((change) => ({
+      ...change,
+      previous: change.previous && loaded(change.previous),
+    }));
+    told(currentProcess(), index, commands, { ...outcome, changes }, machine);
+    return outcome;
+  };
+  return entry;
+});

@@ -1,5 +1,6 @@
 import type { Message } from "../../../server/src/raft/index.js";
 import { Raft } from "../../../server/src/raft/raft.js";
+import { after } from "../method-observer.js";
 import type { Process } from "../world/process.js";
 import { currentProcess } from "../world/world.js";
 
@@ -15,12 +16,10 @@ export function observeTerms(then: TermListener): void {
   told = then;
 }
 
-const plainStep = Raft.prototype.step;
-Raft.prototype.step = function (this: Raft, from, message): void {
-  plainStep.call(this, from, message);
+after(Raft.prototype, "step", (_raft, [, message]) => {
   const term = termOfSender(message);
   if (term !== undefined) told(currentProcess(), term);
-};
+});
 
 /**
  * Returns the sender's term. Returns undefined for reads, which have no term, and for votes, because a

@@ -1,13 +1,15 @@
 import { Raft } from "../../../server/src/raft/raft.js";
+import { intercept } from "../method-observer.js";
 import { currentNetwork } from "../network/ambient.js";
 import { currentProcess } from "../world/world.js";
 import type { Scene } from "./scene.js";
 
-const { step } = Raft.prototype;
-Raft.prototype.step = function (this: Raft, from, message) {
-  const lags = "commitIndex" in message && currentNetwork().lagging.has(currentProcess().host);
-  step.call(this, from, lags ? { ...message, commitIndex: 0 } : message);
-};
+intercept(Raft.prototype, "step", ({ given, proceed }) => {
+  const [, message] = given;
+  if ("commitIndex" in message && currentNetwork().lagging.has(currentProcess().host))
+    given[1] = { ...message, commitIndex: 0 };
+  proceed();
+});
 
 /**
  * A follower stays in contact with its leader, but applies no new entry, as if it were working through a

@@ -4,6 +4,7 @@ import { connect, type Quorate, type StateChange } from "@quorate/sdk";
 import type { OperationRunner } from "../../../sdk/src/calls/operation.js";
 import { Session } from "../../../sdk/src/session/session.js";
 import { SessionStream } from "../../../sdk/src/session/session-stream.js";
+import { after, before, intercept } from "../method-observer.js";
 import { Client } from "../network/grpc/client.js";
 import type { ClientEvent } from "../observation.js";
 import type { LastingKind, WorkloadKind } from "../run/options.js";
@@ -133,7 +134,6 @@ export class WorkloadClient {
   }
 
   async run(options: ClientOptions): Promise<void> {
-    observeKeepalives();
     const { random } = currentProcess();
     const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
     const serving = options.workloads.filter(isLasting).map((kind) => this.#serve(kind, options));
@@ -217,7 +217,6 @@ export class WorkloadClient {
 
 const keepaliveObservers = new WeakMap<object, Recorder>();
 const runners = new WeakMap<object, OperationRunner>();
-let observing = false;
 
 /**
  * The runner for operations that the SDK starts internally on the client's session; undefined before the
@@ -239,28 +238,18 @@ function keepaliveSent(ids: readonly bigint[]): (ttlsMs: readonly number[]) => v
   };
 }
 
-/** The SDK sends keepalives internally, so their responses are observed by wrapping its code. */
-function observeKeepalives(): void {
-  if (observing) return;
-  observing = true;
-  const { keepAlive } = SessionStream.prototype;
-  SessionStream.prototype.keepAlive = async function (this: SessionStream, ids, lowestPending) {
-    const answered = keepaliveSent(ids);
-    const answer = await keepAlive.call(this, ids, lowestPending);
-    if (!("error" in answer)) answered(answer);
-    return answer;
-  };
-  const { makeUnaryRequest } = Client.prototype;
-  Client.prototype.makeUnaryRequest = function (this: Client, ...given) {
-    const call = makeUnaryRequest.apply(this, given);
-    const [, , , request] = given;
-    if (!isMessage(request, KeepAliveRequestSchema)) return call;
-    const answered = keepaliveSent(request.leaseIds);
-    return call.on("data", ({ ttlsMs }: KeepAliveResponse) => answered(ttlsMs.map(Number)));
-  };
-  const { run } = Session.prototype;
-  Session.prototype.run = function (this: Session, request, convert, options) {
-    runners.set(currentProcess(), this);
-    return run.call(this, request, convert, options) as never;
-  };
-}
+// The SDK sends keepalives by itself, on the session's stream or in a call of their own.
+intercept(SessionStream.prototype, "keepAlive", async ({ given: [ids], proceed }) => {
+  const answered = keepaliveSent(ids);
+  const answer = await proceed();
+  if (!("error" in answer)) answered(answer);
+  return answer;
+});
+
+after(Client.prototype, "makeUnaryRequest", (_client, [, , , request], call) => {
+  if (!isMessage(request, KeepAliveRequestSchema)) return;
+  const answered = keepaliveSent(request.leaseIds);
+  call.on("data", ({ ttlsMs }: KeepAliveResponse) => answered(ttlsMs.map(Number)));
+});
+
+before(Session.prototype, "run", (session) => runners.set(currentProcess(), session));

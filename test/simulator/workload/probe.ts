@@ -1,6 +1,7 @@
 import { connect, type Quorate, QuorateError, type StateChange } from "@quorate/sdk";
 import { isTransient } from "../../../sdk/src/errors/classification.js";
 import { SessionStream } from "../../../sdk/src/session/session-stream.js";
+import { before } from "../method-observer.js";
 import { endpointsOn, hasSharedAddress } from "../network/paths.js";
 import { currentProcess } from "../world/world.js";
 import { onAbort } from "./abort-signal.js";
@@ -22,11 +23,9 @@ export type Partner = <Result>(call: (client: Quorate) => Promise<Result>) => Pr
 
 /** For each process, the listener for a session that has left a failing node. */
 const moveListeners = new WeakMap<object, () => void>();
-const { replaced } = SessionStream.prototype;
-SessionStream.prototype.replaced = function (this: SessionStream, ...call) {
-  if (this.health.isFailing) moveListeners.get(currentProcess())?.();
-  replaced.apply(this, call);
-};
+before(SessionStream.prototype, "replaced", (stream) => {
+  if (stream.health.isFailing) moveListeners.get(currentProcess())?.();
+});
 
 /** One client that does what its plan says, and reports what it waits for and what it is told. */
 export class Probe {

@@ -1,5 +1,6 @@
 import { connect, type Quorate } from "@quorate/sdk";
 import { EndpointPool } from "../../../sdk/src/endpoints/endpoint-pool.js";
+import { before } from "../method-observer.js";
 import { currentNetwork } from "../network/ambient.js";
 import { Footprint } from "../world/footprint.js";
 import { Process } from "../world/process.js";
@@ -20,12 +21,10 @@ const FINISH_MS = 1_250;
 /** Milliseconds after `close` in which a client may still close a session that it had started to open. */
 const CLOSE_MS = 4_250;
 
-const { learnMembers } = EndpointPool.prototype;
-EndpointPool.prototype.learnMembers = function (this: EndpointPool, endpoints) {
+before(EndpointPool.prototype, "learnMembers", (_pool, endpoints) => {
   const { footprint } = currentProcess();
   if (footprint !== undefined && endpoints.length > 0) footprint.knowsMembers = true;
-  learnMembers.call(this, endpoints);
-};
+});
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 

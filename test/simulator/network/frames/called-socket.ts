@@ -1,6 +1,7 @@
 import type { Metadata } from "@grpc/grpc-js";
 import { FrameReader } from "../../../../server/src/transport/frames/frames.js";
 import { InvariantViolated } from "../../invariants/violation.js";
+import { after } from "../../method-observer.js";
 import { currentNetwork } from "../ambient.js";
 import { SimulatedSocket } from "../socket.js";
 import { EXCHANGE, FrameStream, metadataIn } from "./frame-stream.js";
@@ -8,12 +9,9 @@ import { EXCHANGE, FrameStream, metadataIn } from "./frame-stream.js";
 /** The payloads that the server has read from the current chunk. */
 let read: Buffer[] = [];
 
-const { next } = FrameReader.prototype;
-FrameReader.prototype.next = function (this: FrameReader, bytesMax): Buffer | undefined {
-  const payload = next.call(this, bytesMax);
+after(FrameReader.prototype, "next", (_reader, _given, payload) => {
   if (payload !== undefined) read.push(payload);
-  return payload;
-};
+});
 
 /**
  * The receiving socket of the framed peer transport.
