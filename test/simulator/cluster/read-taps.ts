@@ -35,6 +35,5 @@ intercept(Reads.prototype, "collect", ({ given, proceed }) => {
     if (failure === undefined) served?.();
     fresh(failure);
   };
-  given[2] = undefined; // TEMPORARY
   proceed();
 });
