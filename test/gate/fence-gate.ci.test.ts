@@ -151,8 +151,7 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
   });
 
   it("works on a single connection, for one transaction at a time, and leaves its settings alone", async () => {
-    const client = new Client(postgres.settings);
-    await client.connect();
+    const client = await pool.connect();
     try {
       const nested = fenceGate.transaction(client, old, () => fenceGate.transaction(client, old, () => 1));
       await expect(nested).rejects.toThrow(/pass a Pool/);
@@ -161,7 +160,7 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
       const settings = [inside, await client.query(show)].map(({ rows }) => Object.values(rows[0]));
       expect(settings).toEqual([["10s"], ["0"]]);
     } finally {
-      await client.end();
+      client.release();
     }
   });
 
@@ -176,27 +175,20 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     expect(wrapper.query).not.toHaveBeenCalled();
   });
 
-  it("accepts a wrapper of one client that has its transaction status", async () => {
+  it("rejects a Client, which other requests may share", async () => {
     const client = new Client(postgres.settings);
     await client.connect();
     onTestFinished(() => client.end());
-    const session = {
-      query: (text, values) => client.query(text, values),
-      getTransactionStatus: () => client.getTransactionStatus(),
-    };
-    await fenceGate.transaction(session, old, (db) => db.query("UPDATE accounts SET balance = 7"));
-    const failed = fenceGate.transaction(session, old, async () => {
-      await session.query("UPDATE accounts SET balance = 8");
-      throw new RangeError();
-    });
-    await expect(failed).rejects.toThrow(RangeError);
-    expect(await balance()).toBe(7);
+    await expect(fenceGate.transaction(client, old, vi.fn())).rejects.toThrow("new Pool({ max: 1 })");
   });
 
   it("does not depend on the application's type parsers", async () => {
-    const client = new Client({ ...postgres.settings, types: { getTypeParser: () => String } });
-    await client.connect();
-    onTestFinished(() => client.end());
+    const parsing = new Pool({ ...postgres.settings, types: { getTypeParser: () => String } });
+    const client = await parsing.connect();
+    onTestFinished(() => {
+      client.release();
+      return parsing.end();
+    });
     const setting = async (db) => (await db.query("SHOW client_connection_check_interval")).rows;
     expect(await fenceGate.transaction(client, old, setting)).toEqual(
       await fenceGate.transaction(pool, old, setting),
@@ -311,14 +303,14 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
   });
 
   it("closes the caller's connection if the work hangs after the loss of the lock", async () => {
-    const client = new Client(postgres.settings);
-    await client.connect();
+    const client = await pool.connect();
     const lost = new AbortController();
     const hang = () => new Promise(() => lost.abort());
     const lock = { ...old, signal: lost.signal };
     const call = fenceGate.transaction(client, lock, hang, { idleTimeoutMs: 500 });
     await expect(call).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
     await expect(client.query(spend)).rejects.toThrow(/not queryable/);
+    client.release();
   });
 
   it("waits for a slow COMMIT, and reports an unknown outcome only if it gets no response", async () => {

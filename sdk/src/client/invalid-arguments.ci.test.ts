@@ -152,7 +152,11 @@ function sense(name: string, parameters: readonly Argument<unknown>[]): unknown[
     keys: [`/all/${used}`, `/all/${used}-2`],
     ownership: { key: "/lock", token: lock.token },
     lock: { key: "/detached", token: 1, lease: lease.id },
-    database: { query: () => Promise.resolve({ rows: [{ token: 1 }] }), getTransactionStatus: () => "I" },
+    database: {
+      query: () => Promise.resolve({ rows: [{ token: 1 }] }),
+      getTransactionStatus: () => "I",
+      release() {},
+    },
     rows: [{ token: 1 }],
     parties: 1,
     instance: { id: "1", address: "n1:80" },

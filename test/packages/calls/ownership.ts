@@ -51,6 +51,7 @@ export async function gate({ quorate, sdk: { fenceGate, Fenced } }: Context): Pr
   const statements: string[] = [];
   const database = {
     getTransactionStatus: () => "I",
+    release: () => undefined,
     async query(text: string) {
       statements.push(text);
       return { rows: [{}] };

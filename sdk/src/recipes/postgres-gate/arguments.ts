@@ -12,10 +12,9 @@ import { isPoolOrConnection } from "./sql-connection.js";
 
 const database: Reader<unknown> = (given) => {
   if (isPoolOrConnection(given)) return given;
-  if (typeof propertyOf(given, "query") !== "function")
-    throw unexpected("a Pool or a Client of the package pg", given);
+  if (typeof propertyOf(given, "query") !== "function") throw unexpected("a Pool of the package pg", given);
   throw new BadArgument(
-    "this object may share its connection, so a rollback could undo the writes of other requests; pass the Pool itself, or give a wrapper of one Client that Client's getTransactionStatus",
+    "this object may share its connection, so a rollback could undo the writes of other requests; pass the Pool itself, and replace a Client with new Pool({ max: 1 })",
   );
 };
 

@@ -49,9 +49,9 @@ export const fenceGate = {
    * after OutcomeUnknown may the transaction have been committed.
    *
    * `ownership` is a lock, an array of locks, or the result of `lockAll`. The connection that `work` receives
-   * rejects BEGIN, COMMIT and ROLLBACK, and every statement after the transaction has ended. With a Client
-   * instead of a Pool, the call settles only once `work` has, or the connection is closed. Any other
-   * `database`, such as a wrapper of a pool, is rejected with InvalidArgument.
+   * rejects BEGIN, COMMIT and ROLLBACK, and every statement after the transaction has ended. With a client
+   * taken from a Pool, the call settles only once `work` has, or the connection is closed. Any other
+   * `database`, such as a Client or a wrapper of a pool, is rejected with InvalidArgument.
    */
   async transaction<Client extends SqlClient, Result>(
     ...given: [

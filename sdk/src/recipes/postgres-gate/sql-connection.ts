@@ -3,7 +3,7 @@ import { InvalidArgument } from "../../errors/quorate-error.js";
 import { processWide } from "../../process/process-wide.js";
 import { unlessAborted } from "../../process/timeout.js";
 
-/** A connection to PostgreSQL, such as a `Client` or `PoolClient` of the package pg. */
+/** A connection to PostgreSQL, such as a `PoolClient` of the package pg. */
 export interface SqlClient {
   /** Executes a statement. */
   query(text: string, values?: unknown[]): Promise<{ readonly rows: unknown[]; readonly command?: string }>;
@@ -11,7 +11,7 @@ export interface SqlClient {
   on?(event: "error", listener: (error: Error) => void): unknown;
   /** Removes that listener. */
   off?(event: "error", listener: (error: Error) => void): unknown;
-  /** Returns "I" if the connection is outside a transaction. A wrapper of one connection must have it. */
+  /** Returns "I" if the connection is outside a transaction. */
   getTransactionStatus?(): string | null;
   /** Closes the connection. */
   end?(): unknown;
@@ -83,8 +83,8 @@ function busyError(): InvalidArgument {
 }
 
 /**
- * Whether an object is known to be a pool or a single connection. Any other may lend its connection to other
- * callers, whose statements the gate's rollback would undo.
+ * Whether an object is a pool, or a connection that was taken from one. Any other, even a `Client`, may be
+ * shared with other callers, whose statements the gate's rollback would undo.
  */
 export function isPoolOrConnection(database: unknown): boolean {
   const hasMethod = (name: string): boolean => typeof propertyOf(database, name) === "function";
@@ -92,7 +92,7 @@ export function isPoolOrConnection(database: unknown): boolean {
   // Older versions of pg have no transaction status.
   const isConnection =
     hasMethod("getTransactionStatus") || propertyOf(database, "connectionParameters") !== undefined;
-  return isConnection && hasMethod("query");
+  return isConnection && hasMethod("query") && hasMethod("release");
 }
 
 function isPool<Client extends SqlClient>(database: SqlPool<Client> | Client): database is SqlPool<Client> {
