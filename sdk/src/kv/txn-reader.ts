@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { BadArgument, unexpected } from "../arguments/bad-argument.js";
 import { argument, type Call, call, options } from "../arguments/call.js";
-import { type OptionReader, optionsOf } from "../arguments/option-reader.js";
+import { condition, type OptionReader, optionsOf } from "../arguments/option-reader.js";
 import {
   bytesOrText,
   flag,
@@ -41,7 +41,10 @@ class TxnReading {
 
   /** Validators for a transaction's compares and its two branches. */
   readonly branches = {
-    compares: this.#partsOf((value) => compareOf(value)),
+    compares: condition(
+      this.#partsOf((value) => compareOf(value)),
+      "use compare.missing(path) for a missing key, or pass []",
+    ),
     then: this.#partsOf((value) => this.operation(value)),
     otherwise: this.#partsOf((value) => this.operation(value)),
   };
@@ -175,10 +178,8 @@ export const txnCall: Call<[spec: TxnBranches, options: MutationOptions]> = Obje
     if ("fence" in inside && "fence" in behind && !isDeepStrictEqual(inside.fence, behind.fence)) {
       throw new InvalidArgument("txn: the spec and the options have different fences; pass only one");
     }
-    return [
-      { compares, then, otherwise },
-      { ...inside, ...behind },
-    ];
+    const branches = compares === undefined ? { then, otherwise } : { compares, then, otherwise };
+    return [branches, { ...inside, ...behind }];
   },
   { parameters: specAndOptions.parameters },
 );

@@ -44,7 +44,7 @@ export type TxnListOptions = Pick<ListOptions, "recursive" | "limit" | "after" |
 /** The conditions and the two branches of a transaction. */
 export interface TxnBranches {
   /** `then` is applied if all compares are true, or if there are none. */
-  readonly compares?: readonly TxnCompare[] | undefined;
+  readonly compares?: readonly TxnCompare[];
   /** Applied if every compare is true. */
   readonly then?: readonly TxnOp[] | undefined;
   /** Applied if any compare is false. */
