@@ -121,7 +121,22 @@ describe("close", () => {
     expect(await isPending(client.close(), 1_000)).toBe(false);
   });
 
-  // A SIGTERM handler that a function has installed also counts as that function.
+  it("ends the session before it returns to a signal handler that the function has installed", async () => {
+    const { client, isHeld } = await setUp();
+    const closed = gate();
+    const running = client.withLock("/l", async (signal, lock) => {
+      setImmediate(() => client.close().then(() => closed.open({ lock, hasEnded })));
+      let hasEnded = false;
+      await untilAborted(signal);
+      await sleep(100);
+      hasEnded = true;
+    });
+    const ended = codeOf(running);
+    const { lock, hasEnded } = await closed.opened;
+    expect([hasEnded, await isHeld(lock)]).toEqual([true, false]);
+    await ended;
+  });
+
   it("waits only for the other functions if functions call it, and keeps their locks too", async () => {
     const { client, isHeld, start } = await setUp();
     const slow = await start();
@@ -141,8 +156,7 @@ describe("close", () => {
     await sleep(1_000);
     expect(closedCount).toBe(0);
     slow.finish();
-    await sleep(1_000);
-    expect(closedCount).toBe(2);
+    await eventually(() => closedCount === 2);
     expect(await Promise.all(locks.map(isHeld))).toEqual([true, true]);
     finished.open();
     await Promise.all([...ends, client.close()]);

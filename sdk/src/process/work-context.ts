@@ -2,31 +2,46 @@ import { AsyncLocalStorage } from "node:async_hooks";
 
 /** One call of a function. Timers and streams that it created keep referring to it after it has settled. */
 interface Frame {
-  /** Undefined once the function has settled. */
+  /** Undefined once the function has settled, unless the marker is kept. */
   marker: object | undefined;
+  isSettled: boolean;
 }
 
 const NONE: readonly never[] = [];
 const storage = new AsyncLocalStorage<readonly Frame[]>();
-let runningCount = 0;
+let markerCount = 0;
 
 /**
  * Runs an application's function. Until it settles, `enclosingMarkers` includes `marker` in all code that it
  * starts. Before Node.js 24, that slows every promise in the process, so it is on only while a function runs.
+ *
+ * If the function rejects with an error that `keepsMarker` accepts, the tasks that it leaves behind keep the
+ * marker, and the tracking stays on. Another function that such a task runs does not inherit the marker.
  */
-export async function runMarked<Result>(marker: object, work: () => Result): Promise<Awaited<Result>> {
-  const frame: Frame = { marker };
-  runningCount += 1;
+export async function runMarked<Result>(
+  marker: object,
+  work: () => Result,
+  keepsMarker?: (error: unknown) => boolean,
+): Promise<Awaited<Result>> {
+  const frame: Frame = { marker, isSettled: false };
+  let isKept = false;
+  markerCount += 1;
   try {
     return await storage.run([...unsettled(storage.getStore()), frame], work);
+  } catch (error) {
+    isKept = keepsMarker?.(error) === true;
+    throw error;
   } finally {
-    frame.marker = undefined;
-    runningCount -= 1;
-    if (runningCount === 0) storage.disable();
+    frame.isSettled = true;
+    if (!isKept) {
+      frame.marker = undefined;
+      markerCount -= 1;
+      if (markerCount === 0) storage.disable();
+    }
   }
 }
 
-/** The markers of the unsettled functions that started the calling code, outermost first. */
+/** The markers of the functions that started the calling code, outermost first. */
 export function enclosingMarkers(): readonly object[] {
   const frames = storage.getStore();
   return frames === undefined ? NONE : frames.flatMap(({ marker }) => marker ?? NONE);
@@ -48,9 +63,9 @@ export function outsideWork<Result>(action: () => Result): Result {
 
 function runIn<Result>(frames: readonly Frame[], action: () => Result): Result {
   // `run` would turn the tracking on.
-  return runningCount === 0 ? action() : storage.run(frames, action);
+  return markerCount === 0 ? action() : storage.run(frames, action);
 }
 
 function unsettled(frames: readonly Frame[] = NONE): Frame[] {
-  return frames.filter(({ marker }) => marker !== undefined);
+  return frames.filter(({ isSettled }) => !isSettled);
 }

@@ -105,6 +105,52 @@ describe("the writes of a function under a lock", () => {
     expect(codes).toEqual(["FENCED", "applied"]);
   });
 
+  it.each([
+    ["before", true],
+    ["after", false],
+  ])(
+    "stay fenced in the other branches when one is refused %s the client knows of the loss",
+    async (_, isUnaware) => {
+      const { node, client, unlock, lose } = await setUp();
+      node.watches.withholdsEvents = isUnaware;
+      const settled = gate();
+      const write = () => client.put("/data", "stale");
+      let late: Promise<string>;
+      let underNewLock: Promise<string>;
+      const running = client.withLock("/l", async (_, lock) => {
+        await (isUnaware ? unlock(lock) : lose(lock));
+        late = codeOf(settled.opened.then(write));
+        underNewLock = codeOf(
+          settled.opened.then(() => client.withLock("/l", () => client.put("/new", "1"))),
+        );
+        await Promise.all([write(), late]);
+      });
+      expect(await codeOf(running)).toBe("FENCED");
+      settled.open();
+      expect(await Promise.all([late, underNewLock, codeOf(client.put("/other", "1"))])).toEqual([
+        "FENCED",
+        "applied",
+        "applied",
+      ]);
+      expect(await client.get("/data")).toBeUndefined();
+    },
+  );
+
+  it("do not use up a queue's messages, because a nested consumer stops at the loss", async () => {
+    const { client, lose } = await setUp();
+    const queue = client.queue("/queue");
+    const handler = vi.fn(() => client.put("/data", "1"));
+    const running = client.withLock("/l", async (_, lock) => {
+      const consuming = queue.consume(handler, { retryDelayMs: 1 });
+      await lose(lock);
+      await queue.send("1", { fence: null });
+      await consuming;
+    });
+    expect(await codeOf(running)).toBe("FENCED");
+    expect(handler).not.toHaveBeenCalled();
+    expect(await queue.count()).toMatchObject({ ready: 1, dead: 0 });
+  });
+
   it("succeed in a clean-up after the caller's signal was aborted, since the lock is still held", async () => {
     const { client } = await setUp();
     const stop = new AbortController();
@@ -165,6 +211,17 @@ describe("a function's lock does not fence", () => {
     });
     settled.open();
     expect(await Promise.all(tasks)).toEqual(["applied", "applied"]);
+  });
+
+  it("a consumer that outlives it", async () => {
+    const { client } = await setUp();
+    const queue = client.queue("/queue");
+    const [consuming] = await client.withLock("/l", () => [
+      queue.consume(() => client.put("/data", "1"), { countMax: 1 }),
+    ]);
+    await queue.send("1");
+    await consuming;
+    expect((await client.get("/data"))?.text()).toBe("1");
   });
 
   it("the later steps of calls that it did not await", async () => {

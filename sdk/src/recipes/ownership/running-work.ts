@@ -1,9 +1,16 @@
 import { duration } from "../../errors/duration.js";
-import { Closed, Fenced } from "../../errors/quorate-error.js";
+import { Closed, Fenced, OwnershipLost } from "../../errors/quorate-error.js";
 import type { MutationOptions, Ownership } from "../../kv/options.js";
+import { onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
 import { warn } from "../../process/warning.js";
 import { enclosingMarkers, runMarked } from "../../process/work-context.js";
+
+/**
+ * How long a `close` that a function has called waits for that function. The caller is usually a SIGTERM
+ * handler that the function has installed, but it may be the function itself.
+ */
+const OWN_FUNCTION_WAIT_MS = 1_000;
 
 /** A lock, leadership, partition, cron run or message. */
 interface Owned extends Ownership {
@@ -34,6 +41,9 @@ class Run {
  * 1. A write that it makes through that client is applied only while its lock is held, unless the write has a
  *    `fence` option or the function has released the lock itself.
  * 2. Closing the client does not release its lock.
+ *
+ * If the function rejects after a loss, the first invariant continues to hold for the tasks that it leaves
+ * behind. Otherwise one refused write in a `Promise.all` would take the fence off all the others.
  */
 export class RunningWork {
   /** The unsettled functions. Once the client is closing, only those that still had their locks then. */
@@ -41,7 +51,7 @@ export class RunningWork {
   #isClosed = false;
   /** Set if closing the client has to wait for functions. Ends that wait. */
   #onIdle: (() => void) | undefined;
-  /** Resolve the calls of `close` that the functions have made themselves. */
+  /** Begin the last wait of the calls of `close` that the functions have made themselves. */
   readonly #closers: (() => void)[] = [];
 
   /** Calls `work`, which `owned` protects. */
@@ -49,7 +59,7 @@ export class RunningWork {
     const run = new Run(this, owned);
     this.#runs.add(run);
     try {
-      return await runMarked(run, work);
+      return await runMarked(run, work, (error) => error instanceof OwnershipLost || this.#hasLost(run));
     } finally {
       this.#runs.delete(run);
       run.release?.();
@@ -85,6 +95,21 @@ export class RunningWork {
   }
 
   /**
+   * Calls `listener` if a function that encloses the calling code loses its lock before it settles. Returns a
+   * function that unsubscribes.
+   */
+  onEnclosingLoss(listener: (reason: unknown) => void): () => void {
+    const forgets = this.#enclosing().map((run) =>
+      onceAborted(run.owned.signal, () => {
+        if (this.#runs.has(run) && this.#hasLost(run)) listener(run.owned.signal.reason);
+      }),
+    );
+    return () => {
+      for (const forget of forgets) forget();
+    };
+  }
+
+  /**
    * Begins to close the client. Returns undefined if no function has a lock. Otherwise resolves with whether
    * all of them have settled within `timeoutMs`.
    */
@@ -110,15 +135,20 @@ export class RunningWork {
 
   /**
    * Returns what a caller of `close` waits for. A function that waited for `closing` would wait for itself,
-   * so it waits only for the functions that have not called `close`.
+   * so it waits only briefly for the functions that have called `close`.
    */
   untilClosed(closing: Promise<void>): Promise<void> {
-    const markers = enclosingMarkers();
-    const callers = [...this.#runs].filter((run) => markers.includes(run));
+    const callers = this.#enclosing();
     if (callers.length === 0) return closing;
     for (const run of callers) run.hasCalledClose = true;
     return new Promise((resolve) => {
-      this.#closers.push(resolve);
+      this.#closers.push(() => {
+        // Once the functions have ended, only the session remains to be closed.
+        const deadline = new Deadline(OWN_FUNCTION_WAIT_MS, () => {
+          if (this.#runs.size > 0) resolve();
+        });
+        void closing.then(() => deadline.cancel());
+      });
       void closing.then(resolve);
       this.#wakeClosers();
     });
@@ -140,7 +170,16 @@ export class RunningWork {
   #wakeClosers(): void {
     if (this.#runs.size === 0) this.#onIdle?.();
     for (const run of this.#runs) if (!run.hasCalledClose) return;
-    for (const resolve of this.#closers.splice(0)) resolve();
+    for (const closer of this.#closers.splice(0)) closer();
+  }
+
+  /** The unsettled functions that started the calling code. */
+  #enclosing(): Run[] {
+    return enclosingMarkers().filter((run): run is Run => run instanceof Run && this.#runs.has(run));
+  }
+
+  #hasLost({ owned, hasReleased }: Run): boolean {
+    return owned.signal.aborted && !hasReleased && !this.#isClosed;
   }
 }
 

@@ -162,18 +162,23 @@ export class MessageQueue extends Handle {
    * current work has returned. If no node responds at that point, the last outcome is reported in the
    * background. Rejects if the client is closed, or if permission is denied or storage is full before the
    * first message is received (receiving writes two keys). If that happens later, the call waits and emits a
-   * process warning.
+   * process warning. Inside the function of a lock, it also stops when that lock is lost.
    */
   async consume(...args: [work: OwnedWork<Message, unknown>, options?: ConsumeOptions]): Promise<void> {
     const [, { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY, ...failing }] =
       queueCalls.consume(...args);
-    const { signal: stopped } = signal === undefined ? new AbortController() : { signal };
     const { departures, work } = this.#sessions;
+    const stop = new AbortController();
+    const forgetSignal = abortWith(stop, signal === undefined ? [] : [signal]);
+    // After such a loss, the writes of `work` would fail for one message after another.
+    const forgetLocks = work.onEnclosingLoss((reason) => stop.abort(reason));
     const warning = new RejectionWarning(`queue.consume ${this.#paths.root}: cannot receive messages`);
-    const shared = { stopped, failing, departures, warning };
+    const shared = { stopped: stop.signal, failing, departures, warning };
     const consuming = { ...shared, work: work.protect(args[0]), hasBegun: false, left: countMax };
     const consumers = Array.from({ length: concurrency }, () => this.#consume(consuming));
     const ends = await Promise.allSettled(consumers);
+    forgetSignal();
+    forgetLocks();
     const failed = ends.find((end) => end.status === "rejected");
     if (failed !== undefined) throw consuming.hasBegun ? withUnknownOutcome(failed.reason) : failed.reason;
   }
