@@ -110,20 +110,19 @@ it("queue consume starts no supervisor for each message, and gives each job its 
   expect([distinct(0).length, distinct(1).length, distinct(2)]).toEqual([1, 3, ["a", "b", "c"]]);
 });
 
-it.runIf(process.platform === "linux")(
-  "lock kills what a job leaves behind after SIGHUP, except a daemon in its own session",
-  async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1 });
-    const child = "sh -c 'echo $$; exec sleep 100 >/dev/null 2>&1'";
-    const script = `trap "" HUP; left=$(${child} &); daemon=$(setsid -f ${child}); trap "exit 0" HUP; echo $left $daemon; while :; do sleep 0.1; done`;
-    const line = ["lock", "/job", "--kill-grace", "200ms", "--", "sh", "-c", script];
-    await using holder = new CliProcess(line, { endpoints: cluster.endpoints });
-    await holder.prints(/^\d+ \d+\n/);
-    const [left, daemon] = holder.stdout.split(" ").map(Number);
-    holder.signal("SIGHUP");
-    expect((await holder.end()).code).toBe(0);
-    await eventually(() => !isAlive(left));
-    expect(isAlive(daemon)).toBe(true);
-    process.kill(daemon, "SIGKILL");
-  },
-);
+it("lock kills what a job leaves behind after SIGHUP, except a daemon in its own session", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  const child = "sh -c 'echo $$; exec sleep 100 >/dev/null 2>&1'";
+  const detach =
+    'const c = child_process.spawn("sleep", ["100"], { detached: true, stdio: "ignore" }); c.unref(); console.log(String(c.pid))';
+  const script = `trap "" HUP; left=$(${child} &); daemon=$("$0" -e '${detach}'); trap "exit 0" HUP; echo $left $daemon; while :; do sleep 0.1; done`;
+  const line = ["lock", "/job", "--kill-grace", "200ms", "--", "sh", "-c", script, process.execPath];
+  await using holder = new CliProcess(line, { endpoints: cluster.endpoints });
+  await holder.prints(/^\d+ \d+\n/);
+  const [left, daemon] = holder.stdout.split(" ").map(Number);
+  holder.signal("SIGHUP");
+  expect((await holder.end()).code).toBe(0);
+  await eventually(() => !isAlive(left));
+  expect(isAlive(daemon)).toBe(true);
+  process.kill(daemon, "SIGKILL");
+});

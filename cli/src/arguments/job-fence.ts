@@ -1,9 +1,11 @@
 import type { Ownership } from "@quorate/sdk";
-import type { Command, CommandContext } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { hasCode } from "../errors/has-code.js";
-import type { ArgumentValue } from "./option.js";
+import type { Terminal } from "../terminal.js";
+import type { ArgumentValue, Options } from "./option.js";
+
+type Input = Readonly<Record<string, ArgumentValue>>;
 
 /** The variables that pass an ownership to a job. In nested jobs, the innermost replaces the others. */
 export function fenceVariables({ key, token }: Ownership): Record<string, string> {
@@ -15,17 +17,18 @@ export function fenceVariables({ key, token }: Ownership): Record<string, string
  * it runs.
  */
 export async function runWithJobFence(
-  command: Command,
-  input: Readonly<Record<string, ArgumentValue>>,
-  context: CommandContext,
+  options: Options | undefined,
+  input: Input,
+  terminal: Terminal,
+  run: (input: Input) => Promise<void>,
 ): Promise<void> {
-  const inherited = context.terminal.env.QUORATE_FENCE ?? "";
+  const inherited = terminal.env.QUORATE_FENCE ?? "";
   const isExplicit = input.fenceKey !== undefined || input.fenceToken !== undefined;
   if (isExplicit && input.unfenced === true) {
     throw new CommandFailure(exitCode.usage, "--unfenced excludes --fence-key and --fence-token");
   }
-  if (inherited === "" || command.options?.fenceKey === undefined || isExplicit || input.unfenced === true) {
-    return command.run(input, context);
+  if (inherited === "" || options?.fenceKey === undefined || isExplicit || input.unfenced === true) {
+    return run(input);
   }
   const [, fenceToken, fenceKey] = /^([1-9]\d*):(.+)$/s.exec(inherited) ?? [];
   if (fenceKey === undefined) {
@@ -35,14 +38,14 @@ export async function runWithJobFence(
     );
   }
   try {
-    await command.run({ ...input, fenceKey, fenceToken }, context);
+    await run({ ...input, fenceKey, fenceToken });
   } catch (error) {
     // Checking a fence takes the permission to list its key.
     if (
       hasCode(error, "FENCED") ||
       (hasCode(error, "PERMISSION_DENIED") && error.message.includes(fenceKey))
     ) {
-      context.terminal.error(
+      terminal.error(
         `quorate: this write is fenced by ${fenceKey}, the lock of the job that started it. If it does not depend on that lock, as in a daemon or on another cluster, pass --unfenced or unset QUORATE_FENCE`,
       );
     }

@@ -144,11 +144,16 @@ describe("a command run under a lock", () => {
     });
   });
 
-  it.runIf(process.platform === "linux").each([
-    ["a process group", "timeout 60 STEP; true"],
-    ["a process group, whose parent has exited", "(timeout 60 STEP &); sleep 60"],
-    ["a session", "setsid -w STEP; true"],
-  ])("stops a step that has %s", async (_, script) => {
+  // Other systems lack these programs.
+  it.each(
+    process.platform !== "linux"
+      ? []
+      : [
+          ["a process group", "timeout 60 STEP; true"],
+          ["a process group, whose parent has exited", "(timeout 60 STEP &); sleep 60"],
+          ["a session", "setsid -w STEP; true"],
+        ],
+  )("stops a step that has %s", async (_, script) => {
     const step = `sh -c 'trap "echo stopped >> FILE; exit" TERM; sleep 60 & echo ready > FILE; wait' >/dev/null 2>&1`;
     const { log } = await stopped(script.replace("STEP", step), 30_000);
     expect(log).toMatch(/^ready\nstopped\n/);
