@@ -150,7 +150,7 @@ describe("startup errors", () => {
   });
 
   it("exits with a retryable error for an address that the machine does not have yet", async () => {
-    const end = await runServer(withFlags(sound, { "client-listen": "192.0.2.1:7400" }));
+    const end = await runServer([...withFlags(sound, { "client-listen": "192.0.2.1:7400" }), "--insecure"]);
     expectRefusal(end, /cannot listen on 192\.0\.2\.1:7400 \(--client-listen\)/, 3);
   });
 

@@ -333,6 +333,8 @@ export class LocalCluster implements AsyncDisposable {
         if (first === undefined) return false;
         if (!statuses.every((status) => status?.appliedIndex === first.appliedIndex)) return false;
         if (!statuses.every((status) => status?.stateHash === first.stateHash)) {
+          // A node that is still joining does not show its hash.
+          if (statuses.some((status) => status?.stateHash === "")) return false;
           throw new Error(
             `state hashes differ at index ${first.appliedIndex}: ${statuses.map((s) => s?.stateHash)}`,
           );

@@ -144,7 +144,7 @@ describe.runIf(program !== undefined)("the coordination page", () => {
     await site.quorate.put("/unrecognized/a", "by-name");
     await using service = await site.quorate.discover("/apis/shop");
     const page = await site.browser.open(`${site.address()}#/coordination/services`);
-    await page.getByText("the database is down").waitFor();
+    await page.getByText("the check failed").waitFor();
     const shown = await page.locator(".instances .name").allTextContents();
     expect(shown).toEqual(service.instances.map(({ address }) => address));
     expect([shown.length, await violations(page)]).toEqual([3, []]);

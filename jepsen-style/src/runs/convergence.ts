@@ -28,7 +28,8 @@ export async function awaitConvergence(cluster: Subject, signal: AbortSignal): P
           return { kind: "converged", appliedIndex, stateHash };
         }
         const hashes = Object.fromEntries(statuses.map(({ name, stateHash: hash }) => [name, hash]));
-        return { kind: "diverged", appliedIndex, hashes };
+        // A node that is still joining does not show its hash.
+        if (!Object.values(hashes).includes("")) return { kind: "diverged", appliedIndex, hashes };
       }
     }
     lastProblem = statuses.map(({ name, appliedIndex }) => `${name} applied ${appliedIndex}`).join(", ");

@@ -30,7 +30,7 @@ export interface NodeStatus {
   readonly commitIndex: number;
   /**
    * The hash of the state at `appliedIndex`. Nodes at the same applied index have the same hash. Empty for
-   * non-administrators while authentication is enabled.
+   * non-administrators while authentication is enabled, and on a node that is still joining.
    */
   readonly stateHash: string;
   /** The server's version. */
