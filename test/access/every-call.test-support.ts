@@ -45,6 +45,7 @@ export async function admittedCalls(target: Target, token?: Token): Promise<stri
   const metadata = new Metadata();
   if (token !== undefined) metadata.set("authorization", `Bearer ${token.secret}`);
   const calls = new Map<string, Promise<boolean>>();
+  const streams = new Map<string, () => Promise<boolean>>();
   const clients: Client[] = [];
   const callGrpc = (api: string, address: string | undefined, all: readonly DescService[]): void => {
     if (address === undefined) return;
@@ -52,7 +53,10 @@ export async function admittedCalls(target: Target, token?: Token): Promise<stri
     const connection = new Client(address, security, { "grpc.use_local_subchannel_pool": 1 });
     clients.push(connection);
     for (const method of all.flatMap(({ methods }) => methods)) {
-      calls.set(`${api} ${method.parent.name}.${method.name}`, grpcAdmits(connection, method, metadata));
+      const name = `${api} ${method.parent.name}.${method.name}`;
+      const admits = (): Promise<boolean> => grpcAdmits(connection, method, metadata);
+      if (method.methodKind === "unary") calls.set(name, admits());
+      else streams.set(name, admits);
     }
   };
   callGrpc("native", client, services);
@@ -77,6 +81,10 @@ export async function admittedCalls(target: Target, token?: Token): Promise<stri
     }
   }
 
+  // A stream that gets no response counts as admitted, so it must not wait behind the other calls.
+  await Promise.all(calls.values());
+  for (const [name, admits] of streams) calls.set(name, admits());
+
   const admitted: string[] = [];
   for (const [name, isAdmitted] of calls) if (await isAdmitted) admitted.push(name);
   for (const connection of clients) connection.close();
@@ -84,9 +92,13 @@ export async function admittedCalls(target: Target, token?: Token): Promise<stri
 }
 
 /** On the wire, every kind of call is a stream. */
-function grpcAdmits(client: Client, { parent, name }: DescMethod, metadata: Metadata): Promise<boolean> {
+function grpcAdmits(
+  client: Client,
+  { parent, name, methodKind }: DescMethod,
+  metadata: Metadata,
+): Promise<boolean> {
   const same = (bytes: Buffer): Buffer => bytes;
-  const deadline = Date.now() + DEADLINE_MS;
+  const deadline = methodKind === "unary" ? Number.POSITIVE_INFINITY : Date.now() + DEADLINE_MS;
   const call = client.makeBidiStreamRequest(`/${parent.typeName}/${name}`, same, same, metadata, {
     deadline,
   });
