@@ -77,16 +77,6 @@ describe("the command line", () => {
     expect(stderr).toMatch(/^quorate: [^\n]*\n$/);
   });
 
-  it("supports completion scripts from older versions, and prints no errors during completion", async () => {
-    const complete = (...words: string[]): ReturnType<typeof run> =>
-      run(["--get-yargs-completions", "quorate", ...words]);
-    expect(await complete("le")).toEqual({ code: 0, stdout: "lease\n", stderr: "" });
-    expect(await complete("lease", "gr")).toEqual({ code: 0, stdout: "grant\n", stderr: "" });
-    expect(await complete(...nowhere, "get", "/a")).toEqual({ code: 0, stdout: "", stderr: "" });
-    const misled = await run(["--get-yargs-completions", "quorate", "le"], { QUORATE_TIMEOUT: "soon" });
-    expect(misled).toEqual({ code: 0, stdout: "", stderr: "" });
-  });
-
   it.each([
     ["get", "/a"],
     ["put", "/a", "1"],

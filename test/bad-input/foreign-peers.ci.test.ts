@@ -57,6 +57,8 @@ it("rejects a peer call with mismatched IDs, and names the wrong one", async () 
   const right = {
     "quorate-incarnation": String(incarnation),
     "quorate-protocol": "1",
+    "quorate-checks-level": "1",
+    "quorate-life": "1:aa",
     "quorate-cluster-id": idOf(status.clusterId),
     "quorate-from": idOf(other.memberId),
     "quorate-to": idOf(status.memberId),

@@ -64,7 +64,15 @@ it("verifies peer certificates on the framed transport too", async () => {
   const [called, caller] = [await cluster.answer(0), await cluster.answer(1)];
   const ids = [called.clusterId, caller.memberId, called.memberId];
   const [clusterId, from, to] = ids.map((id) => Number.parseInt(id, 16));
-  const said = { "cluster-id": clusterId, from, to, protocol: 1, incarnation: "aa" };
+  const said = {
+    "cluster-id": clusterId,
+    from,
+    to,
+    protocol: 1,
+    "checks-level": 1,
+    life: "1:aa",
+    incarnation: "aa",
+  };
   const hello = Buffer.from(
     JSON.stringify(Object.fromEntries(Object.entries(said).map(([key, value]) => [`quorate-${key}`, value]))),
   );

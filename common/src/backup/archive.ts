@@ -3,11 +3,8 @@
 import { createHash } from "node:crypto";
 import { parseObject } from "../json.js";
 
-/**
- * Format versions with and without users. A release that reads only version 1 must not restore the backup of
- * a secured cluster, because it would leave the data unprotected.
- */
 const FORMAT_VERSION = 2;
+/** Releases up to 0.7.0 give this version to a backup without users. It has the same layout. */
 const FORMAT_VERSION_WITHOUT_USERS = 1;
 
 /** The first line of a backup. */
@@ -40,13 +37,12 @@ export interface BackupLease {
   readonly user: string;
 }
 
-/** Builds a header with the lowest format version that is safe for its contents. */
+/** Builds a header. */
 export function backupHeader(
   fields: Omit<BackupHeader, "quorateBackup" | "auth">,
-  { enabled, isSaved, hasRecords }: Required<BackupHeader>["auth"] & { readonly hasRecords: boolean },
+  auth: Required<BackupHeader>["auth"],
 ): BackupHeader {
-  const quorateBackup = enabled || (isSaved && hasRecords) ? FORMAT_VERSION : FORMAT_VERSION_WITHOUT_USERS;
-  return { quorateBackup, ...fields, auth: { enabled, isSaved } };
+  return { quorateBackup: FORMAT_VERSION, ...fields, auth };
 }
 
 /** Parses the first line; undefined if it is not a header of a supported version. */

@@ -126,11 +126,6 @@ describe("the health checks", () => {
     expect(advice({}, {}, undefined)).toContain("replace it");
   });
 
-  it("recognizes planned changes of leader by their wording, for servers that send no cause", () => {
-    const planned = elections(9).map((each) => ({ ...each, reason: "leadership was handed over" }));
-    expect(found(survey([{ report: { leaderships: planned } }, {}, {}]))).toEqual([]);
-  });
-
   it("prefers a leader change's cause code to its message", () => {
     const after = (cause: string, reason: string): string[] => {
       const leaderships = elections(4).map((each) => ({ ...each, cause, reason }));
@@ -266,11 +261,6 @@ describe("the health checks", () => {
     ],
     ["a leader that makes none", [{ report: { backups: undefined } }, {}, {}], ["risky backups n1"]],
     ["a follower that would make none", [{}, { report: { backups: undefined } }, {}], ["note backups n2"]],
-    [
-      "a version that does not report its ports",
-      [{}, { report: { configurationWarnings: undefined } }, {}],
-      ["note configuration"],
-    ],
     ["one that tells nothing", [{}, { report: undefined }, {}], ["note rights"]],
   ])("the health checks detect %s", (_, changes, expected) => {
     expect(found(survey(changes))).toEqual(expected);

@@ -260,8 +260,7 @@ function retainedResults({ retainedResultBytes = 0, retainedResultBytesMax }: Re
       severity: "risky",
       check: "results",
       problem: `sessions retain ${bytes(retainedResultBytes)} of results for retries; above ${bytes(retainedResultBytesMax)}, writes that return large values are rejected`,
-      advice:
-        "Finish any upgrade that `quorate cluster level` shows, and update old SDKs: idle sessions then release their results. Read large values outside of writes, or give the node more memory.",
+      advice: "Read large values outside of writes, or give the node more memory.",
     },
   ];
 }
@@ -303,8 +302,7 @@ function missingReports(nodes: readonly NodeSurvey[]): Finding[] {
       check: "rights",
       node: null,
       problem: `${names.join(", ")} returned only public information, so disks, memory, ports, certificates, clocks and backups were not checked`,
-      advice:
-        "Use an administrator's token (QUORATE_TOKEN, or sign in to the console with it), or upgrade a node that is too old.",
+      advice: "Use an administrator's token (QUORATE_TOKEN, or sign in to the console with it).",
     },
   ];
 }

@@ -49,7 +49,6 @@ export interface ReportInfo {
   readonly readsWithoutMemory?: number | undefined;
   readonly logLinesDropped?: number | undefined;
   readonly consoleExposed?: boolean | undefined;
-  /** Undefined if the node is too old to report them. */
   readonly configurationWarnings?:
     | readonly { readonly check: string; readonly problem: string; readonly advice: string }[]
     | undefined;
@@ -97,7 +96,7 @@ export interface NodeSurvey {
   readonly problem: string | null;
   /** Undefined if the node is unreachable. */
   readonly status: StatusInfo | undefined;
-  /** Undefined if the node is unreachable or too old to support reports, or the caller lacks permission. */
+  /** Undefined if the node is unreachable, or the caller lacks permission. */
   readonly report: ReportInfo | undefined;
   readonly clock: ClockOffset | undefined;
   /** Why the node rejected the caller's token; undefined if it did not. */

@@ -69,7 +69,7 @@ export async function withTimes<Each extends Contender>(
   revision: number,
   options: QueueRead,
 ): Promise<(Each & ContenderTimes)[]> {
-  // Older server versions do not record the times of revisions.
+  // The contenders are worth reporting even without their times.
   const marks = contenders.length === 0 ? [] : await reader.timeline().catch(() => []);
   const timeOf = (at: number): string | null => {
     if (at === 0) return null;

@@ -57,8 +57,7 @@ export class AuthClient implements Auth {
     const tokenHash = token === undefined ? "" : createHash("sha256").update(token).digest("hex");
     const request = { $typeName: "quorate.v1.EnableRequest", user, tokenHash } as const;
     const response = await this.#changeSecret(service.enable, request, options);
-    // An older server ignores the supplied token and generates its own.
-    return { user: response.user, token: response.token || (token ?? "") };
+    return { user: response.user, token: token ?? response.token };
   }
 
   async disable(...args: Parameters<Auth["disable"]>): Promise<void> {

@@ -70,7 +70,7 @@ export interface Identity {
   readonly roles: readonly string[];
   readonly administrator: boolean;
   /**
-   * The {@link Token.id} of this client's token. Absent for other credentials, and on servers up to 0.6.0.
+   * The {@link Token.id} of this client's token. Absent for other credentials.
    */
   readonly tokenId?: string;
 }

@@ -45,6 +45,4 @@ it("cluster time is unaffected by a local clock change, which triggers a refresh
 it("falls back to local time when no node reports its time", async () => {
   clusterMs = undefined;
   expect(await clock.now()).toBe(Date.now());
-  clusterMs = 0;
-  expect(await clock.now()).toBe(Date.now());
 });

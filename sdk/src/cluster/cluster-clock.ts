@@ -37,7 +37,7 @@ export class ClusterClock {
   #last: Measurement | undefined;
   #measuring: Promise<void> | undefined;
 
-  /** `fetchTime` requests a node's time; 0 if the server is too old to report it. */
+  /** `fetchTime` requests a node's time. */
   constructor(fetchTime: () => Promise<number>) {
     this.#fetchTime = fetchTime;
   }
@@ -80,12 +80,6 @@ export class ClusterClock {
     const reportedMs = await this.#fetchTime().catch(() => undefined);
     if (reportedMs === undefined) return;
     if (jumped.aborted) return this.#measure();
-    const wallMs = Date.now();
-    this.#last = {
-      clusterMs: reportedMs === 0 ? wallMs : reportedMs,
-      wallMs,
-      runningMs: performance.now(),
-      jumped,
-    };
+    this.#last = { clusterMs: reportedMs, wallMs: Date.now(), runningMs: performance.now(), jumped };
   }
 }

@@ -83,8 +83,7 @@ export interface Cluster {
    * Atomically writes keys and leases from another store, preserving their revisions, versions and IDs.
    * Resolves with the store's new revision, `batch.revision + 1`. This compacts all history and ends all
    * watches with Compacted, so use it only before clients connect. Rejects with Compacted if the store has
-   * already reached `batch.revision`; retry the batch with a higher one. Requires an administrator and
-   * feature level 13.
+   * already reached `batch.revision`; retry the batch with a higher one. Requires an administrator.
    */
   importBatch(batch: ImportBatch, options?: CallOptions): Promise<number>;
   /**

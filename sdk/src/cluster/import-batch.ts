@@ -34,7 +34,7 @@ export interface ImportedPut {
   readonly version: number;
   /** The key's lease, which must already exist or be in the batch. Default: none. */
   readonly lease?: LeaseId | undefined;
-  /** See `Entry.queued`. Requires feature level 14. Default false. */
+  /** See `Entry.queued`. Default false. */
   readonly queued?: boolean | undefined;
 }
 

@@ -34,7 +34,6 @@ export interface LeadershipChange {
   readonly reason: string;
   /**
    * The reason as a code: `start`, `silence`, `disconnection`, `transfer`, `isolation`, `stall` or `rival`.
-   * Absent if the server is too old to send it.
    */
   readonly cause?: string;
 }
@@ -69,7 +68,7 @@ export interface NodeReport {
   /** The highest number of watches on one connection, and the limit per connection. */
   readonly clientWatches: number;
   readonly clientWatchesMax: number;
-  /** Bytes of results that sessions retain for retries. Absent from older nodes. */
+  /** Bytes of results that sessions retain for retries. */
   readonly retainedResultBytes?: number;
   /** The bytes of retained results above which the node rejects writes that return large values. */
   readonly retainedResultBytesMax?: number;
@@ -83,7 +82,7 @@ export interface NodeReport {
   readonly consoleExposed?: boolean;
   /**
    * What the node lacks for production, such as TLS on a port that is open to the network. `check` is a
-   * stable name; the texts may change. Absent from older nodes.
+   * stable name; the texts may change.
    */
   readonly configurationWarnings?: readonly {
     readonly check: string;

@@ -74,7 +74,7 @@ export interface Leases {
    */
   saveLeases(options?: CallOptions): Promise<SavedLease[]>;
   /**
-   * Recreates a saved lease, unless it exists. Requires an administrator and feature level 13. Throws
+   * Recreates a saved lease, unless it exists. Requires an administrator. Throws
    * LeaseExists if a session, or a lease with another TTL or user, has the id.
    */
   restoreLease(lease: SavedLease, options?: MutationOptions): Promise<void>;

@@ -31,8 +31,8 @@ export interface JudgedStream {
 export class SessionHealth extends ConnectionHealth {
   readonly #stream: JudgedStream;
   readonly #patience: Patience;
-  /** Whether the welcome has promised heartbeats. */
-  #hasHeartbeats = false;
+  /** Whether the welcome has arrived, after which the node sends heartbeats. */
+  #isWelcomed = false;
   #isStalled = false;
   /** Whether the node has rejected a request for lack of a quorum, and has shown none since. */
   #isRejected = false;
@@ -49,7 +49,7 @@ export class SessionHealth extends ConnectionHealth {
       // Normally any response counts, because a heartbeat would report a missing quorum. After a rejection,
       // the node must show a quorum, or its prompt rejections of the retries would pass for service.
       needsQuorum: () => this.#isRejected,
-      bytesBeforePing: () => (this.#hasHeartbeats || this.#isRejected ? undefined : stream.uploadBytes()),
+      bytesBeforePing: () => (this.#isWelcomed || this.#isRejected ? undefined : stream.uploadBytes()),
       waits: () => this.#waits,
       onChange: () => stream.onChange(),
     });
@@ -102,7 +102,7 @@ export class SessionHealth extends ConnectionHealth {
   }
 
   receivedReply({ welcome, results }: SessionReply, receivedAtMs: number): void {
-    if (welcome !== undefined) this.#hasHeartbeats = welcome.heartbeats === true;
+    if (welcome !== undefined) this.#isWelcomed = true;
     this.#inFlight -= results.length;
     let showsQuorum = welcome !== undefined;
     for (const { sequence, result } of results) {
@@ -137,7 +137,7 @@ export class SessionHealth extends ConnectionHealth {
     this.#isRejected = false;
     // A node that lags behind still renews leases. While the client waits for more, the heartbeats decide.
     const mayLag = this.#isStalled || this.failure?.code === "NO_QUORUM";
-    if (hasOnlyKeepAlives && mayLag && this.#hasHeartbeats && this.#isWaiting) return;
+    if (hasOnlyKeepAlives && mayLag && this.#isWelcomed && this.#isWaiting) return;
     this.#setStalled(false);
     this.markServing({ isBackground: hasOnlyKeepAlives });
   }

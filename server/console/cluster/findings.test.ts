@@ -59,7 +59,6 @@ it.each<[string, Report]>([
   ["risky console n1", { consoleExposed: true }],
   ["risky console n1", { consoleExposed: true, configuration: { warnings: [{ check: "console" }] } }],
   ["note peer port n1", { configuration: { warnings: [{ check: "peer port" }] } }],
-  ["note configuration cluster", { configuration: undefined }],
   ["risky certificates n1", { certificates: [{ ...certificate, expiresMs: String(NOW_MS + DAY_MS) }] }],
   ["risky certificates n1", { certificates: [{ ...certificate, filesProblem: "no list" }] }],
   ["wrong backups n1", { backups: { ageMs: "21", everyMs: "10" } }],

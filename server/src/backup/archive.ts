@@ -84,10 +84,9 @@ function headerOf({ node, revision, created, withUsers }: ArchiveSource): Return
     .map(({ key, keysMax, bytesMax }) => ({ path: directoryPathOf(key), keysMax, bytesMax }));
   const enabled =
     revision > 0 && read(machine, { key: authOnKey, end: undefined }, revision).entries.length > 0;
-  const hasRecords = revision > 0 && read(machine, authRange, revision).entries.length > 0;
   return backupHeader(
     { created, revision, history: machine.historyId, quotas },
-    { enabled, isSaved: withUsers, hasRecords },
+    { enabled, isSaved: withUsers },
   );
 }
 

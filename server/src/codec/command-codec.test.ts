@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
+import { NEWEST_LEVEL, OLDEST_LEVEL } from "@quorate/common/feature-levels";
 import { CommandBatchSchema } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import type { CommandBody } from "../state-machine/command.js";
@@ -13,7 +13,9 @@ import {
   txn,
 } from "../state-machine/machine.test-support.js";
 import { decodeBatch, encodeBatch } from "./command-codec.js";
-import { downgradeCommand, formatOfCommand, UnknownFormat } from "./command-format.js";
+import { UnknownFormat, withCurrentRules } from "./command-format.js";
+
+const plain = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined };
 
 function roundTrip(body: CommandBody): CommandBody | undefined {
   const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
@@ -116,94 +118,48 @@ describe("command codec", () => {
     },
   );
 
-  it("writes the oldest format that has every command, so that older nodes read what they can", () => {
+  it("writes one format, and a newer one only for the record of a newer level", () => {
     const formatOf = (...bodies: CommandBody[]) => {
-      const commands = bodies.map((body) => ({
-        sessionId: 0,
-        sequence: 0,
-        lowestPending: 0,
-        fence: undefined,
-        body,
-      }));
+      const commands = bodies.map((body) => ({ ...plain, body }));
       return fromBinary(CommandBatchSchema, encodeBatch({ origin: 1n, batchId: 1, commands })).format;
     };
-    expect(formatOf(put("/a"), del("/b"))).toBe(1);
-    expect(formatOf(put("/a"), { kind: "quota", key: "/a", keysMax: 1, bytesMax: 0 })).toBe(2);
-    expect(formatOf(put("/a"), { kind: "historyId", id: "aa" })).toBe(4);
-    expect(formatOf(put("/a"), { kind: "raise", revision: 5 })).toBe(7);
-    expect(formatOf({ kind: "import", revision: 5, changes: [], leases: [] })).toBe(13);
+    const member = bodies.find(({ kind }) => kind === "member");
+    expect(formatOf(put("/a"), member)).toBe(OLDEST_LEVEL);
+    expect(formatOf(put("/a"), { ...member, clusterLevel: NEWEST_LEVEL + 1 })).toBe(NEWEST_LEVEL + 1);
   });
 
-  it("a fence ignores keys that are not lock queue entries, once every member supports that rule", () => {
-    const fence = { key: "/lock", token: 5, owner: "firstQueued" } as const;
-    const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: put("/a") };
-    const proposed = (known: number) => {
-      const understood = downgradeCommand(command, (format) => format <= known);
-      const commands = understood === undefined ? [] : [understood];
-      const bytes = encodeBatch({ origin: 1n, batchId: 1, commands });
-      return decodeBatch(bytes, known).commands[0]?.fence;
-    };
-    expect(proposed(5)).toEqual(fence);
-    expect(proposed(4)).toEqual({ ...fence, owner: "firstBelow" });
-    expect(proposed(1)).toEqual({ ...fence, owner: "firstBelow" });
+  it.each(["firstBelow", "firstQueued", "firstContender", "anyQueued"])(
+    "keeps a fence's rule %s",
+    (owner) => {
+      const fence = { key: "/lock", token: 5, owner };
+      const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [{ ...plain, fence, body: put("/a") }] });
+      expect(decodeBatch(bytes).commands[0]?.fence).toEqual(fence);
+    },
+  );
+
+  it("a new command is attributed to its user, and may grant a lease with any ID", () => {
+    const proposed = (command) =>
+      decodeBatch(
+        encodeBatch({ origin: 1n, batchId: 1, commands: [withCurrentRules({ ...plain, ...command })] }),
+      ).commands[0];
+    expect(proposed({ body: put("/a"), user: "anna" })).toMatchObject({ user: "anna", attributed: true });
+    expect(proposed({ body: put("/a"), user: "" }).attributed).toBeUndefined();
+    const grant = { kind: "grant", ttlMs: 1_000, lease: "-5", session: false };
+    expect(proposed({ body: grant }).body).toMatchObject({ lease: "-5", allowsAnyId: true });
   });
 
-  it("allows a shared fence only once every member supports it", () => {
-    const fence = { key: "/lock/read", token: 5, owner: "anyQueued" } as const;
-    const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: put("/a") };
-    const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [command] });
-    expect(decodeBatch(bytes).commands[0]?.fence).toEqual(fence);
-    expect(() => decodeBatch(bytes, 4)).toThrow(UnknownFormat);
-    expect(downgradeCommand(command, (format) => format <= 5)).toBe(command);
-    expect(downgradeCommand(command, (format) => format <= 4)).toBeUndefined();
-  });
-
-  it("a value over 1 MiB is not proposed while a member is known not to support it", () => {
-    const accepted = (body: CommandBody, known: number): boolean =>
-      downgradeCommand(
-        { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body },
-        (format) => format <= known,
-      ) !== undefined;
-    const sized = (bytes: number) => ({ ...put("/a"), value: new Uint8Array(bytes) });
-    const large = sized(1_048_577);
-    expect(accepted(sized(1_048_576), 10)).toBe(true);
-    for (const body of [large, txn([], [large], []), txn([], [], [txn([], [large], [])])]) {
-      expect([accepted(body, 0), accepted(body, 10), accepted(body, 12)]).toEqual([true, false, true]);
-    }
-  });
-
-  it("a command carries its user and attribution only once every member supports each", () => {
-    const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body: put("/a") };
-    const proposed = (known: number) => {
-      const understood = downgradeCommand({ ...command, user: "anna" }, (format) => format <= known);
-      const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: understood ? [understood] : [] });
-      const { user, attributed } = decodeBatch(bytes, known).commands[0] ?? {};
-      return [user, attributed];
-    };
-    expect(proposed(8)).toEqual(["anna", true]);
-    expect(proposed(7)).toEqual(["anna", undefined]);
-    expect(proposed(5)).toEqual([undefined, undefined]);
-    expect(downgradeCommand({ ...command, user: "" }, () => true)).toEqual({ ...command, user: "" });
-  });
-
-  it("an authenticated command on a key range within a directory is proposed only if every member supports it", () => {
-    const body = txn([], [del("/app/fo", { end: "/app/fp" })], []);
-    const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body, user: "anna" };
-    expect(downgradeCommand(command, (format) => format <= 10)).toBeUndefined();
-    const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [command] });
-    expect(() => decodeBatch(bytes, 10)).toThrow(UnknownFormat);
-    expect(decodeBatch(bytes).commands).toMatchObject([{ body }]);
-    expect(downgradeCommand({ ...command, user: "" }, (format) => format <= 10)).toBeDefined();
-  });
-
-  it("a transaction requests the quota reserve only once every member supports it", () => {
-    const plain = txn([], [put("/claim", "")], []);
-    const body = { ...plain, usesReserve: true } as const;
-    const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
-    expect(downgradeCommand(command, (format) => format <= 11)).toEqual({ ...command, body: plain });
-    const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [command] });
-    expect(() => decodeBatch(bytes, 11)).toThrow(UnknownFormat);
-    expect(decodeBatch(bytes).commands).toMatchObject([{ body }]);
+  it.each([
+    { ...txn([], [put("/claim", "")], []), usesReserve: true },
+    txn([], [put("/lock", "", { sequential: true, lease: 1, unlessEtcdQueued: true })]),
+    {
+      kind: "grant",
+      ttlMs: 1_000,
+      lease: 0,
+      session: true,
+      client: { host: "web", pid: 7, application: "shop" },
+    },
+  ])("keeps the optional fields of a $kind", (body) => {
+    expect(roundTrip(body)).toMatchObject(body);
   });
 
   it("copies values, so that a kept one does not pin the entry it came in", () => {
@@ -243,19 +199,5 @@ describe("command codec", () => {
   it("refuses a command of a kind it does not know", () => {
     const batch = create(CommandBatchSchema, { format: 1, commands: [{ sessionId: 1n }] });
     expect(() => decodeBatch(toBinary(CommandBatchSchema, batch))).toThrow(UnknownFormat);
-  });
-});
-
-describe("lock queues shared by native and etcd clients", () => {
-  it("a command checks for etcd clients in a lock queue only once every member supports that check", () => {
-    const fence = { key: "/lock", token: 5, owner: "firstContender" } as const;
-    const entry = put("/lock", "", { sequential: true, lease: 1, unlessEtcdQueued: true });
-    const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: txn([], [txn([], [entry])]) };
-    const formatAt = (level: number) => {
-      const understood = downgradeCommand(command, (format) => format <= level);
-      return understood && formatOfCommand(understood);
-    };
-    expect([formatAt(13), formatAt(12), formatAt(4)]).toEqual([13, 5, 1]);
-    expect(formatOfCommand({ ...command, fence: undefined })).toBe(13);
   });
 });

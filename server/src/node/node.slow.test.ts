@@ -43,7 +43,7 @@ function freshRead(node: Node): Promise<Failure | undefined> {
 
 it("a node that lacks its directory's feature level does not start, and names that level", async () => {
   const node = await start();
-  await eventuallyPasses(() => expect(node.memberList.recordedLevel).toBe(NEWEST_LEVEL));
+  await eventuallyPasses(() => expect(node.machine.clusterLevel).toBe(NEWEST_LEVEL));
   await node.stop();
   const directory = openDataDirectory(folder);
   const before = directory.identityFile.read();

@@ -36,7 +36,6 @@ it("a join rejects an overlong data directory ID", async () => {
 
 it("a join is rejected before it is recorded if the node is below the cluster's feature level", async () => {
   const rejected = { commands: [], error: expect.stringContaining("too old") };
-  expect(await joinWith("00ff", 0, 14)).toEqual(rejected);
   expect(await joinWith("00ff", 14, 15)).toEqual(rejected);
-  expect((await joinWith("00ff", 0, 13)).error).toBe("");
+  expect((await joinWith("00ff", 15, 15)).error).toBe("");
 });

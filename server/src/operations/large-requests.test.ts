@@ -1,9 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { levelOf } from "@quorate/common/feature-levels";
 import { beforeEach, describe, expect, it } from "vitest";
 import { bounds } from "../bounds.js";
 import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
-import { downgradeCommand } from "../codec/command-format.js";
+import { withCurrentRules } from "../codec/command-format.js";
 import { nodeBounds } from "../node/bounds.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
 import { Proposals, sessionless } from "../node/requests/proposals.js";
@@ -157,30 +156,27 @@ describe("a read-only transaction", () => {
 });
 
 describe("a transaction that writes and reads past revisions", () => {
-  function logged(body: Txn, format: number): Command {
-    const command = downgradeCommand(sessionless(body), (needed) => needed <= format) ?? sessionless(body);
-    const [decoded] = decodeBatch(
-      encodeBatch({ origin: 1n, batchId: 1, commands: [command] }),
-      format,
-    ).commands;
+  function logged(body: Txn): Command {
+    const command = withCurrentRules(sessionless(body));
+    const [decoded] = decodeBatch(encodeBatch({ origin: 1n, batchId: 1, commands: [command] })).commands;
     if (decoded === undefined) throw new Error("the batch is empty");
     return decoded;
   }
 
-  it("a transaction that reads too much history is rejected before writing, once all members enforce the limit", () => {
+  it("a transaction that reads too much history is rejected before writing, unless an old release has logged it", () => {
     const old = overwritten();
     const txnWithReads = (count: number): Txn => txn([], [put("/w", "1"), txn([], times(count, old))]);
-    expect(state.command(logged(txnWithReads(33), levelOf("pastReadLimit")))).toMatchObject({
+    expect(state.command(logged(txnWithReads(33)))).toMatchObject({
       code: "TOO_LARGE",
     });
     expect(state.text("/w")).toBeUndefined();
-    expect(state.command(logged(txnWithReads(31), levelOf("pastReadLimit"))).kind).toBe("txn");
-    expect(state.command(logged(txnWithReads(33), levelOf("pastReadLimit") - 1)).kind).toBe("txn");
+    expect(state.command(logged(txnWithReads(31))).kind).toBe("txn");
+    expect(state.command(sessionless(txnWithReads(33))).kind).toBe("txn");
   });
 
   it("a transaction that writes and reads past revisions gets its own log entry", () => {
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1 });
-    const command = logged(txn([], [put("/w"), range("/a", { revision: 1 })]), levelOf("pastReadLimit"));
+    const command = logged(txn([], [put("/w"), range("/a", { revision: 1 })]));
     for (const each of [sessionless(put("/a")), command, command]) proposals.collect(each, () => undefined);
     expect(proposals.takeBatches(0)).toHaveLength(3);
   });

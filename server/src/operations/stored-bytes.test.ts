@@ -1,7 +1,6 @@
-import { levelOf } from "@quorate/common/feature-levels";
 import { beforeAll, expect, it, vi } from "vitest";
 import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
-import { downgradeCommand } from "../codec/command-format.js";
+import { withCurrentRules } from "../codec/command-format.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { finish, omitsValues, type Relation, type Result, type Txn } from "../state-machine/index.js";
 import { compareValue, del, put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
@@ -9,7 +8,6 @@ import { evaluateTxn } from "./reads/txn-read.js";
 import { readUnpagedInSteps } from "./reads/unpaged-read.js";
 
 const MIB = 2 ** 20;
-const LEVEL = levelOf("valueReadLimits");
 const keys = Array.from({ length: 65 }, (_, key) => `/k/${key}`);
 const t = new TestMachine({}, { inlineValueBytesMax: 1_024, changeLogBytesMax: 0 });
 
@@ -22,13 +20,10 @@ beforeAll(() => {
 const compares = (count: number, relation: Relation) =>
   Array.from({ length: count }, () => compareValue("/k/", relation, "x", "/k0"));
 
-/** Applies a transaction as a cluster of that feature level does. */
-function replicated(body: Txn, level = LEVEL): Result | undefined {
-  const command = downgradeCommand(sessionless(body), (needed) => needed <= level);
-  const { commands } = decodeBatch(
-    encodeBatch({ origin: 1n, batchId: 1, commands: command ? [command] : [] }),
-    level,
-  );
+/** Applies a transaction as a new entry, or as one that an old release has logged. */
+function replicated(body: Txn, isOld = false): Result | undefined {
+  const command = isOld ? sessionless(body) : withCurrentRules(sessionless(body));
+  const { commands } = decodeBatch(encodeBatch({ origin: 1n, batchId: 1, commands: [command] }));
   const [result] = commands.map((each) => t.command(each));
   t.flush();
   return result;
@@ -62,7 +57,7 @@ it("a transaction whose ignoreValue puts reuse more than 64 MiB is rejected, and
 });
 
 it("limits on reading stored values are not enforced until every member supports them", () => {
-  expect(replicated(txn(compares(5, "less"), []), LEVEL - 1)).toMatchObject({ succeeded: true });
+  expect(replicated(txn(compares(5, "less"), []), true)).toMatchObject({ succeeded: true });
 });
 
 it("a node that did not receive the request loads result values only if a session retains them", () => {

@@ -12,13 +12,22 @@ import { transportBounds } from "../transport/bounds.js";
 import { FramedCall } from "../transport/frames/framed-call.js";
 import { frameOf, PREFACE } from "../transport/frames/frames.js";
 import { type AdmissionState, handshakeMetadata } from "../transport/handshake.js";
+import { firstStart } from "../transport/handshake.test-support.js";
 import { PeerLink } from "../transport/peer-link.js";
 import { addPeerService, type PeerReceiver } from "../transport/peer-service.js";
 import { ConnectionBounds } from "./connection-bounds.js";
 import { PlainPort } from "./plain-port.js";
 
 const logger = pino({ level: "silent" });
-const handshake = { clusterId: 9, from: 1, to: 2, incarnation: "aa", address: "", readdressed: false };
+const handshake = {
+  ...firstStart,
+  clusterId: 9,
+  from: 1,
+  to: 2,
+  incarnation: "aa",
+  address: "",
+  readdressed: false,
+};
 const heartbeat = create(PeerMessageSchema, { message: { case: "heartbeat", value: {} } });
 const append = create(PeerMessageSchema, { message: { case: "appendEntries", value: {} } });
 const ends: (() => void)[] = [];

@@ -212,8 +212,7 @@ export class RaftCore {
         // Cap the commit index at the follower's match index, since its later entries may differ.
         commitIndex: Math.min(progress.matchIndex, this.log.committed),
         readRound: this.reads.newestRound,
-        // Echo no tick during a replication stall, so that a follower running an older version, which ignores
-        // `stalled`, also stops serving.
+        // Echo no tick during a replication stall, so that the follower is not confirmed meanwhile.
         heardTick: isStalled ? 0 : progress.tickToEcho,
         stalled: isStalled,
         acknowledged: this.acknowledgedBy(progress),

@@ -105,29 +105,6 @@ describe("a follower whose responses do not reach its leader", () => {
     expect(network.node(3).raft.isLeader).toBe(true);
     expect(network.node(2).raft).toMatchObject({ leader: 3, isContactLost: false });
   });
-
-  test("a follower assumes that its responses arrive if the leader runs an older version that does not echo ticks", () => {
-    const { raft } = network.node(2);
-    const { term } = raft;
-    network.isolate(2);
-    for (let i = 0; i < 50; i++) {
-      raft.tick();
-      raft.step(1, { kind: "heartbeat", term, commitIndex: 1, readRound: 0, heardTick: undefined });
-    }
-    // Earlier echoes still count, since a leader's version does not change within a term.
-    expect(raft.isContactLost).toBe(true);
-    for (let i = 0; i < 50; i++) {
-      raft.tick();
-      raft.step(3, {
-        kind: "heartbeat",
-        term: term + 1,
-        commitIndex: 1,
-        readRound: 0,
-        heardTick: undefined,
-      });
-    }
-    expect(raft).toMatchObject({ leader: 3, isContactLost: false, isLed: true, hasLeaderContact: true });
-  });
 });
 
 test("a leader steps down when only its outgoing messages are lost", () => {

@@ -43,16 +43,13 @@ export interface Heartbeat {
   readonly commitIndex: number;
   /** The newest read round that a response to this heartbeat confirms. */
   readonly readRound: number;
-  /**
-   * `tick` of the last HeartbeatResult that the leader received from this follower, 0 for none in this term;
-   * undefined from a leader whose version does not send it.
-   */
-  readonly heardTick: number | undefined;
+  /** `tick` of the last HeartbeatResult that the leader received from this follower, 0 for none in this term. */
+  readonly heardTick: number;
   /** The entries of the leader do not reach this follower. */
   readonly stalled?: boolean;
   /**
    * The last entry that this follower has acknowledged in this term, by which it detects a rollback of its
-   * disk. The term is 0 if the leader has compacted the entry. Undefined for none, and from older versions.
+   * disk. The term is 0 if the leader has compacted the entry. Undefined for none.
    */
   readonly acknowledged?: LogPosition | undefined;
 }

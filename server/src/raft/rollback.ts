@@ -35,7 +35,7 @@ export function findRollback(
     (acknowledged && conflictAt(log, acknowledged)) ??
     (message.kind === "appendEntries" ? conflictIn(log, message) : undefined);
   if (conflict !== undefined) return { kind: "conflict", index: conflict, leader, term };
-  // An older leader reports nothing, but its heartbeats commit only what this node has acknowledged.
+  // Without a report, a heartbeat still commits only what this node has acknowledged.
   const held = acknowledged ?? { index: message.kind === "heartbeat" ? message.commitIndex : 0, term: 0 };
   return lacks(log, held) ? { kind: "lost", index: held.index, leader, term } : undefined;
 }

@@ -4,7 +4,6 @@ import { encodeSnapshotFile } from "@quorate/common/backup/snapshot-file";
 import { beforeEach, expect, it } from "vitest";
 import {
   contentIn,
-  createSeparated,
   largeValue,
   save,
   sql,
@@ -20,7 +19,6 @@ let to: string;
 beforeEach(() => {
   file = temporaryDirectory().stateFile;
   to = join(temporaryDirectory().path, "new");
-  createSeparated(file);
   save(withLargeValues(2), file);
 });
 

@@ -1,6 +1,5 @@
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { loadIdentity } from "../node/bootstrap/identity.js";
-import { isMarkMistaken } from "../node/bootstrap/mistaken-mark.js";
 import { checkLevel } from "../node/members/level-check.js";
 import { alignLog } from "../node/state/log-alignment.js";
 import { optionValues } from "../options/option-values.js";
@@ -9,6 +8,7 @@ import { CorruptData } from "../storage/errors.js";
 import type { Identity } from "../storage/identity/identity-file.js";
 import { KnownPeers } from "../storage/identity/known-peers.js";
 import { disownedError, replaceAdvice } from "../storage/identity/member-advice.js";
+import { isMarkMistaken } from "../storage/old-data/mistaken-mark.js";
 import type { InspectedLog } from "./log-inspection.js";
 import { entriesAfter } from "./log-tail.js";
 import type { InspectedState } from "./state-inspection.js";

@@ -15,8 +15,8 @@ export interface Command {
    */
   readonly user?: string | undefined;
   /**
-   * Whether to record `user` with the command's changes while authentication is on. Undefined if any member
-   * is too old to support this.
+   * Whether to record `user` with the command's changes while authentication is on. Stored entries may
+   * lack it.
    */
   readonly attributed?: true | undefined;
   /**
@@ -154,13 +154,13 @@ export interface Txn {
    */
   readonly usesReserve?: true | undefined;
   /**
-   * Whether to reject the transaction if it reads more than `TXN_PAST_BYTES_MAX` at past revisions. Undefined
-   * if any member is too old to enforce this. Ignored in nested transactions.
+   * Whether to reject the transaction if it reads more than `TXN_PAST_BYTES_MAX` at past revisions. Stored
+   * entries may lack it. Ignored in nested transactions.
    */
   readonly limitsPastReads?: true | undefined;
   /**
    * Whether to reject the transaction if it exceeds `TXN_COMPARED_BYTES_MAX` or `TXN_KEPT_BYTES_MAX`.
-   * Undefined if any member is too old to enforce this. Ignored in nested transactions.
+   * Stored entries may lack it. Ignored in nested transactions.
    */
   readonly limitsValueReads?: true | undefined;
 }
@@ -280,9 +280,9 @@ export interface SetMember {
   readonly format: number;
   /** The random ID of the member's data directory. It never changes while the member exists. */
   readonly incarnation: string;
-  /** Absent if the operator configured none of these settings, or any member is too old to support them. */
+  /** Absent if the operator configured none of these settings. */
   readonly placement?: Placement | undefined;
-  /** The feature level that this member has seen all members reach. Absent below level 14. */
+  /** The feature level that this member has seen all members reach. Absent if it is recorded already. */
   readonly clusterLevel?: number | undefined;
 }
 

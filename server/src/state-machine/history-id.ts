@@ -1,7 +1,7 @@
 import { Digest, HISTORY_ID_TAG, type StateHash } from "./hash.js";
 
 /**
- * The cluster's history ID; "" until it is set, for example while a member is too old to support it.
+ * The cluster's history ID; "" until it is set.
  * Revisions, sessions and fencing tokens are valid only under the history ID that issued them.
  *
  * Invariant: no command changes the ID once it is set. Only a new cluster, such as one restored from a

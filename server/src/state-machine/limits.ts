@@ -70,7 +70,7 @@ export const VERSION_OVERHEAD_BYTES = 64;
 
 /**
  * The space limit, in bytes, that the leader sets to stop all growth when too many nodes are low on disk or
- * memory. Every put exceeds it, so older servers reject puts too. Operators cannot set it, since their
+ * memory. Every put exceeds it. Operators cannot set it, since their
  * minimum is 1 MiB. Must be the same on every node.
  */
 export const GROWTH_STOPPED_BYTES = 1;

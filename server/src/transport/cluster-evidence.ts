@@ -28,7 +28,7 @@ export function addEvidence(metadata: Metadata, { historyId, incarnation }: Clus
 
 /**
  * Checks the history ID and data directory ID that a caller expects against this node's, to tell whether both
- * belong to the same cluster. New nodes and older versions send neither.
+ * belong to the same cluster. New nodes send neither.
  */
 export function compareEvidence(metadata: Metadata, own: ClusterEvidence): "same" | "different" | "unknown" {
   const pairs = [

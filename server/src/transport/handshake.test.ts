@@ -39,6 +39,8 @@ const right: Handshake = {
   incarnation: "aa",
   address: "h:1",
   readdressed: false,
+  lineage: { number: 7, nonce: "77", before: [] },
+  timing: admission.timing,
   evidence: () => ({ historyId: "ours", incarnation: "11" }),
 };
 
@@ -58,17 +60,19 @@ it("the handshake admits a peer whose data directory ID matches the recorded one
     incarnation: "aa",
     address: "h:1",
     readdressed: false,
+    lineage: right.lineage,
+    timing: right.timing,
   });
   expect(check({ readdressed: true })).toMatchObject({ address: "h:1", readdressed: true });
 });
 
-it("detects a peer with different timing, and assumes equal timing if the peer sends none", () => {
-  const said = (timing?: Timing): Timing | undefined => {
-    const caller = check(timing === undefined ? {} : { timing });
+it("detects a peer with different timing", () => {
+  const said = (timing: Timing): Timing | undefined => {
+    const caller = check({ timing });
     if ("code" in caller) throw new Error(caller.details);
     return timingMismatch(caller, admission);
   };
-  expect([said(), said({ ...admission.timing })]).toEqual([undefined, undefined]);
+  expect(said({ ...admission.timing })).toBeUndefined();
   for (const other of [{ heartbeatMs: 50 }, { electionTimeoutMs: 3_000 }]) {
     expect(said({ ...admission.timing, ...other })).toEqual({ ...admission.timing, ...other });
   }
@@ -101,8 +105,15 @@ it("accepts a member's latest process start, and permanently rejects an older on
   expect(isRemoval(refusal, right)).toBe(false);
 });
 
-it("admits a peer that sends no restart history, but rejects a malformed one", () => {
-  expect(check({})).toMatchObject({ id: 2, lineage: undefined });
+it("tells a release that cannot read this node's log what to do, without stopping it for good", () => {
+  const call = plainCall(right);
+  call.metadata.remove("quorate-checks-level");
+  const rejection = checkHandshake(call, admission);
+  expect(rejection).toMatchObject({ details: expect.stringMatching(/too old.*stop all nodes/) });
+  expect(isDisownedRejection(Object.assign(new Error(), rejection), right)).toBe(false);
+});
+
+it("rejects a malformed restart history", () => {
   for (const nonce of ["", "xyz", "1".repeat(40)]) {
     expect(check({ lineage: { number: 8, nonce, before: [] } })).toMatchObject({
       code: status.FAILED_PRECONDITION,
@@ -221,7 +232,7 @@ it("a caller that cannot prove its cluster is permanently stopped only if its da
   expect(isRemoval(Object.assign(new Error(), known), { ...right, from: 4 })).toBe(true);
 });
 
-it("ignores permanent rejections from older versions, which also send them to nodes of other clusters", () => {
+it("ignores a permanent rejection from a node that has not verified the caller", () => {
   for (const changed of finalRefusals) {
     const refusal = check(changed);
     const [error, caller] = [Object.assign(new Error(), refusal), { ...right, ...changed }];

@@ -35,7 +35,7 @@ it.each<Message>([
   },
   { kind: "appendEntries", term: 3, previousIndex: 0, previousTerm: 0, commitIndex: 0, entries: [] },
   { kind: "heartbeat", term: 3, commitIndex: 1, readRound: 2, stalled: true, heardTick: 0, acknowledged },
-  { kind: "heartbeat", term: 3, commitIndex: 1, readRound: 2, stalled: false },
+  { kind: "heartbeat", term: 3, commitIndex: 1, readRound: 2, stalled: false, heardTick: 7 },
 ])("keeps the presence of optional fields: %j", (sent) => {
   const bytes = encode(toPeerMessage(sent, { diskLow: false, unwatched: false, heldRevision: 1 }));
   expect(toRaftMessage(fromBinary(PeerMessageSchema, bytes).message)).toEqual(sent);

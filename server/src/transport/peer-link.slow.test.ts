@@ -19,6 +19,7 @@ import { unusedPort } from "../../../test/free-ports.js";
 import { transportBounds } from "./bounds.js";
 import { type Lookup, plainDialling } from "./dialling.js";
 import { ACK, FRAMES_KEY } from "./frames/frames.js";
+import { firstStart } from "./handshake.test-support.js";
 import { type LinkOptions, PeerLink } from "./peer-link.js";
 import { SIDE_KEY } from "./side-stream.js";
 
@@ -104,7 +105,15 @@ async function silent(): Promise<{ address: string; connected: Promise<unknown>;
   return { address: `127.0.0.1:${port}`, connected, end };
 }
 
-const handshake = { clusterId: 9, from: 1, to: 2, incarnation: "aa", address: "", readdressed: false };
+const handshake = {
+  ...firstStart,
+  clusterId: 9,
+  from: 1,
+  to: 2,
+  incarnation: "aa",
+  address: "",
+  readdressed: false,
+};
 const unheard = {
   onMessagesLost: () => undefined,
   onBroken: () => undefined,

@@ -159,7 +159,7 @@ export class PeerLink {
     this.#target = address;
     this.#channel = this.newClient();
     this.handshake = handshake;
-    this.#urgentMessages = new UrgentMessages(handshake.timing?.heartbeatMs ?? 0);
+    this.#urgentMessages = new UrgentMessages(handshake.timing.heartbeatMs);
     this.#peersLogger = logger;
     this.#logger = logger.child({ peer: handshake.to, address });
     this.#listener = listener;

@@ -2,6 +2,7 @@ import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
 import { plainDialling } from "./dialling.js";
+import { firstStart } from "./handshake.test-support.js";
 import { PeerLink } from "./peer-link.js";
 import { Peers } from "./peers.js";
 
@@ -15,7 +16,7 @@ let disconnected: number[];
 beforeEach(() => {
   disconnected = [];
   peers = new Peers({
-    self: { clusterId: 9, from: 1, incarnation: "aa" },
+    self: { ...firstStart, clusterId: 9, from: 1, incarnation: "aa" },
     logger: pino({ level: "silent" }),
     dialling: plainDialling,
     evidenceOf: () => ({ historyId: "", incarnation: "" }),
@@ -150,7 +151,7 @@ it("reports possible message loss when a link is replaced", () => {
   const lost: number[] = [];
   peers.close();
   peers = new Peers({
-    self: { clusterId: 9, from: 1, incarnation: "aa" },
+    self: { ...firstStart, clusterId: 9, from: 1, incarnation: "aa" },
     logger: pino({ level: "silent" }),
     dialling: plainDialling,
     evidenceOf: () => ({ historyId: "", incarnation: "" }),

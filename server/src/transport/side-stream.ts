@@ -22,9 +22,8 @@ export interface SideStreamParts {
 }
 
 /**
- * An extra stream to a peer, which exists only while the link's main stream does. Older versions accept it
- * too, since it looks like any other call. The main stream locates the peer, receives rejections, and carries
- * the messages while this one is down.
+ * An extra stream to a peer, which exists only while the link's main stream does. The main stream locates
+ * the peer, receives rejections, and carries the messages while this one is down.
  */
 export class SideStream {
   readonly #parts: SideStreamParts;

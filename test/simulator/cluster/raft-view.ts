@@ -89,11 +89,6 @@ export class RaftView implements NodeView {
     return this.#membership;
   }
 
-  /** Whether the configuration in effect has a member whose address was changed. */
-  get isReaddressed(): boolean {
-    return this.#core.membership.configuration.members.some(({ readdressed }) => readdressed === true);
-  }
-
   get configurationIndex(): number {
     return this.#core.configurationIndex;
   }

@@ -23,7 +23,7 @@ export const leaseMutations: readonly Mutation[] = [
     edits: [
       {
         file: leaseTimers,
-        find: "if (checkpoints && !this.#checkpointUnderWay) this.#collectUnrenewed(nowMs, due);",
+        find: "if (!this.#checkpointUnderWay) this.#collectUnrenewed(nowMs, due);",
         replace: "",
       },
     ],

@@ -48,13 +48,13 @@ export const membershipMutations: readonly Mutation[] = [
   },
   {
     name: "newer-format-before-all-know-it",
-    wrong: "commands are proposed that a member of an older version does not understand",
+    wrong: "a level is recorded that a member of an older version does not support",
     violates: ["LIVE"],
     edits: [
       {
         file: "server/src/node/members/member-list.ts",
-        find: "format <= this.level;",
-        replace: "this.applied.configuration.members.length > 0;",
+        find: "formats.length === 0 ? 0 : Math.min(...formats)",
+        replace: "Math.max(0, ...formats)",
       },
     ],
   },

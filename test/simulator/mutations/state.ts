@@ -99,9 +99,9 @@ export const stateMutations: readonly Mutation[] = [
     edits: [
       {
         file: leaseClock,
-        find: "  tick(tickMs: number, checkpoints: boolean, heldMsMax: number): DueLeases {\n    if (!this.#running) return NOTHING_DUE;",
+        find: "  tick(tickMs: number, heldMsMax: number): DueLeases {\n    if (!this.#running) return NOTHING_DUE;",
         replace:
-          "  tick(givenMs: number, checkpoints: boolean, heldMsMax: number): DueLeases {\n    if (!this.#running) return NOTHING_DUE;\n    this.wallOffsetMs ??= Date.now() - givenMs;\n    const tickMs = Date.now() - this.wallOffsetMs;",
+          "  tick(givenMs: number, heldMsMax: number): DueLeases {\n    if (!this.#running) return NOTHING_DUE;\n    this.wallOffsetMs ??= Date.now() - givenMs;\n    const tickMs = Date.now() - this.wallOffsetMs;",
       },
     ],
   },

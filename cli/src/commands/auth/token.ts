@@ -73,7 +73,6 @@ const list = defineCommand({
   async run(_, context) {
     const listed = await withClient(context, single, (client) => client.auth.listTokens());
     const tokens = listed.toSorted((a, b) => a.createdAt.getTime() - b.createdAt.getTime());
-    // CREATED comes last, because scripts for 0.6.0 read the note from the fourth column.
     const columns = ["ID", "USER", "EXPIRES", "NOTE", "CREATED"].map(
       (heading) => ({ heading, align: "left" }) as const,
     );

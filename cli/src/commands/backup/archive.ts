@@ -36,7 +36,7 @@ export async function* generateBackupLines(
   onKey: () => void,
 ): AsyncGenerator<string> {
   const checksum = new BackupChecksum();
-  const auth = { enabled, isSaved: records !== undefined, hasRecords: (records?.length ?? 0) > 0 };
+  const auth = { enabled, isSaved: records !== undefined };
   yield checksum.add(`${JSON.stringify(backupHeader(head, auth))}\n`);
   for (const record of records ?? []) yield checksum.add(`${record}\n`);
   let keys = 0;

@@ -16,7 +16,7 @@ const member = (name: string, format: number, learner = false): Member => {
   };
 };
 
-it("uses the oldest member's feature level, and lists the features that it blocks", () => {
+it("uses the oldest member's feature level, and names the members that hold it back", () => {
   expect(featureLevelOf([member("n1", 7), member("n2", 7)])).toEqual({
     level: 7,
     newest: 7,
@@ -25,7 +25,6 @@ it("uses the oldest member's feature level, and lists the features that it block
   });
   const mixed = featureLevelOf([member("n1", 7), member("n2", 5), member("n3", 7)]);
   expect(mixed).toMatchObject({ level: 5, newest: 7, heldBackBy: ["n2"] });
-  expect(mixed.waiting.map(({ level }) => level)).toEqual([6, 7]);
 });
 
 it("includes voters but not learners that have not joined yet in the feature level", () => {

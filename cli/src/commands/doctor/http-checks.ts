@@ -65,7 +65,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
   const problems = diskAndMemory(undefined, { diskLow, memoryLow });
   if (metric("quorate_console_exposed") === 1) problems.push(exposedConsole);
   if (metric("quorate_data_files_lost") === 1) problems.push(lostFiles);
-  // Only notes, because a counter does not tell whether the condition has passed. Older nodes have neither.
+  // Only notes, because a counter does not tell whether the condition has passed.
   const sinceStart = [
     ...stalledReads(metric("quorate_response_memory_stalls_total") || 0),
     ...droppedLogLines(metric("quorate_log_lines_dropped_total") || 0),

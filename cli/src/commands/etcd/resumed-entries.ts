@@ -1,5 +1,5 @@
 /**
- * Guesses whether a key is an election entry that was resumed with a new lease. Neither etcd nor a cluster
+ * Guesses whether a key is an election entry that was resumed with a new lease. Neither etcd nor a backup
  * below feature level 14 records a key's original lease, so this checks whether the name ends in a different
  * generated lease ID (14 to 16 hex digits).
  */

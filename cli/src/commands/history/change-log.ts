@@ -29,11 +29,7 @@ export async function printChanges(
   context: CommandContext,
 ): Promise<void> {
   const { path, sinceMs } = query;
-  // Older server versions do not record the times of revisions. That is an error only with --since.
-  const marks = await client.timeline().catch((error: unknown) => {
-    if (sinceMs !== undefined) throw error;
-    return [];
-  });
+  const marks = await client.timeline();
   const fromRevision =
     sinceMs === undefined ? query.fromRevision : await firstSince(client, marks, sinceMs, context);
   const { patchBetween } = await import("./patch.js");

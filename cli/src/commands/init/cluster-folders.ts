@@ -143,10 +143,11 @@ export async function fillNodeFolder(
     const copy = copies.find(existsSync);
     if (copy !== undefined && !existsSync(join(folder, name))) copyFileSync(copy, join(folder, name));
   }
+  // Only a cluster that forms needs root's token.
   const source = join(folders.dir, ADMIN_FOLDER, ROOT_TOKEN_FILE);
-  // A cluster with users ignores the token, but versions up to 0.6.0 do not start without the file.
-  const token = existsSync(source) ? tokenInFile(source) : randomToken();
-  writePrivateFile(join(folder, ROOT_TOKEN_FILE), `${token}\n`);
+  if (existsSync(source) && folders.plan.founders.some(({ name }) => name === node.name)) {
+    writePrivateFile(join(folder, ROOT_TOKEN_FILE), `${tokenInFile(source)}\n`);
+  }
   if ((await configurationOf(folders.dir, node.name)) === undefined) writeConfiguration(node, folders);
 }
 

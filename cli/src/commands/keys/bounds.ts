@@ -1,6 +1,4 @@
-/**
- * The maximum number of compares and operations per transaction that both current and older servers accept.
- */
+/** The number of compares and operations per transaction that every cluster accepts. */
 export const TXN_OPS_MAX = 128;
 
 /**

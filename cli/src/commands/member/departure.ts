@@ -79,7 +79,7 @@ function statusOf({ memberId }: MemberInfo, { nodes }: Sample): StatusInfo | und
 function problemOf(status: StatusInfo | undefined, leader: StatusInfo): string | undefined {
   if (status === undefined) return "it does not respond";
   if (status.unreadyReason !== undefined) return status.unreadyReason;
-  // Older versions report no reason.
+  // A node that is ready may still follow another leader than the one that was asked.
   const follows = status.leaderId === leader.memberId && status.term === leader.term;
   if (!follows || status.historyId !== leader.historyId || status.unheard || status.stalled === true)
     return "it does not follow the leader";

@@ -41,7 +41,7 @@ app.kubernetes.io/instance: {{ include "quorate.fullname" . }}
 {{- if .Capabilities.APIVersions.Has "apps/v1/StatefulSet" }}true{{ end }}
 {{- end }}
 
-{{- /* Not empty unless `foundOnce` is false. The value is absent after `helm upgrade --reuse-values` from version 0.2. */}}
+{{- /* Not empty unless `foundOnce` is false. `helm upgrade --reuse-values` adds no value that an installation lacks. */}}
 {{- define "quorate.foundsOnce" -}}
 {{- if ne (toString .Values.foundOnce) "false" }}true{{ end }}
 {{- end }}

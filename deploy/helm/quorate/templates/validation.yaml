@@ -35,9 +35,6 @@
 {{- if ne $installed $founders }}
 {{- fail (printf "founders identifies the cluster, and must stay %d: to scale it, set replicas" $installed) }}
 {{- end }}
-{{- $running := lookup "apps/v1" "StatefulSet" $.Release.Namespace $name | dig "spec" "replicas" $replicas | int }}
-{{- if and (not .QUORATE_AUTO_REPLACE) (gt $running 0) (ne $running $replicas) }}
-{{- fail (printf "the installed version cannot scale by itself: upgrade with replicas=%d first, and then change replicas" $running) }}
-{{- end }}
+
 {{- end }}
 {{- end }}

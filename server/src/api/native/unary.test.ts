@@ -16,7 +16,6 @@ function served() {
   const operations = new Operations(
     partialNode({
       machine: t.machine,
-      memberList: { understands: () => true } as never,
       submit: (command, done) => done(t.command(command)),
       read: (fresh) => fresh(),
       readAt: (_revision, _patienceMs, fresh) => fresh(),

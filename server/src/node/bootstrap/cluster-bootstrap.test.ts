@@ -9,6 +9,7 @@ import { UnusableDataDirectory } from "../../storage/errors.js";
 import { KnownPeers } from "../../storage/identity/known-peers.js";
 import { addAcquaintanceService } from "../../transport/acquaint-call.js";
 import { plainDialling } from "../../transport/dialling.js";
+import { firstStart } from "../../transport/handshake.test-support.js";
 import type { PeerAddress } from "../../transport/peers.js";
 import { ClusterBootstrap } from "./cluster-bootstrap.js";
 
@@ -83,7 +84,14 @@ afterEach(() => {
  * waiting.
  */
 function form(incarnation: string, reasons: string[] = []): Promise<void> {
-  const handshake = { clusterId: CLUSTER, from: 1, incarnation, address: "", readdressed: false };
+  const handshake = {
+    ...firstStart,
+    clusterId: CLUSTER,
+    from: 1,
+    incarnation,
+    address: "",
+    readdressed: false,
+  };
   const addresses = others.map(({ address }) => address);
   bootstrap = new ClusterBootstrap({
     others: addresses,

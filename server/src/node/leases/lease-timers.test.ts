@@ -30,7 +30,7 @@ function started(leases: readonly TimedLease[] = [lease]): LeaseTimers {
 function run(clock: LeaseTimers, fromMs: number, toMs: number): LeaseId[] {
   const expired: LeaseId[] = [];
   for (let now = fromMs; now <= toMs; now += 100) {
-    const due = clock.tick(now, true, HELD_MS_MAX);
+    const due = clock.tick(now, HELD_MS_MAX);
     expired.push(...due.expired);
     for (const id of due.expired) clock.ended(id);
     clock.expirySettled(due.expired, clock.term, "applied");
@@ -56,7 +56,7 @@ test("a renewal restores the full TTL", () => {
 test("a keepalive after a proposed expiry reports the lease as neither alive nor expired", () => {
   const clock = started();
   run(clock, 100, 900);
-  expect(clock.tick(1_000, true, HELD_MS_MAX).expired).toEqual([1]);
+  expect(clock.tick(1_000, HELD_MS_MAX).expired).toEqual([1]);
   expect(clock.renew([1], 1_010)).toBeUndefined();
 });
 
@@ -105,7 +105,7 @@ test("a renewal received before the new leader starts its lease timers delays ex
 test("a leader that stalled reads queued keepalives before expiring leases", () => {
   const clock = started();
   run(clock, 100, 400);
-  expect(clock.tick(5_000, true, HELD_MS_MAX).expired).toEqual([]);
+  expect(clock.tick(5_000, HELD_MS_MAX).expired).toEqual([]);
   expect(clock.renew([1], 5_050)).toEqual([1_000]);
   expect(run(clock, 5_100, 5_900)).toEqual([]);
 });
@@ -114,7 +114,7 @@ test("a lease expires although the leader stalls before every tick, and a renewe
   const clock = started([lease, timed(2, 1_000)]);
   const expiredAt: [number, readonly LeaseId[]][] = [];
   for (let tick = 1; tick <= 20; tick++) {
-    const { expired } = clock.tick(tick * 2_000, false, HELD_MS_MAX);
+    const { expired } = clock.tick(tick * 2_000, HELD_MS_MAX);
     if (expired.length > 0) expiredAt.push([tick, expired]);
     for (const id of expired) clock.ended(id);
     clock.expirySettled(expired, clock.term, "applied");
@@ -178,12 +178,12 @@ describe("many simultaneous expiries", () => {
     const count = nodeBounds.leaseBatchMax + 5;
     const clock = started(Array.from({ length: count }, (_, i) => timed(i + 1, 1_000)));
     run(clock, 100, 900);
-    const first = clock.tick(1_000, true, HELD_MS_MAX).expired;
+    const first = clock.tick(1_000, HELD_MS_MAX).expired;
     expect(first).toHaveLength(nodeBounds.leaseBatchMax);
-    expect(clock.tick(1_025, true, HELD_MS_MAX).expired).toEqual([]);
+    expect(clock.tick(1_025, HELD_MS_MAX).expired).toEqual([]);
     for (const id of first) clock.ended(id);
     clock.expirySettled(first, 3, "applied");
-    expect(clock.tick(1_050, true, HELD_MS_MAX).expired).toHaveLength(5);
+    expect(clock.tick(1_050, HELD_MS_MAX).expired).toHaveLength(5);
   });
 
   test("an expiry batch has a key limit, but always contains at least one lease", () => {
@@ -197,7 +197,7 @@ describe("many simultaneous expiries", () => {
     run(clock, 100, 900);
     const batches: LeaseId[][] = [];
     for (let now = 1_010; now < 1_100; now += 25) {
-      const { expired } = clock.tick(now, true, HELD_MS_MAX);
+      const { expired } = clock.tick(now, HELD_MS_MAX);
       if (expired.length > 0) batches.push([...expired]);
       for (const id of expired) clock.ended(id);
       clock.expirySettled(expired, 3, "applied");
@@ -208,11 +208,11 @@ describe("many simultaneous expiries", () => {
   test("a failed expiry proposal is retried", () => {
     const clock = started();
     run(clock, 100, 900);
-    expect(clock.tick(1_000, true, HELD_MS_MAX).expired).toEqual([1]);
+    expect(clock.tick(1_000, HELD_MS_MAX).expired).toEqual([1]);
     clock.expirySettled([1], 2, "refused");
-    expect(clock.tick(1_025, true, HELD_MS_MAX).expired).toEqual([]);
+    expect(clock.tick(1_025, HELD_MS_MAX).expired).toEqual([]);
     clock.expirySettled([1], 3, "refused");
-    expect(clock.tick(1_050, true, HELD_MS_MAX).expired).toEqual([1]);
+    expect(clock.tick(1_050, HELD_MS_MAX).expired).toEqual([1]);
   });
 });
 
@@ -220,7 +220,7 @@ describe("a lease with a proposed expiry", () => {
   const proposed = (): LeaseTimers => {
     const clock = started();
     run(clock, 100, 900);
-    expect(clock.tick(1_000, true, HELD_MS_MAX).expired).toEqual([1]);
+    expect(clock.tick(1_000, HELD_MS_MAX).expired).toEqual([1]);
     expect(clock.renew([1], 1_010)).toBeUndefined();
     return clock;
   };
@@ -235,16 +235,16 @@ describe("a lease with a proposed expiry", () => {
     const clock = proposed();
     clock.expirySettled([1], 3, "unknown");
     expect(clock.renew([1], 1_020)).toBeUndefined();
-    expect(clock.tick(1_025, true, HELD_MS_MAX).expired).toEqual([1]);
+    expect(clock.tick(1_025, HELD_MS_MAX).expired).toEqual([1]);
     clock.expirySettled([1], 3, "refused");
     expect(clock.renew([1], 1_030)).toBeUndefined();
-    expect(clock.tick(1_050, true, HELD_MS_MAX).expired).toEqual([1]);
+    expect(clock.tick(1_050, HELD_MS_MAX).expired).toEqual([1]);
   });
 
   test("a lease can be renewed again if it still exists after its retried expiry proposal is applied", () => {
     const clock = proposed();
     clock.expirySettled([1], 3, "unknown");
-    expect(clock.tick(1_025, true, HELD_MS_MAX).expired).toEqual([1]);
+    expect(clock.tick(1_025, HELD_MS_MAX).expired).toEqual([1]);
     clock.expirySettled([1], 3, "applied");
     expect(clock.renew([1], 1_030)).toEqual([1_000]);
   });
@@ -252,7 +252,7 @@ describe("a lease with a proposed expiry", () => {
   test("a lease's pending expiry does not affect other leases renewed in the same call", () => {
     const clock = started([lease, timed(2, 2_000)]);
     run(clock, 100, 900);
-    expect(clock.tick(1_000, true, HELD_MS_MAX).expired).toEqual([1]);
+    expect(clock.tick(1_000, HELD_MS_MAX).expired).toEqual([1]);
     expect(clock.renew([1, 2], 1_010)).toBeUndefined();
     expect(clock.remaining(2, 1_010)).toBe(2_000);
   });
@@ -269,9 +269,9 @@ test("a lease does not expire while its renewal waits for the log", () => {
   const clock = started();
   run(clock, 100, 900);
   clock.resetBegins([1]);
-  expect(clock.tick(1_000, true, HELD_MS_MAX).expired).toEqual([]);
+  expect(clock.tick(1_000, HELD_MS_MAX).expired).toEqual([]);
   clock.resetEnded([1], 3, false);
-  expect(clock.tick(1_025, true, HELD_MS_MAX).expired).toEqual([1]);
+  expect(clock.tick(1_025, HELD_MS_MAX).expired).toEqual([1]);
 });
 
 describe("checkpoints", () => {
@@ -279,8 +279,7 @@ describe("checkpoints", () => {
   const checkpointsOf = (clock: LeaseTimers, fromMs: number, toMs: number) => {
     const found: [atMs: number, remainingMs: number][] = [];
     for (let now = fromMs; now <= toMs; now += 100) {
-      for (const { remainingMs } of clock.tick(now, true, HELD_MS_MAX).unrenewed)
-        found.push([now, remainingMs]);
+      for (const { remainingMs } of clock.tick(now, HELD_MS_MAX).unrenewed) found.push([now, remainingMs]);
       clock.checkpointSettled(clock.term);
     }
     return found;
@@ -308,7 +307,7 @@ describe("checkpoints", () => {
       const office = { ...long, remainingMs };
       clock.start(stored(office), 0, elections);
       for (let now = 100; now <= 5_000 && !ended; now += 100) {
-        const due = clock.tick(now, true, HELD_MS_MAX);
+        const due = clock.tick(now, HELD_MS_MAX);
         for (const checkpoint of due.unrenewed) remainingMs = checkpoint.remainingMs;
         clock.checkpointSettled(elections);
         ended = due.expired.length > 0;
@@ -332,7 +331,7 @@ describe("checkpoints", () => {
     expect(clock.checkpointed([7])).toEqual([]);
     clock.renew([7], 9_000);
     expect(checkpointsOf(clock, 9_100, 68_900)).toEqual([]);
-    expect(clock.tick(69_000, true, HELD_MS_MAX).expired).toEqual([7]);
+    expect(clock.tick(69_000, HELD_MS_MAX).expired).toEqual([7]);
   });
 
   test("a lease checkpoint remains if the entry that clears it fails", () => {
@@ -347,12 +346,5 @@ describe("checkpoints", () => {
     expect(run(clock, 100, 200)).toEqual([]);
     expect(clock.checkpointed([1])).toEqual([1]);
     expect(run(clock, 300, 300)).toEqual([1]);
-  });
-
-  test("leases are not checkpointed while a member does not support checkpoints", () => {
-    const clock = started([long]);
-    for (let now = 100; now < 5_000; now += 100)
-      expect(clock.tick(now, false, HELD_MS_MAX).unrenewed).toEqual([]);
-    expect(clock.checkpointed([7])).toEqual([]);
   });
 });

@@ -12,7 +12,6 @@ function leader(voters: number) {
   const down = new Set<number>();
   /** Voters that need a snapshot, and voters that run an older version. */
   const behind = new Set<number>();
-  const old = new Set<number>();
   const transfers: number[] = [];
   const ids = Array.from({ length: voters }, (_, i) => i + 1);
   const followers = (): FollowerStatus[] =>
@@ -39,7 +38,7 @@ function leader(voters: number) {
     },
   };
   const capacity = { isLow: false, hasLostFiles: false };
-  const memberList = { formatOf: (id: number): number => (old.has(id) ? 4 : 5), priorityOf: () => 50 };
+  const memberList = { priorityOf: () => 50 };
   const logger = pino({ level: "silent" });
   const lowSpace = new LowSpaceControl({ self: LEADER, raft, memberList, capacity, logger });
   const handOver = new LowSpaceHandOver({
@@ -53,7 +52,7 @@ function leader(voters: number) {
     capacity.isLow = low.includes(LEADER);
     for (const id of ids) if (id !== LEADER && !down.has(id)) lowSpace.record(id, low.includes(id));
   };
-  return { lowSpace, handOver, tell, down, behind, old, transfers, capacity, log };
+  return { lowSpace, handOver, tell, down, behind, transfers, capacity, log };
 }
 
 it.each<[voters: number, low: number[], down: number[], stops: boolean]>([
@@ -108,11 +107,11 @@ it("a leader low on space transfers leadership to a voter with space, at a limit
   expect(t.transfers).toEqual([2, 2]);
 });
 
-it("does not transfer leadership to a voter that lags or cannot report low space", () => {
+it("does not transfer leadership to a voter that lags", () => {
   const t = leader(3);
   t.tell([1]);
   t.behind.add(2);
-  t.old.add(3);
+  t.behind.add(3);
   t.handOver.tick(0);
   expect(t.transfers).toEqual([]);
   t.behind.delete(2);

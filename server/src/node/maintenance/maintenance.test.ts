@@ -8,7 +8,7 @@ import { Maintenance, type MaintenanceParts } from "./maintenance.js";
 
 const SPACE_BYTES_MAX = 1_000;
 const position = { index: 0, term: 0 };
-const flusher = { durableIndex: 0, requestSync: () => undefined, separateValues: () => undefined };
+const flusher = { durableIndex: 0, requestSync: () => undefined };
 
 /** The leader's proposals, each with the callback that reports it as applied or lost. */
 let submitted: { body: CommandBody; ended: () => void }[];
@@ -54,7 +54,6 @@ function leader(parts: Partial<MaintenanceParts> = {}): Maintenance {
     heldHistory: new HeldHistory(),
     sender: { heldIndex: 0, logStartsAt: () => undefined, tick: () => undefined },
     stopsGrowth: () => short,
-    understood: () => true,
     submit: (body, ended) => submitted.push({ body, ended }),
     ...parts,
   });

@@ -2,23 +2,19 @@ import { expect, it } from "vitest";
 import type { CommandBody } from "../../state-machine/index.js";
 import { RepeatedProposal } from "./repeated-proposal.js";
 
-const FORMAT = 4;
-
-function standing(cluster: { id: string; format: number }) {
+function standing(cluster: { id: string }) {
   const submitted: { body: CommandBody; ended: () => void }[] = [];
   let made = 0;
   const proposal = new RepeatedProposal({
     isMissing: () => cluster.id === "",
     command: () => ({ kind: "historyId", id: `id${++made}` }),
-    format: FORMAT,
-    understood: (format) => cluster.format >= format,
     submit: (body, ended) => submitted.push({ body, ended }),
   });
   return { proposal, submitted };
 }
 
 it("a repeated proposal has one attempt in flight, and is retried after a failure or a leader change", () => {
-  const { proposal, submitted } = standing({ id: "", format: FORMAT });
+  const { proposal, submitted } = standing({ id: "" });
   proposal.tick();
   proposal.tick();
   expect(submitted).toHaveLength(1);
@@ -33,21 +29,11 @@ it("a repeated proposal has one attempt in flight, and is retried after a failur
 });
 
 it("a repeated proposal is skipped if the state already has its effect", () => {
-  const cluster = { id: "", format: FORMAT };
+  const cluster = { id: "" };
   const { proposal, submitted } = standing(cluster);
   proposal.tick();
   cluster.id = "id1";
   submitted[0]?.ended();
-  proposal.tick();
-  expect(submitted).toHaveLength(1);
-});
-
-it("a repeated proposal waits until every member supports its format", () => {
-  const cluster = { id: "", format: FORMAT - 1 };
-  const { proposal, submitted } = standing(cluster);
-  proposal.tick();
-  expect(submitted).toEqual([]);
-  cluster.format = FORMAT;
   proposal.tick();
   expect(submitted).toHaveLength(1);
 });

@@ -6,7 +6,7 @@ import { type Decision, type Missing, unsettled } from "./administrative-decisio
 
 /** A decision and the term in which it was made. */
 export interface Decided extends Decision {
-  /** The term in which the leader decided, or 0 if an older leader did not report it. */
+  /** The term in which the leader decided. */
   readonly term: number;
 }
 

@@ -2,6 +2,7 @@ import type { AdministerResponse } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import type { Configuration, Raft } from "../../raft/index.js";
 import { removalRejection } from "../../transport/handshake.js";
+import { firstStart } from "../../transport/handshake.test-support.js";
 import type { PeerLink } from "../../transport/peer-link.js";
 import { noQuorum } from "../failure.js";
 import type { ReadCallback } from "../requests/reads.js";
@@ -76,12 +77,10 @@ function asked(change: AdministeredChange, world: Partial<World> = {}) {
     formatOf: (id: number) => formats[id] ?? 0,
     priorityOf: () => 50,
     isOlderThanVoters: (id: number) => (formats[id] ?? 0) < 3,
-    memberLacking: (_format: number, unreachableId: number | undefined) =>
-      committed.members.find(({ id, name }) => name === olderMember && id !== unreachableId),
   } as unknown as MemberList;
   const link = {
     isConnected: true,
-    handshake: { clusterId: CLUSTER, from: self },
+    handshake: { ...firstStart, clusterId: CLUSTER, from: self },
     client: {
       makeUnaryRequest: (...call: unknown[]) =>
         handleForwarded.push(call.at(-1) as (typeof handleForwarded)[number]),
@@ -259,24 +258,6 @@ describe("a change of an address", () => {
       apply(instead, 10);
       expect(answers).toMatchObject([{ kind: "failure", code: "OUTCOME_UNKNOWN" }]);
     }
-  });
-
-  it("an address change waits until every joined member supports it", () => {
-    const { answers, changes } = asked(moveOf("n3", "new:3"), { olderMember: "n2" });
-    expect(answers).toEqual([refusal(/"n2" runs a version that does not support address changes/)]);
-    expect(changes).toEqual([]);
-    const silent = asked(moveOf("n3", "new:3"), { olderMember: "n2", formats: { 1: 3, 3: 3 } });
-    expect(silent.answers).toEqual([refusal(/"n2" has not reported its version yet/)]);
-    expect(silent.changes).toEqual([]);
-  });
-
-  it("an address change waits for the member to report its format, unless the member is unresponsive", () => {
-    const untold = { olderMember: "n3", formats: { 1: 3, 2: 3 } };
-    const heard = asked(moveOf("n3", "new:3"), untold);
-    expect(heard.answers).toEqual([refusal(/"n3" has not reported its version yet/)]);
-    expect(heard.changes).toEqual([]);
-    const unheard = asked(moveOf("n3", "new:3"), { ...untold, unheard: 3 });
-    expect(unheard.changes).toEqual([{ kind: "readdress", id: 3, address: "new:3" }]);
   });
 
   it("an address change that the leader's version does not support fails definitely", async () => {

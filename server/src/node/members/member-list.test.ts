@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { OLDEST_LEVEL } from "@quorate/common/feature-levels";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { encodeConfiguration, type Member } from "../../raft/index.js";
 import { type SetMember, StateMachine } from "../../state-machine/index.js";
@@ -258,79 +259,18 @@ it("also dials a member's previous address, before and after the address change 
   ]);
 });
 
-it("reports a joined member that does not support a format", () => {
-  const known = memberList();
-  introduce(1, "aa", 2);
-  expect(known.memberLacking(2)).toBeUndefined();
-  introduce(2, "bb");
-  expect(known.memberLacking(1)).toBeUndefined();
-  expect(known.memberLacking(2)?.name).toBe("n2");
-});
-
-it("waits for the format of every participating initial member, including itself, unless it is unreachable", () => {
-  const known = memberList();
-  expect(known.memberLacking(1)?.name).toBe("n1");
-  introduce(1, "aa", 1);
-  // The other members have not registered their data directory IDs here, so they cannot be participating and
-  // are ignored.
-  expect(known.memberLacking(1)).toBeUndefined();
-  known.acquaint(2, "bb");
-  expect(known.memberLacking(1)?.name).toBe("n2");
-  expect(known.memberLacking(1, 2)).toBeUndefined();
-  introduce(2, "bb", 1);
-  expect(known.memberLacking(1)).toBeUndefined();
-});
-
-it("a node that joined later waits for the format of every initial member", () => {
-  const known = memberList({ ...identity, memberId: 3, founders: [] });
-  // A learner that never started is ignored.
-  configure(voter(1), voter(2), voter(3), { ...voter(4), role: "learner" });
-  introduce(1, "aa", 1);
-  introduce(3, "cc", 1);
-  expect(known.memberLacking(1)?.name).toBe("n2");
-  expect(known.memberLacking(1, 2)).toBeUndefined();
-  introduce(2, "bb", 1);
-  expect(known.memberLacking(1)).toBeUndefined();
-});
-
-it("assumes no format support for a joined voter that has not announced its format", () => {
-  const known = memberList();
-  introduce(1, "aa", 1);
-  configure(voter(1), voter(2), { ...voter(3), role: "learner" });
-  // The initial record of a joining node, which may run any version.
-  introduce(3, "cc", 0);
-  expect(known.memberLacking(1)).toBeUndefined();
-  configure(voter(1), voter(2), voter(3));
-  expect(known.memberLacking(1)?.name).toBe("n3");
-  introduce(3, "cc", 1);
-  expect(known.memberLacking(1)).toBeUndefined();
-});
-
-it("a learner too old for the state's format does not lower the cluster's format", () => {
-  const known = memberList();
-  const placement = { zone: "", leaderPriority: 50, seeksVote: false };
-  configure(voter(1), voter(2), { ...voter(3), role: "learner" });
-  introduce(1, "aa", 10);
-  introduce(2, "bb", 10);
-  introduce(3, "cc", 5);
-  // The state does not show yet that a newer format was ever used.
-  expect([known.understands(10), known.memberLacking(10)?.name]).toEqual([false, "n3"]);
-  introduce(1, "aa", 10, placement);
-  expect([known.understands(10), known.memberLacking(10)?.name]).toEqual([true, undefined]);
-  // The learner supports the state's format, so the cluster uses the learner's format.
-  introduce(3, "cc", 9);
-  expect([known.understands(10), known.memberLacking(10)?.name]).toEqual([false, "n3"]);
-});
-
-it("a learner that has not started does not block a format that all other members support", () => {
+it("the level rises when all voters, and the learners that have started, support a newer one", () => {
   const known = memberList();
   configure(voter(1), voter(2), { ...voter(3), role: "learner" });
-  introduce(1, "aa", 5);
-  expect(known.understands(5)).toBe(false);
-  introduce(2, "bb", 5);
-  expect(known.understands(5)).toBe(true);
-  introduce(3, "cc", 4);
-  expect(known.understands(5)).toBe(false);
+  introduce(1, "aa", OLDEST_LEVEL + 1);
+  expect(known.level).toBe(OLDEST_LEVEL);
+  // The record that an old release has left does not lower it.
+  introduce(2, "bb", 3);
+  expect(known.level).toBe(OLDEST_LEVEL);
+  introduce(2, "bb", OLDEST_LEVEL + 1);
+  expect(known.level).toBe(OLDEST_LEVEL + 1);
+  introduce(3, "cc", OLDEST_LEVEL);
+  expect(known.level).toBe(OLDEST_LEVEL);
 });
 
 it("detects a learner whose version is older than every voter's", () => {
@@ -352,13 +292,12 @@ it("detects a learner whose version is older than every voter's", () => {
 it("keeps a recorded feature level, whatever members announce and whichever are removed", () => {
   const known = memberList();
   configure(voter(1), voter(2), { ...voter(3), role: "learner" });
-  introduce(2, "bb", 14);
-  // The learner announces format 13 just before feature level 14 is recorded.
-  introduce(3, "cc", 13);
-  introduce(1, "aa", 14, undefined, 14);
-  introduce(1, "aa", 14);
-  introduce(2, "bb", 12);
+  introduce(2, "bb", 17);
+  // The learner announces format 16 just before feature level 17 is recorded.
+  introduce(3, "cc", 16);
+  introduce(1, "aa", 17, undefined, 17);
+  introduce(1, "aa", 17);
+  introduce(2, "bb", 15);
   configure(voter(2), { ...voter(3), role: "learner" });
-  expect([known.level, known.formatOf(2), machine.member(1)?.clusterLevel]).toEqual([14, 14, 14]);
-  expect([known.understands(14), known.understands(15)]).toEqual([true, false]);
+  expect([known.level, known.formatOf(2), machine.member(1)?.clusterLevel]).toEqual([17, 17, 17]);
 });

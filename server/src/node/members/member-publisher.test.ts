@@ -8,15 +8,13 @@ import { MemberPublisher } from "./member-publisher.js";
 class FakeNode {
   readonly machine = new StateMachine({ change: () => undefined });
   peerAddress = "h:1";
-  /** The newest format that every member understands. */
-  understood = 9;
   readonly proposed: { body: CommandBody; done: Done }[] = [];
   readonly complaints: string[] = [];
 
   publisher(placement?: Placement): MemberPublisher {
     return new MemberPublisher({
       about: { ...about, placement },
-      memberList: { understands: (format) => format <= this.understood, level: this.understood },
+      memberList: { level: 0 },
       raft: { leader: 1 },
       state: this,
       requests: { submitBody: (body, _fence, done) => this.proposed.push({ body, done }) },
@@ -68,9 +66,8 @@ it("retries a failed member record after a delay, or immediately after a leader 
   expect(node.proposed).toHaveLength(1);
 });
 
-it("publishes zone and leader priority once every member supports them, and keeps them when an older member joins", () => {
+it("publishes zone and leader priority once, and withdraws them", () => {
   const node = new FakeNode();
-  node.understood = 8;
   const east = { zone: "east", leaderPriority: 70, seeksVote: false };
   const publisher = node.publisher(east);
   let nowMs = 0;
@@ -82,13 +79,8 @@ it("publishes zone and leader priority once every member supports them, and keep
     if (body !== undefined) node.apply(body);
     return body?.kind === "member" ? (body.placement ?? "none") : undefined;
   };
-  expect([told(), told()]).toEqual(["none", undefined]);
-  node.understood = 9;
   expect([told(), told()]).toEqual([east, undefined]);
-  node.understood = 8;
-  expect(told()).toBeUndefined();
   const moved = node.publisher();
-  node.understood = 9;
   moved.tick(0);
   expect(node.proposed).toMatchObject([{ body: { placement: undefined } }]);
 });

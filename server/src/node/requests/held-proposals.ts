@@ -47,7 +47,6 @@ export class HeldProposals {
     const before = this.#held.length;
     for (let [first] = this.#held; first !== undefined; [first] = this.#held) {
       const { isLeader, appliedIndex } = this.#progress;
-      // Limit the held bytes, because followers running older versions forward writes without any limit.
       const isFull = this.#bytes > nodeBounds.uncommittedBytesMax;
       if (isLeader && hasBacklog({ applicableIndex: first.index, appliedIndex }) && !isFull) break;
       this.#held.shift();

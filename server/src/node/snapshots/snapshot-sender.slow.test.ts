@@ -11,14 +11,15 @@ import { openDataDirectory } from "../../storage/data-directory.js";
 import { diskStorage } from "../../storage/disk-storage.js";
 import { NotEnoughSpace } from "../../storage/errors.js";
 import { StateFile } from "../../storage/state/state-file.js";
+import { firstStart } from "../../transport/handshake.test-support.js";
 import { SnapshotCall } from "../../transport/snapshot-call.js";
-import { type SnapshotProgress, snapshotHandlers } from "../../transport/snapshot-service.js";
+import { type SnapshotProgress, snapshotHandler } from "../../transport/snapshot-service.js";
 import { StateKeeper } from "../state/state-keeper.js";
 import { SnapshotReceiver } from "./snapshot-receiver.js";
 import { type SnapshotLimits, type SnapshotLink, SnapshotSender } from "./snapshot-sender.js";
 
 const logger = pino({ level: "silent" });
-const { sendSnapshot, streamSnapshot } = grpcServiceDefinition(PeerService);
+const { streamSnapshot } = grpcServiceDefinition(PeerService);
 const LEADER = 1;
 /** Small pieces, so that there are many. The retention times are for the tests that advance the clock. */
 const limits: SnapshotLimits = {
@@ -47,15 +48,22 @@ class Follower {
       peer: id,
       isClosed: false,
       newClient: () => new Client(`127.0.0.1:${port}`, credentials.createInsecure()),
-      handshake: { clusterId: 1, from: LEADER, to: id, incarnation: "a", address: "", readdressed: false },
+      handshake: {
+        ...firstStart,
+        clusterId: 1,
+        from: LEADER,
+        to: id,
+        incarnation: "a",
+        address: "",
+        readdressed: false,
+      },
     };
   }
 
-  /** Without `streams`, the follower is of a version that takes one piece for each call. */
-  static async start(id: number, dir: string, streams: boolean): Promise<Follower> {
+  static async start(id: number, dir: string): Promise<Follower> {
     const server = new Server();
     let follower: Follower | undefined;
-    const handlers = snapshotHandlers(
+    const handler = snapshotHandler(
       {
         receiveSnapshot: async (_, piece) => {
           if (follower === undefined) throw new Error("not started");
@@ -65,8 +73,7 @@ class Follower {
       () => ({ id: LEADER }),
       logger,
     );
-    server.addService({ sendSnapshot: { ...sendSnapshot } }, { ...handlers });
-    if (streams) server.addService({ streamSnapshot: { ...streamSnapshot } }, { ...handlers });
+    server.addService({ streamSnapshot: { ...streamSnapshot } }, { streamSnapshot: handler });
     const port = await new Promise<number>((resolve, reject) => {
       server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
         error === null ? resolve(bound) : reject(error),
@@ -131,8 +138,8 @@ function write(entries: number, term = 1): void {
   }
 }
 
-async function follower(id: number, streams = true): Promise<Follower> {
-  const started = await Follower.start(id, dir, streams);
+async function follower(id: number): Promise<Follower> {
+  const started = await Follower.start(id, dir);
   followers.push(started);
   return started;
 }
@@ -148,17 +155,6 @@ test("sends a snapshot in pieces, then deletes the copy and retains the log for 
   expect(sender.heldIndex).toBe(40);
   sender.tick(performance.now() + limits.snapshotCatchUpMs);
   expect(sender.heldIndex).toBe(Number.POSITIVE_INFINITY);
-});
-
-test("sends a snapshot to an older version, one piece for each call, and resumes there too", async () => {
-  const older = await follower(2, false);
-  older.disturb = ({ offset }) => (offset >= 65_536n ? refuse() : undefined);
-  await expect(sender.send(older.link, 3)).rejects.toThrow("the link is broken");
-  older.disturb = () => undefined;
-  older.calls.length = 0;
-  expect(await sender.send(older.link, 3)).toBe(40);
-  expect(older.calls.slice(0, 2)).toEqual(["ask", 65_536]);
-  expect(older.committed).toBe(40);
 });
 
 test.each([rmSync, truncateSync])("makes a new copy after %o of the one that it kept", async (lose) => {

@@ -4,15 +4,15 @@ import { SnapshotWindow } from "./snapshot-window.js";
 const MIB = 1_048_576;
 
 /** Sends `size` bytes over a modelled link, whose rate in Mbit/s may depend on the bytes sent so far. */
-function transfer(size: number, roundTripMs: number, mbit: (sent: number) => number, isPipelined = true) {
-  const window = new SnapshotWindow(isPipelined);
+function transfer(size: number, roundTripMs: number, mbit: (sent: number) => number) {
+  const window = new SnapshotWindow();
   const responsesMs: number[] = [];
   const seen = { totalMs: 0, gapMs: 0, queueMs: 0, inFlightBytes: 0 };
   let [sent, acknowledged, busyUntilMs] = [0, 0, 0];
   while (acknowledged < size) {
     const nowMs = seen.totalMs;
     const bytes = Math.min(window.nextBytes, MIB, size - sent);
-    if (bytes > 0 && (isPipelined || sent === acknowledged)) {
+    if (bytes > 0) {
       busyUntilMs = Math.max(busyUntilMs, nowMs) + bytes / (125 * mbit(sent));
       responsesMs.push(busyUntilMs + roundTripMs);
       window.sent(bytes, nowMs);
@@ -34,19 +34,15 @@ test("fills a long link, with a bounded number of bytes in flight", () => {
   expect(inFlightBytes).toBeLessThanOrEqual(9 * MIB);
 });
 
-test("sends whole megabytes over a long link to a node that takes one piece at a time", () => {
-  expect(transfer(100 * MIB, 100, () => 1_000, false).totalMs).toBeLessThan(12_000);
-});
-
-describe.each([true, false])("on a slow link, with pipelining: %s", (isPipelined) => {
+describe("on a slow link", () => {
   test("queues less than an election timeout of data, and keeps the link busy", () => {
-    const { totalMs, queueMs } = transfer(4 * MIB, 30, () => 0.75, isPipelined);
+    const { totalMs, queueMs } = transfer(4 * MIB, 30, () => 0.75);
     expect(queueMs).toBeLessThan(1_000);
     expect(totalMs).toBeLessThan((1.15 * 4 * MIB) / (125 * 0.75));
   });
 
   test("is not misled by the initial burst that a rate limiter allows", () => {
-    const { gapMs } = transfer(4 * MIB, 1, (sent) => (sent < 100_000 ? 1_000 : 0.75), isPipelined);
+    const { gapMs } = transfer(4 * MIB, 1, (sent) => (sent < 100_000 ? 1_000 : 0.75));
     expect(gapMs).toBeLessThan(5_000);
   });
 });

@@ -17,7 +17,6 @@ import { CorruptData } from "../../storage/errors.js";
 import { LargeValues } from "../../storage/state/large-values.js";
 import {
   contentOf,
-  createSeparated,
   largeValue,
   save,
   sql,
@@ -39,7 +38,6 @@ let damage: unknown[];
 
 beforeEach(() => {
   directory = temporaryDirectory();
-  createSeparated(directory.stateFile);
   save(withLargeValues(KEYS), directory.stateFile);
   damage = [];
   state = new StateKeeper({ directory, storage: diskStorage, onDamage: (error) => damage.push(error) });
@@ -88,7 +86,6 @@ it("reads values only from the new file after a snapshot", async () => {
   leader.run(put("/k/1", largeValue(0)));
   leader.run({ kind: "quota", key: "/k", keysMax: 9, bytesMax: 0 });
   leader.on(leader.session(), 1, txn([], [range("/k/1")]));
-  createSeparated(directory.incomingFile);
   save(leader, directory.incomingFile);
   (await state.prepareInstall(directory.incomingFile, await state.verify(directory.incomingFile)))();
   expect(contentOf(state.machine)).toEqual(contentOf(leader.machine));

@@ -25,7 +25,6 @@ class Claimed {
         this.done.push("submitted");
         told(this.state.command(command));
       },
-      memberList: { understands: () => true },
       onStop: (stop: () => void) => {
         this.stop = stop;
         return () => undefined;

@@ -12,7 +12,6 @@ function administered() {
     read: (fresh: () => void) => fresh(),
     entryApplied: () => Promise.resolve(),
     submit: (command: Command, done: Done) => done(state.command(command)),
-    memberList: { understands: () => true },
   } as unknown as AuthNode);
   return { store, administration: new AuthAdministration(store) };
 }

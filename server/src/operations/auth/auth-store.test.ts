@@ -59,7 +59,6 @@ it.each<[string, (store: AuthStore) => Promise<unknown>]>([
   ["listing records", (store) => store.all("role")],
   ["a write", (store) => store.write(nobody, [], [])],
   ["revoking a user's leases", (store) => store.endLeasesOfDeleted("ann", nobody)],
-  ["a version check", (store) => store.understoodByAll("this")],
 ])("the auth store defers %s while an entry is partly applied", async (_, ask) => {
   const t = new TestMachine();
   const waits = new ApplyBarrier();
@@ -68,7 +67,6 @@ it.each<[string, (store: AuthStore) => Promise<unknown>]>([
     read: (fresh: () => void) => fresh(),
     entryApplied: () => new Promise<void>((resolve) => waits.add(() => resolve())),
     submit: ({ body }: Command, done: (outcome: unknown) => void) => done(t.run(body)),
-    memberList: { understands: () => true },
   } as unknown as AuthNode);
   waits.begin();
   const asked = ask(store).then(() => "answered");

@@ -27,7 +27,6 @@ beforeEach(() => {
     read: (fresh: () => void) => fresh(),
     entryApplied: () => Promise.resolve(),
     submit: (command: Command, told: (result: Result) => void) => told(state.command(command)),
-    memberList: { understands: () => true },
   } as unknown as AuthNode;
   transfer = new AuthTransfer(node, new AuthStore(node));
 });

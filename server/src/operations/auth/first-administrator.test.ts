@@ -35,7 +35,6 @@ const node = {
     await first?.();
     done(state.command(command));
   },
-  memberList: { understands: () => true },
   onStop: () => () => undefined,
 };
 const administration = new AuthAdministration(new AuthStore(node));

@@ -27,7 +27,6 @@ beforeEach(async () => {
       read: (fresh) => fresh(),
       entryApplied: () => Promise.resolve(),
       submit: (command: Command, done: Done) => done(state.command(command)),
-      memberList: { understands: () => true },
     };
   logins = new Logins(node as AuthNode, new AuthStore(node as AuthNode));
   state.run(put(authKey("role", "all"), authValue<"role">({ administrator: true, rules: [] })));

@@ -4,8 +4,8 @@ import { BYTE_KEYS, bytesOfKey, escapedKey, keyOfBytes, keyOfName } from "../byt
 import { RequestError } from "../errors.js";
 import { directoryKeyOf, directoryPathOf, keyOf } from "../path.js";
 
-// The native API writes a range in the `path` of a rule: "prefix:BYTES" or "range:FROM,TO". A separate field
-// would be dropped by older clients and servers, which would silently turn the range into a single key.
+// The native API writes a range in the `path` of a rule: "prefix:BYTES" or "range:FROM,TO". A client that does
+// not know a separate field would drop it, and silently turn the range into a single key.
 
 /** The keys that a rule covers. */
 export type Place = Pick<Rule, "key" | "recursive" | "end">;

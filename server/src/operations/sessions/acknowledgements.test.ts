@@ -1,12 +1,10 @@
-import { levelOf } from "@quorate/common/feature-levels";
+import { OLDEST_LEVEL as LEVEL } from "@quorate/common/feature-levels";
 import { describe, expect, it } from "vitest";
-import { downgradeCommand } from "../../codec/command-format.js";
 import { acknowledgement, type Command, SESSION_RESERVED_BYTES } from "../../state-machine/index.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { SessionWrites } from "../session-writes.js";
 import { acknowledgeResults } from "./acknowledgements.js";
 
-const LEVEL = levelOf("acknowledgements");
 const large = put("/large", "x".repeat(SESSION_RESERVED_BYTES), { returnPrevious: true });
 
 /** A session that retains the large results of its writes 1 and 2. */
@@ -20,7 +18,6 @@ function retainingNode(level = LEVEL, t = new TestMachine()) {
   const writes = new SessionWrites();
   const node = {
     machine: t.machine,
-    memberList: { understands: (format: number) => format <= level },
     submit(command: Command, done: (result: unknown) => void) {
       submitted.push(command);
       done(t.command(command));
@@ -54,20 +51,18 @@ describe("an idle session", () => {
     expect(t.on(sessionId, 3, put("/next"))).toMatchObject({ kind: "put" });
   });
 
-  it("proposes nothing while a write is in flight, or below the feature level", () => {
-    const [busy, old] = [retainingNode(), retainingNode(LEVEL - 1)];
+  it("proposes nothing while a write is in flight", () => {
+    const busy = retainingNode();
     busy.writes.begin(busy.sessionId);
     busy.report(3);
-    old.report(3);
-    expect([busy.submitted, old.submitted]).toEqual([[], []]);
+    expect(busy.submitted).toEqual([]);
   });
 });
 
 it.each([LEVEL - 1, LEVEL])("at level %i, an acknowledgement leaves its sequence number unused", (level) => {
   const { t, sessionId } = retainingNode(level);
   const command = { sessionId, sequence: 3, lowestPending: 3, fence: undefined, body: acknowledgement };
-  const understood = downgradeCommand(command, (format) => format <= level);
-  expect(understood && t.command(understood)).toMatchObject({ code: "OVERLOADED" });
+  expect(t.command(command)).toMatchObject({ code: "OVERLOADED" });
   expect(t.machine.roughResultBytes).toBe(0);
   expect(t.on(sessionId, 3, put("/next"))).toMatchObject({ kind: "put" });
 });

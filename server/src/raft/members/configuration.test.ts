@@ -33,10 +33,11 @@ describe("the encoding of a configuration", () => {
     expect(encodeConfiguration(of({ role, address, name, id }))).toEqual(encodeConfiguration(of(voter(1))));
   });
 
-  test("uses the original configuration format unless an address has changed", () => {
+  test("writes format 2, and reads format 1", () => {
     const text = (configuration: Configuration) =>
       JSON.parse(String.fromCharCode(...encodeConfiguration(configuration)));
-    expect(text(of(voter(1)))).toEqual({ format: 1, members: [voter(1)] });
+    const stored = Buffer.from(JSON.stringify({ format: 1, members: [voter(1)] }));
+    expect(decodeConfiguration(stored)).toEqual(of(voter(1)));
     const moved = of(voter(1), { ...voter(2), readdressed: true, movedFrom: ["old:2", "older:2"] });
     expect(text(moved)).toEqual({ format: 2, ...moved });
     expect(decodeConfiguration(encodeConfiguration(moved))).toEqual(moved);

@@ -67,19 +67,11 @@ export class InvalidConfiguration extends Error {
  */
 const CONFIGURATION_FORMAT = 2;
 
-/**
- * Returns the oldest format that can represent the configuration. The original format suffices unless an
- * address was changed.
- */
-function formatOf(members: readonly Member[]): number {
-  return members.some(({ readdressed }) => readdressed === true) ? 2 : 1;
-}
-
 /** Encodes a configuration for the log as deterministic ASCII JSON. */
 export function encodeConfiguration({ members }: Configuration): Uint8Array {
   invariant(areMembersValid(members), "a configuration is not sorted by id, or a member has no name");
   const text = JSON.stringify({
-    format: formatOf(members),
+    format: CONFIGURATION_FORMAT,
     // Write the fields in a fixed order, so that equal configurations encode identically.
     members: members.map(({ id, name, address, role, readdressed, movedFrom }) => ({
       id,

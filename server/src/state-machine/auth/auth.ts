@@ -189,8 +189,8 @@ export class Auth {
 
   /**
    * Rejects a grant for a non-administrator who already has half of the cluster's leases. Otherwise one user
-   * could exhaust them. Checked on arrival rather than at apply time, because older versions would apply the
-   * command.
+   * could exhaust them. Checked on arrival rather than at apply time, because stored entries must keep
+   * their meaning.
    */
   checkLeaseShare(user: string, { kind }: CommandBody): ErrorResult | undefined {
     if (kind !== "grant" || !this.#hasUsedHalfOfLimit(user, "leases")) return undefined;

@@ -14,7 +14,7 @@ export function growthStopped(): ErrorResult {
 
 /**
  * Returns an error for a lease grant while nodes are low on space, since leases use memory too. Check this
- * before proposing, not when applying, because older versions would grant the lease. Sessions are exempt,
+ * before proposing, not when applying, because stored entries must keep their meaning. Sessions are exempt,
  * since clients need them to delete keys.
  */
 export function checkLeaseSpace(body: CommandBody, { spaceBytesMax }: Limits): ErrorResult | undefined {

@@ -108,7 +108,7 @@ export class KnownPeers {
 
   #write(incarnations: ReadonlyMap<number, string>, lives: ReadonlyMap<number, string>): void {
     const peers = Object.fromEntries(incarnations);
-    // Older versions drop the process starts and IP addresses when they rewrite this file.
+    // A file from an old release may lack the process starts and IP addresses.
     const value = {
       format: FORMAT,
       peers,

@@ -1,6 +1,6 @@
 import type { DataDirectory } from "../data-directory.js";
 import { lockDirectory } from "../directory-lock.js";
-import { convertLog } from "./log-conversion.js";
+import { convertLog } from "../old-data/log-conversion.js";
 import { LogStore } from "./log-store.js";
 
 /**

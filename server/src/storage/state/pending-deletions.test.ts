@@ -4,16 +4,9 @@ import { del, put, TestMachine } from "../../state-machine/machine.test-support.
 import { storageBounds } from "../bounds.js";
 import { connect } from "../sqlite.js";
 import { encodeParts } from "./delta-parts.js";
-import {
-  contentIn,
-  contentOf,
-  createSeparated,
-  save,
-  sql,
-  temporaryDirectory,
-} from "./state.test-support.js";
+import { contentIn, contentOf, save, sql, temporaryDirectory } from "./state.test-support.js";
 import { copyState } from "./state-copy.js";
-import { LARGE_VALUES_STATE_FORMAT, openStateDatabase } from "./state-tables.js";
+import { openStateDatabase } from "./state-tables.js";
 import { StateVerification } from "./state-verification.js";
 import { StateWriter } from "./state-writer.js";
 
@@ -33,7 +26,6 @@ function compacted() {
   for (let key = 0; key < KEYS; key += 1) t.run(put(`/${key % 2}/${key}`, new Uint8Array(3_000)));
   t.run(del("/0", { subtree: true }));
   t.run(put("/last"));
-  createSeparated(file);
   save(t, file);
   t.run({ kind: "compact", revision: t.machine.revision });
   const db = openStateDatabase(file);
@@ -43,7 +35,6 @@ function compacted() {
   const expectCompacted = (checked: string): void => {
     expect(contentIn(checked)).toEqual(contentOf(t.machine));
     expect(sql(checked, "SELECT count(*) FROM large_value")).toBe(KEYS / 2);
-    expect(sql(checked, "PRAGMA user_version")).toBe(LARGE_VALUES_STATE_FORMAT);
   };
   return { file, copy, db, writer, expectCompacted };
 }
@@ -59,10 +50,9 @@ it("deleting compacted changes keeps the write-ahead log bounded, and pauses whi
   expectCompacted(file);
 });
 
-it("finishes deleting compacted changes at the next start, and marks the file as unreadable for older versions until then", () => {
+it("finishes deleting compacted changes at the next start", () => {
   const { file, db, expectCompacted } = compacted();
   db.close();
-  expect(sql(file, "PRAGMA user_version")).toBeGreaterThan(LARGE_VALUES_STATE_FORMAT);
   expectCompacted(file);
 });
 
@@ -70,7 +60,6 @@ it("leaves compacted changes out of a copy", () => {
   const { file, copy, expectCompacted } = compacted();
   copyState(file, copy);
   expect(sql(copy, "SELECT count(*) FROM change")).toBe(KEYS / 2 + 1);
-  expect(sql(copy, "PRAGMA user_version")).toBe(LARGE_VALUES_STATE_FORMAT);
   expectCompacted(copy);
 });
 

@@ -3,7 +3,6 @@ import type { Database } from "better-sqlite3";
 import { storageBounds } from "../bounds.js";
 import { CorruptData } from "../errors.js";
 import { hasTable } from "../sqlite.js";
-import { markDeleting } from "./state-tables.js";
 
 /** A batch of sorted, delta-encoded sequence numbers, which take about two bytes each. */
 interface Row {
@@ -33,7 +32,6 @@ export class PendingDeletions {
   add(seqs: readonly number[]): void {
     this.#db.exec(`CREATE TABLE IF NOT EXISTS pending_deletion (
       id INTEGER PRIMARY KEY, gaps TEXT NOT NULL, checksum INTEGER NOT NULL) STRICT`);
-    markDeleting(this.#db, true);
     const insert = this.#db.prepare("INSERT INTO pending_deletion VALUES (NULL, ?, ?)");
     const sorted = Float64Array.from(seqs).sort();
     for (let start = 0; start < sorted.length; start += storageBounds.deletedChangesMax) {
@@ -52,7 +50,6 @@ export class PendingDeletions {
   take(): readonly number[] {
     const [batch = []] = this.batches();
     this.#db.exec("DELETE FROM pending_deletion WHERE id = (SELECT min(id) FROM pending_deletion)");
-    if (this.isEmpty) markDeleting(this.#db, false);
     return batch;
   }
 

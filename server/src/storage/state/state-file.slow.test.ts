@@ -20,12 +20,6 @@ import { UnusableDataDirectory } from "../errors.js";
 import { openDatabase } from "../sqlite.js";
 import { copyState } from "./state-copy.js";
 import { StateFile } from "./state-file.js";
-import {
-  HISTORY_ID_STATE_FORMAT,
-  SECRETS_STATE_FORMAT,
-  STATE_FORMAT,
-  USERS_STATE_FORMAT,
-} from "./state-tables.js";
 
 let directory: string;
 let file: string;
@@ -50,7 +44,7 @@ function reopen(): StateMachine {
   return StateMachine.restore(image, store);
 }
 
-function formatOfFile(): unknown {
+function _formatOfFile(): unknown {
   const db = openDatabase(file);
   try {
     return db.pragma("user_version", { simple: true });
@@ -221,28 +215,25 @@ describe("state store", () => {
     expect(restored.hash).toBe(t.machine.hash);
   });
 
-  it("persists the history id, and raises the file format when it is set", () => {
+  it("persists the history id", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     store.write(t.machine.takeDelta());
     expect(reopen().historyId).toBe("");
-    expect(formatOfFile()).toBe(STATE_FORMAT);
     t.run({ kind: "historyId", id: "0123456789abcdef" });
     store.write(t.machine.takeDelta());
     const restored = reopen();
     expect(restored.historyId).toBe("0123456789abcdef");
     expect(restored.hash).toBe(t.machine.hash);
-    expect(formatOfFile()).toBe(HISTORY_ID_STATE_FORMAT);
   });
 
-  it("persists the user of each change, and raises the file format at the first attributed change", () => {
+  it("persists the user of each change", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     t.run(del("/a"));
     store.write(t.machine.takeDelta());
     t.enableAuth("anna", "bert");
     store.write(t.machine.takeDelta());
-    expect(formatOfFile()).toBe(STATE_FORMAT);
     const first = t.machine.revision + 1;
     t.by("anna", put("/a", "2"));
     t.by("bert", del("/a"));
@@ -253,7 +244,6 @@ describe("state store", () => {
     for (let at = 0; at < 50; at += 1) t.by("anna", put(`/b/${at}`));
     t.run({ kind: "historyId", id: "0123456789abcdef" });
     store.write(t.machine.takeDelta());
-    expect(formatOfFile()).toBe(USERS_STATE_FORMAT);
     const body = put("/a", "4", { returnPrevious: true });
     const command = {
       sessionId: t.session(),
@@ -276,7 +266,6 @@ describe("state store", () => {
     expect(restored.apply(restored.appliedIndex + 1, 1, [command]).results).toEqual([result]);
     expect(users(restored.changeLog.from(first, 100))).toEqual(expected);
     expect(users(restored.changeLog.from(1, 2))).toEqual([undefined, undefined]);
-    expect(formatOfFile()).toBe(USERS_STATE_FORMAT);
   });
 
   it("loaded session results share equal values in memory", () => {
@@ -307,21 +296,6 @@ describe("state store", () => {
       expect(values).toHaveLength(3);
       expect([values[0] === a, values[1] === b, values[2] === a]).toEqual([true, true, true]);
     }
-  });
-
-  it("storing a session secret raises the file format, so that older versions reject the file", () => {
-    const t = new TestMachine();
-    t.session();
-    store.write(t.machine.takeDelta());
-    expect(formatOfFile()).toBe(STATE_FORMAT);
-    t.lease({ session: true, secretHash: "5e" });
-    store.write(t.machine.takeDelta());
-    expect(formatOfFile()).toBe(SECRETS_STATE_FORMAT);
-    t.enableAuth("anna");
-    t.by("anna", put("/a", "1"));
-    store.write(t.machine.takeDelta());
-    expect(formatOfFile()).toBe(SECRETS_STATE_FORMAT);
-    expect(reopen().hash).toBe(t.machine.hash);
   });
 
   it("detects a corrupted user name in a stored change", () => {

@@ -5,10 +5,10 @@ import { authKey, leaseIdOf } from "../../state-machine/index.js";
 import { del, put } from "../../state-machine/machine.test-support.js";
 import { storageBounds } from "../bounds.js";
 import { CorruptData } from "../errors.js";
+import { rowChecksum } from "./change-row.js";
 import {
   contentIn,
   contentOf,
-  createSeparated,
   largeValue,
   save,
   sql,
@@ -41,7 +41,6 @@ describe("the scrub", () => {
     "DELETE FROM large_value WHERE seq = 8",
     "UPDATE change SET value = zeroblob(16) WHERE seq = 8",
   ])("the scrub detects corruption in the round that reaches it: %s", (damage) => {
-    createSeparated(file);
     save(withLargeValues(10), file);
     sql(file, damage);
     const { upkeep } = open();
@@ -53,14 +52,33 @@ describe("the scrub", () => {
     save(withLargeValues(3), file);
     const { upkeep } = open();
     upkeep.round(0);
-    sql(file, "UPDATE change SET value = zeroblob(10000) WHERE seq = 1");
+    sql(file, "UPDATE large_value SET bytes = zeroblob(10000) WHERE seq = 1");
     upkeep.round(storageBounds.scrubIntervalMs - 1);
     expect(() => upkeep.round(storageBounds.scrubIntervalMs)).toThrow(CorruptData);
   });
 });
 
-describe("the migration to format 9", () => {
-  it("the format 9 migration preserves the state after every round, and resumes after a restart", () => {
+describe("a large value in its row, as old releases stored it", () => {
+  function storeValuesInRows(): void {
+    const db = openStateDatabase(file);
+    const rows = db
+      .prepare(
+        "SELECT seq, revision, key, put, bytes AS value, create_revision AS createRevision, version, CAST(lease AS TEXT) AS lease, user FROM change JOIN large_value USING (seq)",
+      )
+      .all();
+    for (const row of rows) {
+      const checksum = rowChecksum({ ...row, put: 1, lease: leaseIdOf(BigInt(row.lease)) });
+      db.prepare("UPDATE change SET value = ?, put = ?, checksum = ? WHERE seq = ?").run(
+        row.value,
+        1,
+        checksum,
+        row.seq,
+      );
+    }
+    db.exec("DELETE FROM large_value").close();
+  }
+
+  it("is moved by the scrub, which preserves the state after every round, and resumes after a restart", () => {
     const t = withLargeValues(12);
     const lease = leaseIdOf(2n ** 60n + 1n);
     t.lease({ lease, allowsAnyId: true });
@@ -68,12 +86,8 @@ describe("the migration to format 9", () => {
     t.enableAuth("anna").by("anna", put("/k/1", largeValue(0), { lease }));
     t.by("anna", put("/small", "v".repeat(bounds.inlineValueBytesMax)));
     save(t, file);
+    storeValuesInRows();
     open().upkeep.round(0);
-    expect(sql(file, "PRAGMA user_version")).toBe(8);
-    const first = open();
-    first.writer.separateValues();
-    first.upkeep.round(0);
-    expect(sql(file, "PRAGMA user_version")).toBe(9);
     const { upkeep } = open();
     for (const moved of [5, 10, 13]) {
       upkeep.round(0);
@@ -82,11 +96,11 @@ describe("the migration to format 9", () => {
     }
   });
 
-  it("the format 9 migration does not give a corrupt value a valid checksum", () => {
+  it("gets no valid checksum if it is corrupt", () => {
     save(withLargeValues(1), file);
+    storeValuesInRows();
     sql(file, "UPDATE change SET value = zeroblob(10000)");
-    const { writer, upkeep } = open();
-    writer.separateValues();
+    const { upkeep } = open();
     expect(() => upkeep.round(0)).toThrow(CorruptData);
     expect(sql(file, "SELECT count(*) FROM large_value")).toBe(0);
   });
@@ -94,7 +108,6 @@ describe("the migration to format 9", () => {
 
 it("the vacuum frees the space of compacted values in bounded rounds, unless the amount is small", () => {
   const t = withLargeValues(200);
-  createSeparated(file);
   save(t, file);
   t.run(del("/k", { subtree: true }));
   t.run(put("/kept", largeValue(0)));

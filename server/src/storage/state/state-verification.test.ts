@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from "vitest";
 import { leaseIdOf } from "../../state-machine/index.js";
 import { CorruptData } from "../errors.js";
-import { createSeparated, save, sql, temporaryDirectory, withLargeValues } from "./state.test-support.js";
+import { save, sql, temporaryDirectory, withLargeValues } from "./state.test-support.js";
 import { copyState } from "./state-copy.js";
 import { openStateDatabase } from "./state-tables.js";
 import { StateUpkeep } from "./state-upkeep.js";
@@ -25,7 +25,6 @@ function filled() {
     format: 1,
     incarnation: "a",
   });
-  createSeparated(file);
   save(t, file);
   const db = openStateDatabase(file);
   onTestFinished(() => void db.close());

@@ -7,7 +7,6 @@ import { StateMachine } from "../../state-machine/state-machine.js";
 import { type DataDirectory, openDataDirectory } from "../data-directory.js";
 import { connect } from "../sqlite.js";
 import { StateFile } from "./state-file.js";
-import { addLargeValues, openStateDatabase } from "./state-tables.js";
 
 /** Creates a data directory that is removed after the test. */
 export function temporaryDirectory(): DataDirectory {
@@ -26,13 +25,6 @@ export function withLargeValues(count: number): TestMachine {
   const t = new TestMachine();
   for (let at = 1; at <= count; at += 1) t.run(put(`/k/${at}`, new TextEncoder().encode(largeValue(at))));
   return t;
-}
-
-/** Creates an empty state that has a table of large values. */
-export function createSeparated(file: string): void {
-  const db = openStateDatabase(file);
-  addLargeValues(db);
-  db.close();
 }
 
 /** Writes a machine's next delta to a file. */

@@ -44,10 +44,9 @@ export function testStorageContract({ directory, open, hasFile }: StorageUnderTe
     ]);
   });
 
-  it("the storage returns the correct state after each delta, and while large values are migrated", async () => {
+  it("the storage returns the correct state after each delta", async () => {
     await write();
     expect(stored()).toEqual(contentOf(t.machine));
-    await store.separateValues();
     for (const body of [
       put("/d", largeValue(4)),
       { kind: "compact", revision: 4 },
@@ -92,7 +91,6 @@ export function testStorageContract({ directory, open, hasFile }: StorageUnderTe
   });
 
   it("returns the history from any revision and seq, with the values that are needed", async () => {
-    await store.separateValues();
     await write();
     const { changeLog } = t.machine;
     for (const revision of [1, 2, 3, 4]) {

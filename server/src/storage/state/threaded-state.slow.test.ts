@@ -33,9 +33,8 @@ afterEach(() => store.close());
 
 const write = ({ machine }: TestMachine): Promise<void> => finish(store.writeInSteps(machine.takeDelta()));
 
-it("the reader sees tables and columns that the writer thread has added", async () => {
+it("the reader sees the large values and users that the writer thread has stored", async () => {
   const t = withLargeValues(2);
-  await store.separateValues();
   t.enableAuth("anna").by("anna", put("/a", largeValue(0)));
   await write(t);
   expect(store.changesFrom(1, 100)).toEqual(t.machine.changeLog.from(1, 100));
@@ -135,7 +134,6 @@ it("a copy made during writes is consistent, and in the format that older member
 
 it("a state copy omits free pages", async () => {
   const t = withLargeValues(200);
-  await store.separateValues();
   await write(t);
   t.run(del("/k", { subtree: true }));
   t.run(put("/kept", largeValue(0)));
@@ -187,7 +185,6 @@ it("reports a read error after a write as a device failure, although SQLite call
 });
 
 it("rejects a copy that would contain a damaged value", async () => {
-  await store.separateValues();
   await write(withLargeValues(1));
   sql(file, "UPDATE large_value SET bytes = zeroblob(length(bytes))");
   await expect(store.backup(copy)).rejects.toThrow(CorruptData);

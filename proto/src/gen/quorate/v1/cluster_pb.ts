@@ -137,7 +137,6 @@ export type PingRequest = Message<"quorate.v1.PingRequest"> & {
 
   /**
    * With `confirm`: how long a node without a quorum waits for one, in milliseconds. An election then does not count.
-   * Nodes up to 0.6.0 ignore this.
    *
    * @generated from field: optional uint32 hold_ms = 2;
    */
@@ -1012,7 +1011,7 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
   links?: LinksReport | undefined;
 
   /**
-   * Bytes of results that sessions retain for retries. Absent from older versions.
+   * Bytes of results that sessions retain for retries.
    *
    * @generated from field: optional int64 retained_result_bytes = 31;
    */
@@ -1040,7 +1039,7 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
   logLinesDropped?: bigint | undefined;
 
   /**
-   * How its configuration compares with the production checklist. Absent from older versions.
+   * How its configuration compares with the production checklist.
    *
    * @generated from field: quorate.v1.ConfigurationReport configuration = 35;
    */
@@ -1418,7 +1417,7 @@ export type LeadershipReport = Message<"quorate.v1.LeadershipReport"> & {
   reason: string;
 
   /**
-   * The reason as a code: start, silence, disconnection, transfer, isolation, stall or rival. Empty from older servers.
+   * The reason as a code: start, silence, disconnection, transfer, isolation, stall or rival.
    *
    * @generated from field: string cause = 5;
    */
@@ -1496,7 +1495,7 @@ export type JoinRequest = Message<"quorate.v1.JoinRequest"> & {
   clientEndpoint: string;
 
   /**
-   * The newest feature level that the node supports; 0 from versions below level 14.
+   * The newest feature level that the node supports.
    *
    * @generated from field: uint32 level = 4;
    */
@@ -1712,7 +1711,7 @@ export const ClusterService: GenService<{
   },
   /**
    * Writes keys and leases from another store, preserving their revisions, versions and IDs. This compacts all history
-   * and cancels all watches, so use it only before clients connect. Requires an administrator and feature level 13.
+   * and cancels all watches, so use it only before clients connect. Requires an administrator.
    *
    * @generated from rpc quorate.v1.ClusterService.Import
    */

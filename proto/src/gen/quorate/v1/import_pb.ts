@@ -137,7 +137,7 @@ export type ImportedPut = Message<"quorate.v1.ImportedPut"> & {
   leaseId: bigint;
 
   /**
-   * See `Entry.queued`. Requires feature level 14.
+   * See `Entry.queued`.
    *
    * @generated from field: optional bool queued = 5;
    */

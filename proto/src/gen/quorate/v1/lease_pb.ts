@@ -48,8 +48,7 @@ export type GrantRequest = Message<"quorate.v1.GrantRequest"> & {
 
   /**
    * Recreates a lease from a backup: `lease_id` may be one that a server generated, and `ttl_ms` as long as the etcd API
-   * allows. Succeeds without a change if the lease exists with that TTL and user. Requires an administrator, and feature
-   * level 13.
+   * allows. Succeeds without a change if the lease exists with that TTL and user. Requires an administrator.
    *
    * @generated from field: quorate.v1.RestoredLease restored = 5;
    */

@@ -159,7 +159,7 @@ export type SessionHello = Message<"quorate.v1.SessionHello"> & {
   seenRevision: bigint;
 
   /**
-   * Stored with a new session from feature level 13 on. Ignored when a session is resumed.
+   * Stored with a new session. Ignored when a session is resumed.
    *
    * @generated from field: quorate.v1.ClientInfo client = 5;
    */
@@ -174,7 +174,7 @@ export type SessionHello = Message<"quorate.v1.SessionHello"> & {
 
   /**
    * How long a node without a quorum may hold the hello of a resumed session, in milliseconds. Meanwhile, it sends
-   * heartbeats with `no_quorum` instead of failing the stream. Nodes up to 0.6.0 ignore this.
+   * heartbeats with `no_quorum` instead of failing the stream.
    *
    * @generated from field: optional uint32 hold_ms = 7;
    */
@@ -289,7 +289,7 @@ export type Operation = Message<"quorate.v1.Operation"> & {
   trace?: TraceContext | undefined;
 
   /**
-   * Makes a mutation ordered, from feature level 14 on. It is the sequence number of the last earlier mutation that the
+   * Makes a mutation ordered. It is the sequence number of the last earlier mutation that the
    * client still waits for, or 0 for none, and may change in a retry. The mutation fails with ERROR_CODE_OVERLOADED if
    * that one has not been executed, and with ERROR_CODE_CANCELLED if a later one has.
    *
@@ -433,7 +433,7 @@ export type SessionWelcome = Message<"quorate.v1.SessionWelcome"> & {
   sessions: bigint;
 
   /**
-   * Number of sessions in the cluster; absent from an older server. When this number is high, a client should stay on
+   * Number of sessions in the cluster. When this number is high, a client should stay on
    * its node rather than move to the leader, so that the loss of the leader does not disconnect every client.
    *
    * @generated from field: optional uint64 cluster_sessions = 6;
@@ -441,7 +441,7 @@ export type SessionWelcome = Message<"quorate.v1.SessionWelcome"> & {
   clusterSessions?: bigint | undefined;
 
   /**
-   * Confirms SessionHello.heartbeats. An older server does not set it.
+   * Confirms SessionHello.heartbeats.
    *
    * @generated from field: optional bool heartbeats = 7;
    */

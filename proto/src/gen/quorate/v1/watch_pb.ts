@@ -275,14 +275,14 @@ export type WatchCreated = Message<"quorate.v1.WatchCreated"> & {
   revision: bigint;
 
   /**
-   * Confirms `notify_turn`. An older server does not set it, and the client must then read the queue itself.
+   * Confirms `notify_turn`.
    *
    * @generated from field: optional bool notifies_turn = 2;
    */
   notifiesTurn?: boolean | undefined;
 
   /**
-   * Confirms `heartbeats`. An older server does not set it.
+   * Confirms `heartbeats`.
    *
    * @generated from field: optional bool heartbeats = 3;
    */

@@ -19,7 +19,6 @@ it("authentication is enabled once root can log in, and adds no token or role", 
     read: (fresh: () => void) => fresh(),
     entryApplied: () => Promise.resolve(),
     submit: (command: Command, done: Done) => done(state.command(command)),
-    memberList: { understands: () => true },
   } as unknown as AuthNode & ConstructorParameters<typeof Headers>[0];
   state.run(put(authKey("role", "root"), authValue<"role">({ administrator: true, rules: [] })));
   state.run(put(authKey("user", "root"), authValue<"user">({ id: "1", roles: ["root"] })));

@@ -84,7 +84,7 @@ export class LeaderPreference implements Part {
     return fit.map(({ id }) => id).filter((id) => !this.#hasWorseLinks(id));
   }
 
-  /** A voter whose links are unknown is accepted, because an older version cannot measure them. */
+  /** A voter whose links are unknown is accepted. */
   #hasWorseLinks(id: number): boolean {
     const { self, survey } = this.#parts;
     const score = Math.max(survey.scoreOf(id) ?? 0, survey.latePercentOf(id) ?? 0);

@@ -34,7 +34,6 @@ const RECENT_CHANGES_MAX = 8;
 const DISK_STALLED =
   "a write to this node's disk has stalled: rejecting writes and linearizable reads. See `quorate runbook slow-disk`";
 
-/** Older CLIs recognize planned changes by the words "handed over" and "has just started". */
 const reasons: Readonly<Record<ElectionCause, string>> = {
   start: "this node has just started, and did not know a leader",
   silence: "this node received nothing from the leader for an election timeout",

@@ -8,9 +8,7 @@ import { LinkSamples } from "./link-samples.js";
 const PROBE_INTERVAL_MS = 100;
 /** How long a survey continues after the last request for it, in milliseconds. */
 const SURVEY_MS = 10_000;
-/**
- * Milliseconds between probes of a peer that has never responded. An older version logs a warning for each.
- */
+/** Milliseconds between probes of a peer that has never responded. */
 const FIRST_PROBE_INTERVAL_MS = 5_000;
 
 type ProbeMessage = Extract<PeerMessage["message"], { case: "linkProbe" | "linkProbeResult" }>;

@@ -7,9 +7,9 @@ import type { LogEntry } from "../../raft/index.js";
 import { checksumOf } from "../checksum.js";
 import { openDataDirectory } from "../data-directory.js";
 import { CorruptData, UnusableDataDirectory } from "../errors.js";
+import { entry } from "../log/log.test-support.js";
+import { openLog } from "../log/open-log.js";
 import { sqliteDriver } from "../sqlite-driver.js";
-import { entry } from "./log.test-support.js";
-import { openLog } from "./open-log.js";
 import { SqliteLog } from "./sqlite-log.js";
 
 const Database = sqliteDriver();

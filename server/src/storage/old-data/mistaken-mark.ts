@@ -1,8 +1,10 @@
 import { decodeBatch } from "../../codec/command-codec.js";
 import type { Command, StateMachine } from "../../state-machine/index.js";
-import type { Identity } from "../../storage/identity/identity-file.js";
-import type { LogStore } from "../../storage/log/log-store.js";
-import { nodeBounds } from "../bounds.js";
+import type { Identity } from "../identity/identity-file.js";
+import type { LogStore } from "../log/log-store.js";
+
+/** Bytes of entries to read at a time. */
+const READ_BYTES_MAX = 1_048_576;
 
 /**
  * Whether a directory was marked `disowned` only because its node was too old for the cluster. Versions 0.2
@@ -23,7 +25,7 @@ export function isMarkMistaken(
     body.format > 0 &&
     body.format < machine.clusterLevel;
   for (let next = machine.appliedIndex + 1; next <= log.lastIndex(); ) {
-    for (const { kind, data } of log.entries(next, log.lastIndex(), nodeBounds.applyBytesMax)) {
+    for (const { kind, data } of log.entries(next, log.lastIndex(), READ_BYTES_MAX)) {
       if (kind === "commands" && decodeBatch(data).commands.some(isTooOld)) return true;
       next += 1;
     }

@@ -3,8 +3,8 @@ import type { LogEntry } from "../../raft/index.js";
 import type { DataDirectory } from "../data-directory.js";
 import { syncDirectory } from "../durable-file.js";
 import { CorruptData } from "../errors.js";
+import { LogStore } from "../log/log-store.js";
 import { damageOf } from "../sqlite.js";
-import { LogStore } from "./log-store.js";
 import { SqliteLog } from "./sqlite-log.js";
 
 /** Bytes of entries written at once. */

@@ -1,7 +1,7 @@
 import { fstatSync, fsyncSync, renameSync, statSync } from "node:fs";
 import { expect, it, vi } from "vitest";
 import { connect } from "../sqlite.js";
-import { save, temporaryDirectory, withLargeValues } from "./state.test-support.js";
+import { save, temporaryDirectory, withLargeValues } from "../state/state.test-support.js";
 import { rebuildIfOld } from "./state-rebuild.js";
 
 vi.mock("node:fs", { spy: true });

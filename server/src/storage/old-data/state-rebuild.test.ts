@@ -3,10 +3,10 @@ import { beforeEach, expect, it, vi } from "vitest";
 import type { DataDirectory } from "../data-directory.js";
 import * as freeSpace from "../free-space.js";
 import { connect } from "../sqlite.js";
-import { contentIn, save, sql, temporaryDirectory, withLargeValues } from "./state.test-support.js";
-import * as stateCopy from "./state-copy.js";
+import { contentIn, save, sql, temporaryDirectory, withLargeValues } from "../state/state.test-support.js";
+import * as stateCopy from "../state/state-copy.js";
+import { STATE_FORMAT } from "../state/state-tables.js";
 import { rebuildIfOld } from "./state-rebuild.js";
-import { STATE_FORMAT } from "./state-tables.js";
 
 let directory: DataDirectory;
 let file: string;

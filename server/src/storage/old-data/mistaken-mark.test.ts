@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { encodeBatch } from "../../codec/command-codec.js";
+import { sessionless } from "../../node/requests/proposals.js";
 import type { SetMember } from "../../state-machine/index.js";
-import { sessionless } from "../requests/proposals.js";
 import { isMarkMistaken } from "./mistaken-mark.js";
 
 const own: SetMember = {
