@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -32,6 +32,8 @@ export interface LocalClusterOptions {
   readonly tls?: TlsOptions;
   /** Path of the server program. Defaults to the production build. */
   readonly program?: string;
+  /** A folder with the data directories `n1`, `n2` and so on. The nodes start on copies of them. */
+  readonly data?: string;
   /** Whether each link between two nodes goes through a proxy, one for each direction. */
   readonly proxied?: boolean;
   /** One-way latency between nodes in milliseconds, if the links are proxied. Default 0. */
@@ -93,6 +95,7 @@ export class LocalCluster implements AsyncDisposable {
   static async #startOnce(options: LocalClusterOptions): Promise<LocalCluster> {
     const count = options.nodes ?? 3;
     const dir = mkdtempSync(join(tmpdir(), "quorate-test-"));
+    if (options.data !== undefined) cpSync(options.data, dir, { recursive: true });
     const ports = await freePorts(count * PORTS_PER_NODE);
     const nodes = Array.from(
       { length: count },

@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import type * as Sdk from "@quorate/sdk";
 import { root } from "../cli/cli-run.js";
 import { copyCompiledSqlite } from "../packages/sqlite.js";
-import { releasedVersions, unpack } from "./released.js";
+import { unpack } from "./released.js";
 
 const git = (...args: string[]): string => execFileSync("git", args, { cwd: root, encoding: "utf8" });
 
@@ -17,16 +17,14 @@ export function serverOf(checkout: string): string {
   return join(checkout, "server", folder, "main.js");
 }
 
-/** Loads a built checkout's SDK. */
-export function sdkOf(checkout: string): Promise<typeof Sdk> {
-  return import(pathToFileURL(join(checkout, "sdk", "dist", "index.js")).href);
+/** Loads a compiled module of a built checkout. */
+export function moduleOf<Module>(checkout: string, file: string): Promise<Module> {
+  return import(pathToFileURL(join(checkout, file)).href);
 }
 
-/** Returns the commits and tags of the releases, without any that is recorded but not yet tagged. */
-export function taggedReleases(): string[] {
-  return releasedVersions()
-    .map(({ version }) => version)
-    .filter((version) => !version.startsWith("v") || git("tag", "--list", version) !== "");
+/** Loads a built checkout's SDK. */
+export function sdkOf(checkout: string): Promise<typeof Sdk> {
+  return moduleOf(checkout, "sdk/dist/index.js");
 }
 
 /**

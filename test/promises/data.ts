@@ -7,6 +7,7 @@ import { longClientTimeouts } from "../cluster/long-timeouts.js";
 import { brokenEtcdData, ETCD_EXPECTED } from "./etcd-data.js";
 import { SingleNode } from "./node.js";
 import { type Broken, placeOf, unpack } from "./released.js";
+import { brokenReplay } from "./replay.js";
 import { brokenWebLocks, type WebLocks } from "./web-locks.js";
 
 type Json = Readonly<Record<string, unknown>>;
@@ -91,7 +92,7 @@ export async function contents(client: Quorate): Promise<Json> {
   };
 }
 
-function messageOf(error: unknown): string {
+export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
@@ -107,7 +108,8 @@ export async function brokenData(
   const expected = JSON.parse(readFileSync(join(into, "expected.json"), "utf8"));
   const flags: string[] = expected.made.flags.split(" ");
   const hasEtcdData = existsSync(join(into, ETCD_EXPECTED));
-  const broken = await brokenContents(join(into, "data"), flags, expected, hasEtcdData);
+  const broken = brokenReplay(join(into, "data"));
+  broken.push(...(await brokenContents(join(into, "data"), flags, expected, hasEtcdData)));
   // The remaining checks come last, because they add revisions.
   if (hasEtcdData) {
     broken.push(...(await brokenEtcdData(into, flags).catch((error: unknown) => [messageOf(error)])));

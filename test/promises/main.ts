@@ -1,12 +1,14 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { root } from "../cli/cli-run.js";
 import { BEHAVIOUR_FILE, behaviourOf, brokenBehaviour } from "./behaviour.js";
 import { brokenData } from "./data.js";
 import { deliberateBreaks, withoutDeliberate } from "./deliberate-breaks.js";
+import { brokenCluster, CLUSTER_FILE } from "./killed-cluster.js";
 import { SingleNode } from "./node.js";
 import { record } from "./record.js";
+import { recordCluster } from "./record-cluster.js";
 import {
   type Broken,
   linesOf,
@@ -25,6 +27,7 @@ import { brokenWire } from "./wire.js";
 // `--record VERSION` records the current interface, and data that the current code writes.
 // `--record-behaviour VERSION CHECKOUT` runs the probes in a built checkout of that version, and records
 // their results.
+// `--record-cluster VERSION CHECKOUT` records a cluster of that version that is killed under load.
 
 const work = mkdtempSync(join(tmpdir(), "quorate-promises-"));
 
@@ -59,6 +62,9 @@ async function brokenArchives({ version, folder }: Released): Promise<Broken[]> 
   for (const file of readdirSync(folder).filter((name) => name.startsWith("data"))) {
     broken.push(...(await brokenData(version, file, join(folder, file), join(work, version, file))));
   }
+  const cluster = join(folder, CLUSTER_FILE);
+  if (existsSync(cluster))
+    broken.push(...(await brokenCluster(version, cluster, join(work, version, "cluster"))));
   return broken;
 }
 
@@ -74,8 +80,12 @@ try {
     await recordBehaviour(version, root);
   } else if (option === "--record-behaviour" && version !== undefined && checkout !== undefined) {
     await recordBehaviour(version, resolve(checkout));
+  } else if (option === "--record-cluster" && version !== undefined && checkout !== undefined) {
+    await recordCluster(version, resolve(checkout), work);
   } else if (option !== undefined) {
-    throw new Error("usage: npm run promises [-- --record VERSION | --record-behaviour VERSION CHECKOUT]");
+    throw new Error(
+      "usage: npm run promises [-- --record VERSION | --record-behaviour VERSION CHECKOUT | --record-cluster VERSION CHECKOUT]",
+    );
   } else {
     const versions = releasedVersions();
     const broken = [...(await brokenPrograms()), ...(await Promise.all(versions.map(brokenArchives))).flat()];

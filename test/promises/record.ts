@@ -1,8 +1,8 @@
-import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { root } from "../cli/cli-run.js";
 import { recipesText } from "../docs/recipes-text.js";
+import { pack } from "./released.js";
 import { writeSampleData } from "./sample-data.js";
 import type { Surface } from "./surface.js";
 
@@ -46,8 +46,4 @@ function copyDeclarations(from: string, to: string, file: string, copied: Set<st
   for (const [, named = ""] of text.matchAll(/(?:from |import\()"(\.[^"]+)\.js"/g)) {
     copyDeclarations(from, to, relative(from, join(from, dirname(file), `${named}.d.ts`)), copied);
   }
-}
-
-function pack(folder: string, archive: string): void {
-  execFileSync("tar", ["-czf", archive, "-C", folder, "."]);
 }

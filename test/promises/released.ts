@@ -49,6 +49,10 @@ export function previousRelease(): Released & { readonly number: string } {
   return { number, version, folder: join(folder, version) };
 }
 
+export function pack(folder: string, archive: string): void {
+  execFileSync("tar", ["-czf", archive, "-C", folder, "."]);
+}
+
 /** Unpacks an archive into a new folder. */
 export function unpack(archive: string, into: string): void {
   mkdirSync(into, { recursive: true });

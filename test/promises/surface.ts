@@ -1,7 +1,5 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { connect } from "@quorate/sdk";
 import type { Catalogue, Command } from "../../cli/src/command.js";
 import type { environment } from "../../cli/src/command-line/help.js";
@@ -9,6 +7,7 @@ import type { optionDefinitions } from "../../server/src/options/server-options.
 import { commandLine } from "../cli/cli-run.js";
 import { longClientTimeouts } from "../cluster/long-timeouts.js";
 import { cases } from "./cases.js";
+import { moduleOf } from "./checkout.js";
 import type { SingleNode } from "./node.js";
 import { type Broken, placeOf } from "./released.js";
 
@@ -34,12 +33,15 @@ const variableOf = (name: string): string => `QUORATE_${flagOf(name).replaceAll(
 
 /** Collects the public interface of the build in `root`. `node` may have any data. */
 export async function surfaceOf(root: string, node: SingleNode): Promise<Surface> {
-  const load = (file: string): Promise<unknown> => import(pathToFileURL(join(root, file)).href);
-  const { loadCatalogue } = (await load("cli/dist/catalogue.js")) as { loadCatalogue(): Promise<Catalogue> };
-  const help = (await load("cli/dist/command-line/help.js")) as { environment: typeof environment };
-  const server = (await load("server/dist/options/server-options.js")) as {
-    optionDefinitions: typeof optionDefinitions;
-  };
+  const { loadCatalogue } = await moduleOf<{ loadCatalogue(): Promise<Catalogue> }>(
+    root,
+    "cli/dist/catalogue.js",
+  );
+  const help = await moduleOf<{ environment: typeof environment }>(root, "cli/dist/command-line/help.js");
+  const server = await moduleOf<{ optionDefinitions: typeof optionDefinitions }>(
+    root,
+    "server/dist/options/server-options.js",
+  );
   const commands = (await loadCatalogue()).flatMap((each) => ("commands" in each ? each.commands : [each]));
   const serverOptions = Object.keys(server.optionDefinitions);
   const metrics = await (await fetch(`${node.http}/metrics`)).text();

@@ -1,0 +1,34 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type * as Codec from "../../server/src/codec/command-codec.js";
+import type * as Inspection from "../../server/src/repair/state-inspection.js";
+import type * as Machine from "../../server/src/state-machine/index.js";
+import type * as LogScan from "../../server/src/storage/log/log-scan.js";
+import { root } from "../cli/cli-run.js";
+import { moduleOf } from "./checkout.js";
+
+const { decodeBatch } = await moduleOf<typeof Codec>(root, "server/dist/codec/command-codec.js");
+const { inspectState } = await moduleOf<typeof Inspection>(root, "server/dist/repair/state-inspection.js");
+const { StateMachine } = await moduleOf<typeof Machine>(root, "server/dist/state-machine/index.js");
+const { scanLog } = await moduleOf<typeof LogScan>(root, "server/dist/storage/log/log-scan.js");
+
+/**
+ * Applies the whole log of a recorded single node to an empty state, and reports if that does not give the
+ * state that the release stored. The first segment still holds the entries that the log has dropped.
+ */
+export function brokenReplay(dataDir: string): string[] {
+  // Data format 2 has deleted those entries.
+  if (existsSync(join(dataDir, "log.db"))) return [];
+  const { found, damage } = inspectState(join(dataDir, "state.db"));
+  if (found === undefined) return [`the stored state cannot be read: ${damage}`];
+  const machine = new StateMachine({ change: () => undefined });
+  const segment = readFileSync(join(dataDir, "log", "000000000001.log"));
+  scanLog({ numbers: [1], name: String, read: () => segment }, (record) => {
+    if (record.kind !== "entry" || record.entry.index > found.machine.appliedIndex) return;
+    const { index, term, kind } = record.entry;
+    const data = Buffer.from(record.entry.data);
+    const commands = kind === "commands" ? decodeBatch(data).commands : [];
+    machine.apply(index, term, commands, kind === "configuration" ? data : undefined);
+  });
+  return machine.hash === found.machine.hash ? [] : ["replaying the stored log gives another state"];
+}
