@@ -155,10 +155,7 @@ it("an update writes a missing folder again, and changes nothing if a folder is 
   rmSync(path("n2"), { recursive: true });
   rmSync(path("admin/root-token"));
   expect((await init("--update")).stderr).toContain("n2 was missing");
-  expect([read("n2/quorate.yaml"), read("n2/root-token")]).toEqual([
-    before,
-    expect.stringMatching(/^quorate_/),
-  ]);
+  expect([read("n2/quorate.yaml"), existsSync(path("n2/root-token"))]).toEqual([before, false]);
   const { serialNumber } = certificateOf("n1");
   for (const [text, problem] of [
     [before.replace(/cluster-token: .*/, "cluster-token: other"), "belongs to another cluster"],
@@ -174,6 +171,7 @@ it("an update writes a missing folder again, and changes nothing if a folder is 
 it("the administrator's folder is rebuilt from those of the members, under new CAs", async () => {
   await init("n1=a n2=b n3=c --host lb");
   await init("n4=d --add");
+  expect(["n1", "n4"].map((name) => existsSync(path(`${name}/root-token`)))).toEqual([true, false]);
   for (const folder of ["admin", "n3"]) rmSync(path(folder), { recursive: true });
   await cli(["cert", "init", "--dir", path("admin")]);
   expect((await attempt("--update")).stderr).toContain("save an administrator's token");
