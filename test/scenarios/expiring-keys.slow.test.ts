@@ -190,14 +190,15 @@ it("a fenced put is applied only while the lock is held", () =>
 
 it("needs only the right to write the key", () =>
   scenario(async ({ connect }) => {
-    const anonymous = await connect({ session: false });
-    const root = await connect({ token: (await anonymous.run(({ auth }) => auth.enable())).token });
+    const anonymous = await connect({ session: false, tls: false });
+    const { token } = await anonymous.run(({ auth }) => auth.enable());
+    const root = await connect({ token, tls: false });
     const { secret } = await root.run(async ({ auth }) => {
       await auth.setRole("app", { rules: [{ rights: ["write"], path: "/app", recursive: true }] });
       await auth.setUser("app", ["app"]);
       return await auth.createToken("app");
     });
-    const client = await connect({ token: secret });
+    const client = await connect({ token: secret, tls: false });
     const { lease } = await client.put("/app/key", "", { ttlMs: TTL_MS });
     const denied = client.put("/other", "", { ttlMs: TTL_MS });
     await expect(denied).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
