@@ -6,8 +6,5 @@ lint:
   use: [STANDARD, COMMENTS]
   # A stream's messages are named for what they are, not for the method that carries them.
   except: [RPC_REQUEST_STANDARD_NAME, RPC_RESPONSE_STANDARD_NAME, COMMENT_MESSAGE]
-  # SendSnapshot and StreamSnapshot carry the same chunks.
-  ignore_only:
-    RPC_REQUEST_RESPONSE_UNIQUE: [quorate/v1/peer.proto]
   # Names, packages and numbers are those of etcd, and of gRPC's own services.
   ignore: [etcd, grpc]

@@ -53,12 +53,14 @@ it("rejects a node of another cluster without disruption, and that node logs the
 it("rejects a peer call with mismatched IDs, and names the wrong one", async () => {
   const status = await cluster.answer(0);
   const other = await cluster.answer(1);
-  const { incarnation } = JSON.parse(readFileSync(join(cluster.node(1).dataDir, "identity.json"), "utf8"));
+  const { incarnation, starts, nonces } = JSON.parse(
+    readFileSync(join(cluster.node(1).dataDir, "identity.json"), "utf8"),
+  );
   const right = {
     "quorate-incarnation": String(incarnation),
     "quorate-protocol": "1",
     "quorate-checks-level": "1",
-    "quorate-life": "1:aa",
+    "quorate-life": `${starts}-${nonces[0]}`,
     "quorate-cluster-id": idOf(status.clusterId),
     "quorate-from": idOf(other.memberId),
     "quorate-to": idOf(status.memberId),
@@ -66,6 +68,8 @@ it("rejects a peer call with mismatched IDs, and names the wrong one", async () 
   const wrong: readonly (readonly [Record<string, string>, RegExp])[] = [
     [{}, /protocol/],
     [{ ...right, "quorate-protocol": "2" }, /protocol 1/],
+    [{ ...right, "quorate-checks-level": "" }, /too old.*stop all nodes/],
+    [{ ...right, "quorate-life": "" }, /invalid start lineage/],
     [{ ...right, "quorate-cluster-id": "1" }, /cluster-token/],
     [{ ...right, "quorate-to": idOf(other.memberId) }, /addresses/],
     [{ ...right, "quorate-incarnation": "" }, /does not belong/],

@@ -70,7 +70,7 @@ it("verifies peer certificates on the framed transport too", async () => {
     to,
     protocol: 1,
     "checks-level": 1,
-    life: "1:aa",
+    life: "1-aa",
     incarnation: "aa",
   };
   const hello = Buffer.from(

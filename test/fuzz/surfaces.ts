@@ -137,7 +137,7 @@ const claims = fc.record(
 /** Forged values for the headers that identify a node to its peers. */
 const peerClaims = fc.record(
   Object.fromEntries(
-    ["cluster-id", "from", "to", "protocol", "incarnation", "address"].map((name) => [
+    ["cluster-id", "from", "to", "protocol", "checks-level", "life", "incarnation", "address"].map((name) => [
       `quorate-${name}`,
       fc.oneof(fc.constantFrom("0", "1", "-1", "18446744073709551615", "0123456789abcdef"), headerText),
     ]),

@@ -93,7 +93,7 @@ it("a scheduled backup is consistent at one revision despite concurrent writes",
   await eventuallyPasses(() => expect(names()).toHaveLength(1));
   const [head = "", ...lines] = linesOf(names()[0] ?? "");
   expect(lines).toHaveLength(3_003);
-  expect(JSON.parse(head)).toMatchObject({ quorateBackup: 1, revision, history: HISTORY, quotas: [] });
+  expect(JSON.parse(head)).toMatchObject({ quorateBackup: 2, revision, history: HISTORY, quotas: [] });
   const keys = lines.slice(0, -1).map((line) => JSON.parse(line));
   expect(keys.find(({ key }) => key === "/a/2999").value).toBe("x".repeat(50));
   expect(keys.slice(-2)).toMatchObject([

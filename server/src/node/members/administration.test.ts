@@ -22,7 +22,6 @@ const without = (name: string): Configuration => ({
  * node may be the leader.
  */
 interface World {
-  readonly olderMember: string | undefined;
   /** The format of each member for which the leader has a record, by id. */
   readonly formats: Readonly<Record<number, number>>;
   /** The member that does not respond to the leader. */
@@ -35,8 +34,7 @@ interface World {
 
 /** Requests a change from the node that `world` describes, and records the node's outgoing calls. */
 function asked(change: AdministeredChange, world: Partial<World> = {}) {
-  const { self, leader, newest, committed, olderMember, unheard, formats } = {
-    olderMember: undefined,
+  const { self, leader, newest, committed, unheard, formats } = {
     unheard: undefined,
     formats: { 1: 3, 2: 3, 3: 3 },
     self: 1,

@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
 import { encodeBatch } from "../../codec/command-codec.js";
-import { sessionless } from "../../node/requests/proposals.js";
 import type { SetMember } from "../../state-machine/index.js";
 import { isMarkMistaken } from "./mistaken-mark.js";
 
@@ -18,7 +17,8 @@ const tooOld = { ...own, format: 14 };
 /** The log has `record` at index 2 of 3, and returns one entry for each read. */
 function judge(record: SetMember, { appliedIndex = 0, bound = own } = {}): boolean {
   const entries = (index: number) => {
-    const commands = index === 2 ? [sessionless(record)] : [];
+    const commands =
+      index === 2 ? [{ sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body: record }] : [];
     return [
       {
         index,

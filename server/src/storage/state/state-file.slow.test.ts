@@ -44,15 +44,6 @@ function reopen(): StateMachine {
   return StateMachine.restore(image, store);
 }
 
-function _formatOfFile(): unknown {
-  const db = openDatabase(file);
-  try {
-    return db.pragma("user_version", { simple: true });
-  } finally {
-    db.close();
-  }
-}
-
 function changesOf(machine: StateMachine): Iterable<unknown> {
   const changes = machine.history({ key: "/a", from: 0, to: 0 });
   if ("kind" in changes) throw new Error(changes.message);
@@ -264,8 +255,8 @@ describe("state store", () => {
     expect(restored.hash).toBe(t.machine.hash);
     expect(restored.historyId).toBe("0123456789abcdef");
     expect(restored.apply(restored.appliedIndex + 1, 1, [command]).results).toEqual([result]);
-    expect(users(restored.changeLog.from(first, 100))).toEqual(expected);
-    expect(users(restored.changeLog.from(1, 2))).toEqual([undefined, undefined]);
+    expect(users(store.changesFrom(first, 100))).toEqual(expected);
+    expect(users(store.changesFrom(1, 2))).toEqual([undefined, undefined]);
   });
 
   it("loaded session results share equal values in memory", () => {
