@@ -117,7 +117,7 @@ describe("a deliberate break", () => {
 
 it("keeps only the data of the releases before the previous one", () => {
   const withPrograms = releasedVersions()
-    .filter(({ folder }) => readdirSync(folder).some((file) => !file.startsWith("data")))
+    .filter(({ folder }) => readdirSync(folder).some((file) => !/^(?:data|cluster)\b/.test(file)))
     .map(({ version }) => version);
   // The version that is about to be released is already recorded.
   const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
