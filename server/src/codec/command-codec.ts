@@ -46,6 +46,11 @@ export function encodeBatch(batch: CommandBatchData): Uint8Array {
   return wire.encode(message);
 }
 
+/** Returns the ID of a batch of any format. */
+export function batchIdOf(bytes: Uint8Array): bigint {
+  return BigInt(wire.decode(asBuffer(bytes)).batchId);
+}
+
 /**
  * Decodes a batch whose format is at most `known`. Values are copied, because a view would keep the whole
  * entry in memory.

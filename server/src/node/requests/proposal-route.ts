@@ -1,5 +1,5 @@
 import type { PeerMessage, Propose } from "@quorate/proto";
-import { decodeBatch } from "../../codec/command-codec.js";
+import { batchIdOf } from "../../codec/command-codec.js";
 import type { Proposal, Raft } from "../../raft/index.js";
 import { type Failure, filesLost, handingOver, leaderOverloaded, noQuorum } from "../failure.js";
 import type { PeerOutbox } from "../peer-outbox.js";
@@ -111,7 +111,7 @@ export class ProposalRoute {
         continue;
       }
       // Batches are appended without decoding. A rejected batch is decoded only to get its ID.
-      const batchIds = [BigInt(decodeBatch(bytes).batchId)];
+      const batchIds = [batchIdOf(bytes)];
       const overloaded = proposal.reason === "overloaded";
       const transferring = proposal.reason === "transferring";
       this.#parts.outbox.queue(from, {
