@@ -1,5 +1,4 @@
-// Bundler plugins. Most keep rarely used code out of the CLI's main bundle, which is loaded on every
-// invocation.
+// The bundler's plugins. CONTRIBUTING.md says when one is justified.
 import * as etcd from "../proto/dist/etcd.js";
 import * as proto from "../proto/dist/index.js";
 
@@ -70,97 +69,5 @@ export const descriptors = {
       const types = createRegistry(${[...own, ...etcdFiles]});
       export const toBinary = ({ typeName }, message) => write(types.getMessage(typeName), message);
       export const fromBinary = ({ typeName }, bytes) => read(types.getMessage(typeName), bytes);`;
-  },
-};
-
-/**
- * Makes grpc-js skip `net.isIPv6` for strings without a colon. On Node.js 20, compiling that function's
- * regular expression takes a tenth of a short command's run time.
- */
-export const colonFirst = {
-  name: "colon-first",
-  resolveId: (id, importer) =>
-    id === "net" && withSlashes(importer).includes("/@grpc/grpc-js/") ? "\0colon-first" : undefined,
-  load: (id) =>
-    id === "\0colon-first"
-      ? `const net = require("node:net");
-         const isIPv6 = (text) => text.includes(":") && net.isIPv6(text);
-         module.exports = Object.assign(Object.create(net), { isIPv6 });`
-      : undefined,
-};
-
-/**
- * Removes two costs of loading yargs. Its string-width compiles Unicode tables, although every character of
- * our help is one column wide. And outside node_modules it searches for a package.json from the working
- * directory, which may be huge or deleted.
- */
-export const leanYargs = {
-  name: "lean-yargs",
-  resolveId: (id) => (id === "string-width" ? "\0string-width" : undefined),
-  load: (id) => (id === "\0string-width" ? "export default (text) => text.length;" : undefined),
-  transform(code, id) {
-    if (!withSlashes(id).endsWith("/yargs/lib/platform-shims/esm.mjs")) return undefined;
-    const search = "mainFilename || process.cwd()";
-    if (!code.includes(search)) throw new Error(`${id} no longer contains ${search}: update leanYargs`);
-    return code.replace(search, "__dirname");
-  },
-};
-
-/**
- * Leaves out the server side of grpc-js, which a bundler cannot remove from a CommonJS package. The CLI is
- * only a client: the nodes that it starts run the server's bundle. Nor does it need the two largest load
- * balancers, since each of its channels has one address.
- */
-export const grpcClientOnly = {
-  name: "grpc-client-only",
-  load(id) {
-    const name = /\/@grpc\/grpc-js\/build\/src\/([\w-]+)\.js$/.exec(withSlashes(id))?.[1] ?? "";
-    if (/^server(-credentials|-interceptors)?$/.test(name)) return "module.exports = {};";
-    if (/^load-balancer-(outlier-detection|weighted-round-robin)$/.test(name))
-      return "exports.setup = () => {};";
-    return undefined;
-  },
-};
-
-/**
- * Escapes other characters than ASCII. V8 keeps a program's source on the heap, and one such character makes
- * it use two bytes for every character of the file.
- */
-export const asciiOnly = {
-  name: "ascii-only",
-  // Not `renderChunk`, after which the bundler prints the characters again.
-  generateBundle(_, files) {
-    const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
-    for (const file of Object.values(files)) {
-      if (file.type === "chunk") file.code = file.code.replace(/[\u0080-\uffff]/g, escaped);
-    }
-  },
-};
-
-/**
- * Leaves the server out of `main.js`, to be built as an entry point. All that a start needs is then one file,
- * whose functions call each other directly rather than through the exports of chunks.
- */
-export const serverApart = {
-  name: "server-apart",
-  resolveId: (id) =>
-    id === "./process/disk-server.js" ? { id: "./disk-server.cjs", external: true } : undefined,
-};
-
-/**
- * Makes the state worker evaluate the protobuf library and descriptors, which stay in its file, when it first
- * decodes a record. Only checks and copies do, and the evaluation is a third of the thread's start.
- */
-export const recordsOnDemand = {
-  name: "records-on-demand",
-  transform(code, id) {
-    if (!withSlashes(id).endsWith("/state/settings-tables.js")) return undefined;
-    const imported = 'import { decodeMember } from "./state-records.js";';
-    if (!code.includes(imported))
-      throw new Error(`${id} no longer contains ${imported}: update recordsOnDemand`);
-    return code.replace(
-      imported,
-      'const decodeMember = (bytes) => require("./state-records.js").decodeMember(bytes);',
-    );
   },
 };

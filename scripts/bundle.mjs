@@ -11,20 +11,10 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, extname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
-import {
-  asciiOnly,
-  colonFirst,
-  descriptors,
-  descriptorsApart,
-  grpcClientOnly,
-  leanYargs,
-  recordsOnDemand,
-  serverApart,
-  withSlashes,
-} from "./bundle-plugins.mjs";
+import { descriptors, descriptorsApart, withSlashes } from "./bundle-plugins.mjs";
 import { noticesOf } from "./notices.mjs";
 import "./sdk-builds.mjs";
 
@@ -45,8 +35,7 @@ const cli = {
     // The protobuf library, loaded only for the rare messages that the generated codecs cannot handle.
     protobuf: "protobuf.js",
   },
-  plugins: [descriptorsApart, descriptors, colonFirst, grpcClientOnly, leanYargs],
-  inject: { performance: [withSlashes(join(root, "cli/dist/clock.js")), "performance"] },
+  plugins: [descriptorsApart, descriptors],
   // Use CommonJS, which loads synchronously. ES modules take several event-loop iterations to load.
   output: { format: "cjs", minify: true },
 };
@@ -59,21 +48,16 @@ const server = {
   of: ["proto", "common", "server"],
   input: {
     main: "main.js",
-    "disk-server.cjs": "process/disk-server.js",
     repair: "repair/index.js",
     // A worker thread must be in the same folder as the file that starts it.
     "config-check-worker": "api/console/config-check-worker.js",
   },
-  /** How entry points are split. The worker is not, because its chunks would overwrite the server's. */
-  splitting: {
-    "disk-server.cjs": { groups: [{ name: "node", tags: ["$initial"] }] },
-    "config-check-worker": false,
-  },
-  plugins: [asciiOnly, serverApart],
+  /** These entry points are not split, because their chunks would overwrite the server's. */
+  unsplit: ["repair", "config-check-worker"],
   // Node.js defines these globals as getters, and a single put uses them dozens of times.
   inject: { performance: ["node:perf_hooks", "performance"], Buffer: ["node:buffer", "Buffer"] },
   // Not minified, so that stack traces show the real names. Comments are stripped to speed up startup.
-  // CommonJS, because Node.js 20 cannot cache the compiled code of an ES module.
+  // CommonJS, which loads faster than ES modules.
   output: { ...strictCommonJs, comments: false, chunkFileNames: "[name].cjs" },
 };
 
@@ -91,7 +75,6 @@ const memory = {
 const stateWorker = {
   ...memory,
   input: { "state-worker": "storage/state/state-worker.js" },
-  plugins: [asciiOnly, recordsOnDemand],
   output: { ...memory.output, comments: false },
 };
 
@@ -100,7 +83,6 @@ const testing = {
   compiled: join(root, "server/dist"),
   of: ["proto", "common", "server"],
   input: { "in-process": "in-process.js" },
-  plugins: [],
   // Inject a manual clock, so that leases expire only when a test advances time.
   inject: Object.fromEntries(
     [
@@ -129,29 +111,13 @@ const page = {
   compiled: join(root, "server/console/dist"),
   of: ["common", "server/console"],
   input: { console: "main.js" },
-  plugins: [],
   platform: "browser",
   output: { format: "esm", minify: true },
 };
 
-/**
- * This bundle goes next to the compiled checkers, so that it can find their worker and the report's assets.
- */
-const plainCheck = {
-  dir: join(root, "jepsen-style/dist/checks"),
-  isBeside: true,
-  compiled: join(root, "jepsen-style/dist"),
-  of: ["jepsen-style"],
-  input: { "plain-check": "commands/plain-check.js" },
-  plugins: [],
-  output: { format: "cjs", codeSplitting: false, comments: false, entryFileNames: "plain-check.cjs" },
-};
-
-// The Docker image is built without the checker.
-const checkers = existsSync(plainCheck.dir) ? [plainCheck] : [];
-for (const program of [cli, server, memory, stateWorker, testing, page, ...checkers]) {
+for (const program of [cli, server, memory, stateWorker, testing, page]) {
   const [first] = Object.keys(program.input);
-  const main = join(program.dir, program.output.entryFileNames ?? `${first}.js`);
+  const main = join(program.dir, `${first}.js`);
   if (!existsSync(main) || statSync(main).mtimeMs < newestSource(program)) await write(program, main);
 }
 
@@ -177,8 +143,8 @@ async function write(program, main) {
       },
       logLevel: "warn",
     });
-    const splitting = name in (program.splitting ?? {}) ? { codeSplitting: program.splitting[name] } : {};
-    const names = { entryFileNames: extname(name) ? name : "[name].js", chunkFileNames: "[name].js" };
+    const splitting = program.unsplit?.includes(name) ? { codeSplitting: false } : {};
+    const names = { entryFileNames: "[name].js", chunkFileNames: "[name].js" };
     const written = await bundle.write({ dir, ...names, ...output, ...splitting });
     moduleIds.push(...written.output.flatMap((chunk) => chunk.moduleIds ?? []));
     await bundle.close();

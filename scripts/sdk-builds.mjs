@@ -8,14 +8,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
-import { asciiOnly } from "./bundle-plugins.mjs";
 import { commonJsExternals } from "./commonjs-externals.mjs";
 import { noticesOf } from "./notices.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
-const scripts = ["sdk-builds.mjs", "bundle-plugins.mjs", "commonjs-externals.mjs"].map((name) =>
-  join(root, "scripts", name),
-);
+const scripts = ["sdk-builds.mjs", "commonjs-externals.mjs"].map((name) => join(root, "scripts", name));
 
 const esModules = { dir: "bundle", format: "esm" };
 // Jest rejects `import()` without a flag.
@@ -83,7 +80,7 @@ async function writeCode({ folder, workers, shared }, build) {
   const bundle = await rolldown({
     input: Object.fromEntries(entries.map((path) => [basename(path, ".js"), join(root, folder, path)])),
     platform: "node",
-    plugins: [compilerMaps, externals, asciiOnly],
+    plugins: [compilerMaps, externals],
     logLevel: "warn",
   });
   const { output } = await bundle.write({

@@ -1,19 +1,16 @@
 import {
   chmodSync,
   chownSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   rmSync,
   statSync,
   symlinkSync,
-  truncateSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { compileCached } from "./chunk-cache.js";
 import { enableCompileCache } from "./compile-cache.js";
 
 let home: string;
@@ -73,15 +70,6 @@ it("the compile cache stays off when disabled or without a usable folder", () =>
   expect(folderIn({ XDG_CACHE_HOME: home })).toBeUndefined();
 });
 
-it("a cache file that cannot be written is no error, and leaves nothing behind", () => {
-  const file = join(home, "chunk.code");
-  mkdirSync(file);
-  const { script, save } = compileCached(Buffer.from("return 1"), "chunk.js", file);
-  save?.();
-  expect(script.runInThisContext()()).toBe(1);
-  expect(readdirSync(home)).toEqual(["chunk.code"]);
-});
-
 it("does not load code from another user's directory", () => {
   vi.spyOn(process, "geteuid").mockReturnValue(statSync(home).uid + 1);
   expect(folderIn({ HOME: home })).toBeUndefined();
@@ -107,21 +95,4 @@ it.each([".cache", ".cache/quorate"])("does not load code if another user owns ~
     symlinkSync("/", path);
   }
   expect(folderIn({ HOME: home })).toBeUndefined();
-});
-
-it("reuses a chunk's code only if its source, its path, Node.js and the cache file are unchanged", () => {
-  const file = join(home, "chunk.code");
-  const run = (source: string, path = "chunk.js"): [unknown, string] => {
-    const { script, save } = compileCached(Buffer.from(source), path, file);
-    save?.();
-    return [script.runInThisContext()(), save === undefined ? "reused" : "compiled"];
-  };
-  expect(run("return 1")).toEqual([1, "compiled"]);
-  expect(run("return 1")).toEqual([1, "reused"]);
-  expect(run("return 2")).toEqual([2, "compiled"]);
-  truncateSync(file, statSync(file).size - 1);
-  expect(run("return 2")).toEqual([2, "compiled"]);
-  expect(run("return 2", "moved.js")).toEqual([2, "compiled"]);
-  vi.spyOn(process, "version", "get").mockReturnValue("v20.0.0");
-  expect(run("return 2", "moved.js")).toEqual([2, "compiled"]);
 });

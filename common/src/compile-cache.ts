@@ -1,7 +1,6 @@
 import { readdirSync, rmSync, statSync } from "node:fs";
 import module from "node:module";
 import { join } from "node:path";
-import { cacheChunks } from "./chunk-cache.js";
 import { makePrivateDirectory } from "./make-directory.js";
 
 /** The functions of `node:module` that Node.js 22 added. */
@@ -24,11 +23,10 @@ const saveNothing = (): void => {};
  */
 export function enableCompileCache(env: NodeJS.ProcessEnv, runtime: Runtime = module): () => void {
   const base = env.XDG_CACHE_HOME || env.HOME || env.USERPROFILE;
-  if (!base || env.NODE_DISABLE_COMPILE_CACHE) return saveNothing;
+  if (runtime.enableCompileCache === undefined || !base || env.NODE_DISABLE_COMPILE_CACHE) return saveNothing;
   try {
     const folder = privateFolder(base, env.XDG_CACHE_HOME ? ["quorate"] : [".cache", "quorate"]);
     if (folder === undefined) return saveNothing;
-    if (runtime.enableCompileCache === undefined) return cacheChunks(folder);
     runtime.enableCompileCache(folder);
     return () => flush(runtime, folder);
   } catch {

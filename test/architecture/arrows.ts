@@ -122,7 +122,7 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     [
       ...["terminal", "errors", "signals", "files", "process-terminal", "programs", "output", "arguments"],
       ...["client", "cluster", "command", "command-line", "runbooks-folder", "server-main", "commands"],
-      ...["server-launch", "catalogue", "version", "program", "clock", "main"],
+      ...["server-launch", "catalogue", "version", "program", "main"],
     ],
   ],
   [

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import module from "node:module";
 import { TwoMachines } from "../access/two-machines.js";
 import { hasLess, hasShell, hasTmux } from "../cli/screen.js";
 import { SmallDisk } from "../cluster/small-disk.js";
@@ -125,6 +126,10 @@ export const optionalTools: readonly OptionalTool[] = [
     { path: "test/cluster/disk-faults.ci.test.ts" },
   ),
   tool("network-namespaces", () => TwoMachines.isPossible, { path: "test/access/shipped-setups.ci.test.ts" }),
+  tool("compile-cache", () => "enableCompileCache" in module, {
+    path: "test/cluster/compile-cache.ci.test.ts",
+    title: "writes its compile cache",
+  }),
   tool("/proc", () => existsSync("/proc/self/fd"), {
     path: "server/src/storage/background-freeing.ci.test.ts",
   }),

@@ -78,14 +78,9 @@ it("on Windows, `edit` keeps a key's name from the shell, and `watch` ends its c
 it("the bundler's plugins recognize paths with backslashes", async () => {
   const plugins = await import(join(root, "scripts/bundle-plugins.mjs"));
   const at = (path: string) => `C:/quorate/${path}`.replaceAll("/", "\\");
-  const grpc = at("node_modules/@grpc/grpc-js/build/src/server.js");
-  const shim = at("node_modules/yargs/lib/platform-shims/esm.mjs");
   expect([
     plugins.descriptors.resolveId(at("cli/dist/protobuf.js")),
     plugins.descriptorsApart.resolveId("@bufbuild/protobuf", at("proto/dist/wire/codec.js")),
     plugins.descriptorsApart.transform("", at("proto/dist/gen/quorate/v1/types_pb.js")),
-    plugins.colonFirst.resolveId("net", grpc),
-    plugins.grpcClientOnly.load(grpc),
-    plugins.leanYargs.transform("mainFilename || process.cwd()", shim),
   ]).not.toContain(undefined);
 });

@@ -1,4 +1,5 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import module from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { it, onTestFinished } from "vitest";
@@ -8,7 +9,7 @@ import { LocalCluster } from "./local-cluster.js";
 /** Lists the finished cache files that are large enough to hold the server's code. */
 function cacheFiles(home: string): string[] {
   const names = readdirSync(home, { recursive: true, encoding: "utf8" });
-  const finished = names.filter((name) => /(\.code|\/\w+)$/.test(name)).map((name) => join(home, name));
+  const finished = names.filter((name) => /\/\w+$/.test(name)).map((name) => join(home, name));
   return finished.filter((file) => statSync(file).size > 200_000);
 }
 
@@ -27,14 +28,18 @@ async function serve(home: string, isDone: () => boolean): Promise<void> {
   await client.put("/a", "1");
 }
 
-it("a node writes its compile cache while it runs, and replaces a damaged one", async () => {
-  const home = cacheHome();
-  await serve(home, () => cacheFiles(home).length > 0);
-  const [file = ""] = cacheFiles(home);
-  const damaged = readFileSync(file).fill(0xff, 100_000, 200_000);
-  writeFileSync(file, damaged);
-  await serve(home, () => !readFileSync(file).equals(damaged));
-});
+// Node.js 20 has no compile cache.
+it.runIf("enableCompileCache" in module)(
+  "a node writes its compile cache while it runs, and replaces a damaged one",
+  async () => {
+    const home = cacheHome();
+    await serve(home, () => cacheFiles(home).length > 0);
+    const [file = ""] = cacheFiles(home);
+    const damaged = readFileSync(file).fill(0xff, 100_000, 200_000);
+    writeFileSync(file, damaged);
+    await serve(home, () => !readFileSync(file).equals(damaged));
+  },
+);
 
 it("a node serves without a place for its compile cache", async () => {
   const home = cacheHome();
