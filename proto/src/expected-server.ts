@@ -13,17 +13,8 @@ export interface ExpectedServer {
 /** The SNI name used when connecting to an IP address, since RFC 6066 does not allow IP addresses in SNI. */
 const unnamed = "quorate";
 
-/** Extracts the host from `host:port`, removing the brackets around an IPv6 address. */
-export function hostOf(address: string): string {
-  return address.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
-}
-
-/**
- * Returns TLS settings that require the server's certificate to match `name`, a host name or IP address that
- * defaults to the host of `address`.
- */
-export function expectedServer(address: string, name?: string): ExpectedServer {
-  const expected = name ?? hostOf(address);
+/** Returns TLS settings that require the server's certificate to match a host name or an IP address. */
+export function expectedServer(expected: string): ExpectedServer {
   return {
     verify: { checkServerIdentity: (_, certificate) => checkServerIdentity(expected, certificate) },
     options: { "grpc.ssl_target_name_override": isIP(expected) === 0 ? expected : unnamed },

@@ -9,7 +9,7 @@ export {
   type WireErrorCode,
   wireErrorCode,
 } from "./error-definitions.js";
-export { expectedServer, hostOf } from "./expected-server.js";
+export { expectedServer } from "./expected-server.js";
 export * from "./gen/grpc/health/v1/health_pb.js";
 export * from "./gen/grpc/reflection/v1/reflection_pb.js";
 export * from "./gen/quorate/v1/auth_pb.js";

@@ -36,19 +36,6 @@ describe("endpoints", () => {
     expect(parseEndpoints(["b:2, a:1", "b:2;[::1]:3"])).toEqual(["b:2", "a:1", "[::1]:3"]);
   });
 
-  it.each([
-    ["host", "host:7400"],
-    ["localhost", "localhost:7400"],
-    ["http://host", "host:7400"],
-    ["http://host:9/", "host:9"],
-    ["https://host:9", "host:9"],
-    ["dns:///host:9", "host:9"],
-    ["::1", "[::1]:7400"],
-    ["[fe80::1]", "[fe80::1]:7400"],
-  ])("accepts the endpoint syntax %s", (text, endpoint) => {
-    expect(parseEndpoints([text])).toEqual([endpoint]);
-  });
-
   it.each(["", ",", "host:", "host:0", "host:65536", ":1", "a b", "ftp://host", "http://host/path"])(
     'rejects the invalid argument "%s"',
     (text) => {

@@ -1,3 +1,4 @@
+import { requiresTls } from "@quorate/common/endpoint-list";
 import {
   isToken,
   normalizeVariable,
@@ -16,7 +17,7 @@ import { type OutputFormat, outputFormats } from "../output/output.js";
 import type { Terminal } from "../terminal.js";
 import { expandSettings, readContexts, type Settings } from "./contexts.js";
 import { parseDurationMs } from "./duration.js";
-import { areAmong, defaultEndpoints, parseEndpoints, requiresTls } from "./endpoints.js";
+import { areAmong, defaultEndpoints, parseEndpoints } from "./endpoints.js";
 import { type ArgumentValue, flagOf, type Options } from "./option.js";
 
 const tlsChoices = ["on", "off"] as const;

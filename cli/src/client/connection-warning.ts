@@ -1,4 +1,5 @@
 import { connect } from "node:net";
+import { hostOf, portOf } from "@quorate/common/address";
 import type { GlobalOptions } from "../arguments/global-options.js";
 import { span } from "../output/quantity.js";
 import type { Terminal } from "../terminal.js";
@@ -32,9 +33,8 @@ export function warnIfNotListening(
 
 /** Whether an endpoint refuses connections, because no process listens there. */
 function isPortClosed(endpoint: string): Promise<boolean> {
-  const [, host = "", port] = /^\[?(.*?)\]?:(\d+)$/.exec(endpoint) ?? [];
   return new Promise((resolve) => {
-    const socket = connect({ host, port: Number(port), timeout: PROBE_TIMEOUT_MS });
+    const socket = connect({ host: hostOf(endpoint), port: portOf(endpoint), timeout: PROBE_TIMEOUT_MS });
     const done = (isClosed: boolean): void => {
       socket.destroy();
       resolve(isClosed);

@@ -1,6 +1,6 @@
+import { hostOf } from "@quorate/common/address";
 import { type Leadership, leadershipOf } from "@quorate/common/health/survey";
 import type { Member, NodeStatus } from "@quorate/sdk";
-import { hostOf } from "./node-addresses.js";
 
 /**
  * A node's role, if known. An `unheard` node receives the leader's messages, but its responses do not reach

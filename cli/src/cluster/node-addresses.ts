@@ -1,14 +1,5 @@
+import { formatAddress, hostOf, portOf } from "@quorate/common/address";
 import { isLoopbackHost } from "@quorate/common/loopback";
-
-/** Returns the host of `host:port`. An IPv6 address keeps its brackets. */
-export function hostOf(address: string): string {
-  return address.replace(/:\d+$/, "");
-}
-
-/** Returns the port of `host:port`. */
-export function portOf(address: string): number {
-  return Number(/:(\d+)$/.exec(address)?.[1]);
-}
 
 /** Whether only its own machine can reach `host:port`. */
 export function isLoopback(address: string): boolean {
@@ -20,12 +11,14 @@ export function isLoopback(address: string): boolean {
  * and the HTTP port is the peer port plus one.
  */
 export function adjacentAddresses(peerAddress: string): { readonly client: string; readonly http: string } {
-  const host = hostOf(peerAddress);
-  const port = portOf(peerAddress);
-  return { client: `${host}:${port - 1}`, http: `${host}:${port + 1}` };
+  return { client: shifted(peerAddress, -1), http: shifted(peerAddress, 1) };
 }
 
 /** The URL of a node's HTTP port, which by default is its client port plus two. */
 export function httpUrlOf(endpoint: string): string {
-  return `http://${hostOf(endpoint)}:${portOf(endpoint) + 2}/`;
+  return `http://${shifted(endpoint, 2)}/`;
+}
+
+function shifted(address: string, ports: number): string {
+  return formatAddress({ host: hostOf(address), port: portOf(address) + ports });
 }

@@ -12,6 +12,7 @@ import {
 import { expectedServer } from "@quorate/proto";
 import { etcdCodecOf } from "@quorate/proto/etcd";
 import type { ConnectOptions } from "@quorate/sdk";
+import { hostOf } from "#common/address";
 import type { Api } from "./api.js";
 import { EtcdError } from "./call-error.js";
 import { countDown, type Limits } from "./limits.js";
@@ -156,7 +157,7 @@ function clientOf(endpoint: string, tls: GrpcCredentials["tls"]): Client {
     return new Client(endpoint, credentials.createInsecure(), CHANNEL_OPTIONS);
   const pem = (text: string | Uint8Array | undefined) => (text === undefined ? null : Buffer.from(text));
   const { ca, key, cert, serverName } = tls === true ? {} : tls;
-  const { verify, options } = expectedServer(endpoint, serverName);
+  const { verify, options } = expectedServer(serverName ?? hostOf(endpoint));
   const secured = credentials.createSsl(pem(ca), pem(key), pem(cert), verify);
   return new Client(endpoint, secured, { ...CHANNEL_OPTIONS, ...options });
 }

@@ -1,7 +1,8 @@
 import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTcp, isIP } from "node:net";
 import { type ConnectionOptions, connect as connectTls, TLSSocket } from "node:tls";
-import { expectedServer, hostOf } from "@quorate/proto";
+import { expectedServer } from "@quorate/proto";
+import { hostOf, portOf } from "#common/address";
 import type { Credentials } from "./security.js";
 
 /** What a port makes of a client's TLS settings; `plaintext` if the client uses TLS and the port does not. */
@@ -17,7 +18,7 @@ export async function probeTls(
   tls: Credentials["tls"],
   timeoutMs: number,
 ): Promise<Reception> {
-  const address = { host: hostOf(endpoint), port: Number(endpoint.split(":").at(-1)) };
+  const address = { host: hostOf(endpoint), port: portOf(endpoint) };
   // This comes first, so that a server that starts between the two connections does not seem to reject.
   const protocol = await protocolAt(address, timeoutMs);
   const secure = tls ? { ...address, ...optionsOf(endpoint, typeof tls === "object" ? tls : {}) } : undefined;
@@ -68,6 +69,6 @@ function optionsOf(
     key: pem(key),
     ALPNProtocols: ["h2"],
     ...(isIP(name) === 0 && { servername: name }),
-    ...expectedServer(endpoint, serverName).verify,
+    ...expectedServer(name).verify,
   };
 }

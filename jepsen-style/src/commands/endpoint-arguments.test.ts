@@ -15,7 +15,7 @@ test("endpoints that do not fit the API are an input error", () => {
   expect(() => endpointsOf("mixed", "a:1", undefined)).toThrow("needs one for each node");
   expect(() => endpointsOf("mixed", "a:1,b:1", "a:2")).toThrow("needs one for each node");
   expect(() => endpointsOf("etcd", "a:1", "a:2")).toThrow("requires --api mixed and --endpoints");
-  for (const invalid of ["", "a", "a:99999", "a:1/v3"]) {
+  for (const invalid of ["", "a:99999", "a:1/v3"]) {
     expect(() => endpointsOf("etcd", invalid, undefined)).toThrow("--endpoints: expected host:port");
   }
 });

@@ -1,7 +1,10 @@
+import { CLIENT_PORT, parseEndpointLists } from "#common/endpoint-list";
 import type { ApiChoice } from "../apis/api.js";
 import { InputError } from "../checks/input-error.js";
 import type { Endpoints } from "../cluster/admission.js";
 import { partsOf } from "./run-arguments.js";
+
+const ETCD_PORT = 2379;
 
 /**
  * Parses `--endpoints` and `--etcd-endpoints`. Returns undefined if the run starts its own cluster. Throws
@@ -20,26 +23,24 @@ export function endpointsOf(
   if (endpoints === undefined) return undefined;
   switch (api) {
     case "native":
-      return { native: partsOf(endpoints), etcd: [] };
+      return { native: addressesOf("endpoints", endpoints, CLIENT_PORT), etcd: [] };
     case "etcd":
-      return { native: [], etcd: etcdAddressesOf("endpoints", endpoints) };
+      return { native: [], etcd: addressesOf("endpoints", endpoints, ETCD_PORT) };
     case "mixed": {
-      const native = partsOf(endpoints);
+      const native = addressesOf("endpoints", endpoints, CLIENT_PORT);
       if (etcdEndpoints === undefined || partsOf(etcdEndpoints).length !== native.length) {
         throw new InputError("--etcd-endpoints: --api mixed needs one for each node of --endpoints");
       }
-      return { native, etcd: etcdAddressesOf("etcd-endpoints", etcdEndpoints) };
+      return { native, etcd: addressesOf("etcd-endpoints", etcdEndpoints, ETCD_PORT) };
     }
   }
 }
 
 /** Accepts URLs too, as etcdctl does. The TLS flags decide whether connections are encrypted. */
-function etcdAddressesOf(flag: string, list: string): string[] {
-  const addresses = partsOf(list).map((part) => part.replace(/^https?:\/\//, ""));
-  const isValid = (address: string): boolean =>
-    /^[^/\s]+:\d+$/.test(address) && URL.canParse(`http://${address}`);
-  if (addresses.length === 0 || !addresses.every(isValid)) {
-    throw new InputError(`--${flag}: expected host:port, such as 10.0.0.1:2379; found "${list}"`);
-  }
+function addressesOf(flag: string, list: string, defaultPort: number): string[] {
+  const invalid = (): Error =>
+    new InputError(`--${flag}: expected host:port, such as 10.0.0.1:${defaultPort}; found "${list}"`);
+  const addresses = parseEndpointLists([list], defaultPort, invalid);
+  if (addresses.length === 0) throw invalid();
   return addresses;
 }

@@ -208,7 +208,7 @@ describe("argument validation", () => {
 
   it.each([
     ["", "no endpoint given"],
-    ["http://host:7400", "expected host:port"],
+    ["ftp://host:7400", "expected host:port"],
     [["a:1", 5], "connect: endpoints[1]: expected a string"],
     [{ host: "a" }, "connect: endpoints: expected"],
     ["a:70000", "expected host:port"],

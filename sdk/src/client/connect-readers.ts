@@ -1,3 +1,4 @@
+import { requiresTls } from "#common/endpoint-list";
 import { BadArgument, unexpected } from "../arguments/bad-argument.js";
 import { consistent, optionsOf } from "../arguments/option-reader.js";
 import {
@@ -33,6 +34,7 @@ export const endpoints: Reader<string[]> = (given) => {
 export const oneEndpoint: Reader<string> = (given) => {
   const [only, ...others] = parseEndpoints(text(given));
   if (only === undefined || others.length > 0) throw new BadArgument("expected one endpoint, got several");
+  if (requiresTls(text(given))) throw new BadArgument("expected host:port: only `connect` can turn TLS on");
   return only;
 };
 

@@ -1,3 +1,4 @@
+import { requiresTls } from "#common/endpoint-list";
 import { fetchToken, PasswordLogin } from "../auth/password-login.js";
 import { Connections } from "../connection/connections.js";
 import type { TokenSource } from "../endpoints/bearer.js";
@@ -19,7 +20,8 @@ import type { Quorate } from "./quorate.js";
  * Connects to a cluster. Resolves when the session is established, or immediately with `session: false`.
  * Rejects with InvalidArgument, NoQuorum, Unavailable, DeadlineExceeded, HistoryChanged or Cancelled.
  *
- * @param endpoints "host:port,host:port…" or a list: some or all nodes of the cluster.
+ * @param endpoints "host:port,host:port…" or a list: some or all nodes of the cluster. The default port is
+ * 7400, and `https://` turns TLS on.
  * @example
  * await using quorate = await connect("127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420");
  * await quorate.put("/config/db", "postgres://…");
@@ -29,7 +31,11 @@ export async function connect(
   options?: ConnectOptions,
 ): Promise<Quorate> {
   const [validEndpoints, validOptions] = connectCall(endpoints, options);
-  const tls = validOptions.tls && new TlsSource(validOptions.tls);
+  const isHttps = [endpoints].flat().some(requiresTls);
+  if (isHttps && validOptions.tls === false)
+    throw new InvalidArgument("connect: an https endpoint needs TLS: remove `https://` or `tls: false`");
+  const tlsOption = isHttps ? (validOptions.tls ?? true) : validOptions.tls;
+  const tls = tlsOption && new TlsSource(tlsOption);
   const setup = setUp(validEndpoints, validOptions, tls);
   const sessions = validOptions.session === false ? undefined : await openSession(setup, validOptions.signal);
   const client = new QuorateClient(new ClientParts(setup, sessions));

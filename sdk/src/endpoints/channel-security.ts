@@ -1,6 +1,7 @@
 import { createSecureContext } from "node:tls";
 import { type ChannelCredentials, type ClientOptions, credentials } from "@grpc/grpc-js";
-import { expectedServer, hostOf, renewingCredentials } from "@quorate/proto";
+import { expectedServer, renewingCredentials } from "@quorate/proto";
+import { hostOf } from "#common/address";
 import { isLoopbackHost } from "#common/loopback";
 import { bearerInterceptor, type TokenSource } from "./bearer.js";
 import type { TlsSource } from "./tls-source.js";
@@ -53,7 +54,7 @@ function encrypted(tls: TlsSource, options: ChannelSettings["options"]): Channel
     options,
     credentials: renewingCredentials(base, async () => {
       const current = await tls.current();
-      const { verify, options } = expectedServer(endpoint, current.options.serverName);
+      const { verify, options } = expectedServer(current.options.serverName ?? hostOf(endpoint));
       return { credentials: credentials.createFromSecureContext(current.context, verify), options };
     }),
   });

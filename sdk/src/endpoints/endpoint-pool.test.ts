@@ -8,12 +8,9 @@ describe("endpoints", () => {
     expect(parseEndpoints(["[::1]:7400", "b:2,c:3"])).toEqual(["[::1]:7400", "b:2", "c:3"]);
   });
 
-  it.each(["", "host", "host:0", "host:70000", "http://host:1", "host:x"])(
-    "rejects the endpoints %j",
-    (text) => {
-      expect(() => parseEndpoints(text)).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
-    },
-  );
+  it.each(["", "host:0", "host:70000", "ftp://host:1", "host:x"])("rejects the endpoints %j", (text) => {
+    expect(() => parseEndpoints(text)).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
+  });
 });
 
 describe("an endpoint pool", () => {

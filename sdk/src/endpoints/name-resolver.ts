@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { hostOf } from "@quorate/proto";
+import { formatAddress, hostOf, portOf } from "#common/address";
 import { type Addresses, HostAddresses } from "./host-addresses.js";
 
 const hosts = new HostAddresses();
@@ -14,8 +14,7 @@ export function resolveEndpoint(endpoint: string, listener: (addresses: Addresse
     listener([endpoint]);
     return () => undefined;
   }
-  const port = endpoint.slice(endpoint.lastIndexOf(":") + 1);
-  const withPort = (ip: string): string => (isIP(ip) === 6 ? `[${ip}]:${port}` : `${ip}:${port}`);
+  const withPort = (ip: string): string => formatAddress({ host: ip, port: portOf(endpoint) });
   return hosts.resolve(host, (found) => listener("message" in found ? found : found.map(withPort)));
 }
 

@@ -18,7 +18,7 @@ it.each([
   await once(server.listen(0, "127.0.0.1"), "listening");
   try {
     const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const { options } = expectedServer(endpoint);
+    const { options } = expectedServer("127.0.0.1");
     const channel = openChannel(
       endpoint,
       endpoint,

@@ -1,3 +1,4 @@
+import { hostAndPort } from "#common/address";
 import { unexpected } from "../arguments/bad-argument.js";
 import { argument, call, options } from "../arguments/call.js";
 import { optionsOf } from "../arguments/option-reader.js";
@@ -255,7 +256,6 @@ function nextChange(service: DiscoveredService): Promise<void> {
 
 /** Converts "host:port" to a gRPC endpoint. Addresses in any other format are skipped. */
 function endpointOf(address: string): { readonly addresses: readonly object[] }[] {
-  const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(address) ?? [];
-  const host = bracketed ?? plain;
-  return host === undefined ? [] : [{ addresses: [{ host, port: Number(port) }] }];
+  const parts = hostAndPort(address);
+  return parts === undefined ? [] : [{ addresses: [parts] }];
 }

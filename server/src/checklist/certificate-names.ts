@@ -1,6 +1,7 @@
 import type { PeerCertificate } from "node:tls";
+import { hostOf } from "@quorate/common/address";
 import { shellWord } from "@quorate/common/shell-word";
-import { expectedServer, hostOf } from "@quorate/proto";
+import { expectedServer } from "@quorate/proto";
 import type { ServerOptions } from "../options/server-options.js";
 import type { ConfigurationWarning } from "./configuration-warnings.js";
 
@@ -27,7 +28,7 @@ export function certificateNameWarnings(
     const host = hostOf(address);
     // Nobody dials a wildcard.
     if (certificate === undefined || ["", "0.0.0.0", "::"].includes(host)) return [];
-    if (expectedServer(address).verify.checkServerIdentity(host, certificate) === undefined) return [];
+    if (expectedServer(host).verify.checkServerIdentity(host, certificate) === undefined) return [];
     const problem = `the certificate in --${port}-tls-cert is not valid for ${host}, so connections to the advertised ${what} ${address} fail verification`;
     const advice = `issue one with that name, and copy it to the node: \`quorate init --update\` for a cluster from \`quorate init\`, otherwise \`quorate cert node ${options.name} --host ${shellWord(host)} --force\``;
     return [{ check: "certificate names", problem, advice }];

@@ -1,6 +1,6 @@
 import { resolve, sep } from "node:path";
+import { formatAddress, type HostAndPort } from "@quorate/common/address";
 import { exposesKeys } from "../api/console/exposure.js";
-import { type ListenAddress, textOf } from "../options/addresses.js";
 import { isReachable, portThatNeedsAuthentication } from "../options/open-ports.js";
 import type { ServerOptions } from "../options/server-options.js";
 
@@ -68,34 +68,34 @@ function advertisedEndpoint({ clientAdvertise }: ServerOptions): ConfigurationWa
 /** Checks the client port or the etcd port, which share their certificates and users. */
 function clientPort(
   check: string,
-  address: ListenAddress | undefined,
+  address: HostAndPort | undefined,
   { clientTlsCert, clientTlsCa, insecure }: ServerOptions,
   isAuthOn: boolean,
 ): ConfigurationWarning[] {
   if (address === undefined || !isReachable(address)) return [];
   const hasTls = clientTlsCert !== "";
   if (insecure && !isAuthOn && clientTlsCa === "") {
-    const problem = `anyone who can reach ${textOf(address)} can read and write everything`;
+    const problem = `anyone who can reach ${formatAddress(address)} can read and write everything`;
     const advice = hasTls
       ? "run `quorate auth enable`, or require client certificates with --client-tls-ca"
       : "enable TLS with --client-tls-cert, and run `quorate auth enable` or set --client-tls-ca";
     return [{ check, problem, advice }];
   }
   if (hasTls) return [];
-  const problem = `anyone who can observe the traffic of ${textOf(address)} can steal the tokens in it`;
+  const problem = `anyone who can observe the traffic of ${formatAddress(address)} can steal the tokens in it`;
   return [{ check, problem, advice: "enable TLS with --client-tls-cert and --client-tls-key" }];
 }
 
 function openConsole(options: ServerOptions, isAuthOn: boolean): ConfigurationWarning[] {
   if (!exposesKeys(options, isAuthOn)) return [];
   const access = options.console === "on" ? "read and write" : "read";
-  const problem = `the console lets anyone who reaches ${textOf(options.httpListen)} ${access} all keys`;
+  const problem = `the console lets anyone who reaches ${formatAddress(options.httpListen)} ${access} all keys`;
   return [{ check: "console", problem, advice: "use `quorate auth enable`, --http-tls-ca or --console off" }];
 }
 
 function peerPort({ peerListen, peerTlsCa }: ServerOptions): ConfigurationWarning[] {
   if (!isReachable(peerListen) || peerTlsCa !== "") return [];
-  const problem = `anyone who can reach ${textOf(peerListen)} can impersonate a cluster member`;
+  const problem = `anyone who can reach ${formatAddress(peerListen)} can impersonate a cluster member`;
   const advice = "enable TLS on all nodes with --peer-tls-cert, --peer-tls-key and --peer-tls-ca";
   return [{ check: "peer port", problem, advice }];
 }
@@ -103,7 +103,7 @@ function peerPort({ peerListen, peerTlsCa }: ServerOptions): ConfigurationWarnin
 function httpPort(options: ServerOptions): ConfigurationWarning[] {
   if (!isReachable(options.httpListen) || options.httpTlsCert !== "") return [];
   const served = options.console === "off" ? "metrics" : "metrics and the console";
-  const problem = `${textOf(options.httpListen)} serves ${served} without encryption`;
+  const problem = `${formatAddress(options.httpListen)} serves ${served} without encryption`;
   const advice =
     "enable TLS with --http-tls-cert and --http-tls-key, and switch probes and scrapers to HTTPS";
   return [{ check: "http port", problem, advice }];

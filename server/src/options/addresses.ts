@@ -1,3 +1,4 @@
+import { formatAddress, type HostAndPort, hostAndPort } from "@quorate/common/address";
 import { isMemberName } from "@quorate/common/member-name";
 import { ConfigurationError } from "./configuration-error.js";
 
@@ -8,26 +9,8 @@ export interface MemberAddress {
   readonly address: string;
 }
 
-/** A host and port to listen on. Port 0 takes a free one. */
-export interface ListenAddress {
-  readonly host: string;
-  readonly port: number;
-}
-
-/** Matches a host name, an IPv4 address, or an IPv6 address with or without brackets. Does not match URLs. */
-const hostText = /^[\w.:%[\]-]+$/;
-
-/** Splits "host:port". Returns undefined for any other format. */
-export function hostAndPort(text: string): ListenAddress | undefined {
-  const match = /^(.+):(\d{1,5})$/.exec(text);
-  const host = match?.[1];
-  const port = Number(match?.[2]);
-  if (host === undefined || !hostText.test(host) || !(port <= 65_535)) return undefined;
-  return { host: host.replace(/^\[(.*)\]$/, "$1"), port };
-}
-
-/** Parses "host:port". */
-export function parseListenAddress(text: string, flag: string, examplePort = 7400): ListenAddress {
+/** Parses "host:port". To listen on port 0 takes a free one. */
+export function parseListenAddress(text: string, flag: string, examplePort = 7400): HostAndPort {
   const address = hostAndPort(text);
   if (address !== undefined) return address;
   throw new ConfigurationError(
@@ -44,12 +27,7 @@ export function parseHost(text: string, flag: string): string {
 
 /** Formats an address as a gRPC target, with brackets around an IPv6 address. */
 export function dialledAddress(text: string, flag: string): string {
-  return textOf(parseListenAddress(text, flag));
-}
-
-/** Formats an address as host:port. */
-export function textOf({ host, port }: ListenAddress): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+  return formatAddress(parseListenAddress(text, flag));
 }
 
 /**

@@ -1,13 +1,13 @@
+import { formatAddress, type HostAndPort } from "@quorate/common/address";
 import { isLoopbackHost } from "@quorate/common/loopback";
-import { type ListenAddress, textOf } from "./addresses.js";
 import { ConfigurationError } from "./configuration-error.js";
 
 /** The options that decide whether strangers can get in. */
 interface PortOptions {
   readonly insecure: boolean;
-  readonly clientListen: ListenAddress;
-  readonly etcdListen: ListenAddress | undefined;
-  readonly peerListen: ListenAddress;
+  readonly clientListen: HostAndPort;
+  readonly etcdListen: HostAndPort | undefined;
+  readonly peerListen: HostAndPort;
   readonly clientTlsCa: string;
   readonly peerTlsCa: string;
 }
@@ -17,12 +17,12 @@ const INSECURE =
   "If your network keeps strangers out, or to run an open cluster as before, add --insecure (QUORATE_INSECURE=true)";
 
 /** Whether other machines can connect to a port. */
-export function isReachable({ host }: ListenAddress): boolean {
+export function isReachable({ host }: HostAndPort): boolean {
   return !isLoopbackHost(host);
 }
 
 /** Returns a port at which only authentication keeps other machines out, unless the node is meant to be open. */
-export function portThatNeedsAuthentication(options: PortOptions): ListenAddress | undefined {
+export function portThatNeedsAuthentication(options: PortOptions): HostAndPort | undefined {
   if (options.insecure || options.clientTlsCa !== "") return undefined;
   return [options.clientListen, options.etcdListen].find((port) => port !== undefined && isReachable(port));
 }
@@ -31,7 +31,7 @@ export function portThatNeedsAuthentication(options: PortOptions): ListenAddress
 export function checkPeerPort({ insecure, peerListen, peerTlsCa }: PortOptions): void {
   if (insecure || peerTlsCa !== "" || !isReachable(peerListen)) return;
   throw new ConfigurationError(
-    `--peer-listen ${textOf(peerListen)} has no TLS, so anyone who reaches it could pose as a member: set --peer-tls-cert, --peer-tls-key and --peer-tls-ca. ${INIT}. ${INSECURE}`,
+    `--peer-listen ${formatAddress(peerListen)} has no TLS, so anyone who reaches it could pose as a member: set --peer-tls-cert, --peer-tls-key and --peer-tls-ca. ${INIT}. ${INSECURE}`,
   );
 }
 
@@ -43,6 +43,6 @@ export function checkOpenCluster(options: PortOptions): void {
   const port = portThatNeedsAuthentication(options);
   if (port === undefined) return;
   throw new ConfigurationError(
-    `authentication is off, so anyone who reaches ${textOf(port)} could read and change all data. ${INIT}; a new one needs --root-token-file or --client-tls-ca. ${INSECURE}. Also start the node once with that flag if you want to run \`quorate auth enable\`, or ran it while this node was down`,
+    `authentication is off, so anyone who reaches ${formatAddress(port)} could read and change all data. ${INIT}; a new one needs --root-token-file or --client-tls-ca. ${INSECURE}. Also start the node once with that flag if you want to run \`quorate auth enable\`, or ran it while this node was down`,
   );
 }

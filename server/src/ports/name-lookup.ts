@@ -1,6 +1,6 @@
 import dns from "node:dns";
 import { isIP } from "node:net";
-import { hostOf } from "@quorate/proto";
+import { hostOf } from "@quorate/common/address";
 import type { Lookup } from "../transport/dialling.js";
 
 /** Resolves the host of an address with the system's resolver; undefined for an IP address. */

@@ -1,6 +1,6 @@
 import { connect, createServer, type Server as NetServer } from "node:net";
 import type { Server } from "@grpc/grpc-js";
-import { hostAndPort } from "../options/addresses.js";
+import { hostAndPort } from "@quorate/common/address";
 import { type Dialling, plainDialling } from "../transport/dialling.js";
 import type { ExtraProtocol, Port } from "../transport/port.js";
 import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";

@@ -1,9 +1,9 @@
 import { createServer as createTcpServer, isIP, type Server as TcpServer } from "node:net";
 import { connect, createServer, type TLSSocket, type TlsOptions, type Server as TlsServer } from "node:tls";
 import type { Server } from "@grpc/grpc-js";
-import { expectedServer, hostOf } from "@quorate/proto";
+import { type HostAndPort, hostAndPort, hostOf } from "@quorate/common/address";
+import { expectedServer } from "@quorate/proto";
 import type { Logger } from "pino";
-import { hostAndPort, type ListenAddress } from "../options/addresses.js";
 import type { Dialling } from "../transport/dialling.js";
 import type { ExtraProtocol, Port } from "../transport/port.js";
 import { portBounds } from "./bounds.js";
@@ -130,7 +130,7 @@ export class SecurePort implements Port {
 
   readonly dialling: Dialling = (address, target = address) => {
     this.#follow();
-    const { verify, options } = expectedServer(address);
+    const { verify, options } = expectedServer(hostOf(address));
     const credentials = new DiallingCredentials(this.#files, this.#connections, verify);
     const at = hostAndPort(target);
     return {
@@ -146,7 +146,7 @@ export class SecurePort implements Port {
    * revocation.
    */
   #connect(
-    { host, port }: ListenAddress,
+    { host, port }: HostAndPort,
     name: string,
     verify: ReturnType<typeof expectedServer>["verify"],
   ): TLSSocket {

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import type { Server as HttpServer } from "node:http";
 import type { Server as GrpcServer } from "@grpc/grpc-js";
+import type { HostAndPort } from "@quorate/common/address";
 import { bounds } from "../bounds.js";
-import type { ListenAddress } from "../options/addresses.js";
 import { type ConfigurationError, NotThereYet } from "../options/configuration-error.js";
 import type { ExtraProtocol, Port } from "../transport/port.js";
 
@@ -10,7 +10,7 @@ import type { ExtraProtocol, Port } from "../transport/port.js";
 export async function listenGrpc(
   server: GrpcServer,
   port: Port,
-  address: ListenAddress,
+  address: HostAndPort,
   flag: string,
   extra?: ExtraProtocol,
 ): Promise<void> {
@@ -22,7 +22,7 @@ export async function listenGrpc(
 }
 
 /** @throws NotThereYet if it cannot listen. */
-export async function listenHttp(server: HttpServer, { host, port }: ListenAddress): Promise<void> {
+export async function listenHttp(server: HttpServer, { host, port }: HostAndPort): Promise<void> {
   server.listen(port, host);
   try {
     await once(server, "listening");

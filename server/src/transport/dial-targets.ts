@@ -1,9 +1,9 @@
-import { hostOf } from "@quorate/proto";
+import { formatAddress, hostOf, portOf } from "@quorate/common/address";
 import type { Lookup } from "./dialling.js";
 
 /** Replaces the host of `address` with an IP address. */
 export function withHost(address: string, ip: string): string {
-  return `${ip.includes(":") ? `[${ip}]` : ip}${address.slice(address.lastIndexOf(":"))}`;
+  return formatAddress({ host: ip, port: portOf(address) });
 }
 
 const codeOf = (error: unknown): unknown => (error instanceof Error && "code" in error ? error.code : error);

@@ -1,5 +1,5 @@
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
-import { hostOf } from "@quorate/proto";
+import { hostOf } from "@quorate/common/address";
 import { idText } from "../raft/index.js";
 
 /** Who a caller claims to be. */

@@ -1,9 +1,9 @@
 import type { Client, ClientWritableStream, Metadata } from "@grpc/grpc-js";
+import { hostOf } from "@quorate/common/address";
 import {
   type ExchangeRequest,
   type ExchangeResponse,
   grpcServiceDefinition,
-  hostOf,
   type PeerMessage,
   PeerService,
   type Written,

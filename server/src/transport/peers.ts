@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
-import { type DiscoverResponse, hostOf, type PeerMessage, type Written } from "@quorate/proto";
+import { hostOf } from "@quorate/common/address";
+import type { DiscoverResponse, PeerMessage, Written } from "@quorate/proto";
 import type { Logger } from "pino";
 import type { ClusterEvidence } from "./cluster-evidence.js";
 import type { Dialling } from "./dialling.js";

@@ -1,5 +1,5 @@
 import { ServerCredentials } from "@grpc/grpc-js";
-import { hostOf } from "@quorate/proto";
+import { hostOf } from "@quorate/common/address";
 import type { Ports } from "../../../server/src/ports/ports.js";
 import { plainDialling } from "../../../server/src/transport/dialling.js";
 import type { Port } from "../../../server/src/transport/port.js";

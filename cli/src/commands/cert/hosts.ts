@@ -1,5 +1,6 @@
 import { isIP, isIPv6, SocketAddress } from "node:net";
 import { domainToASCII } from "node:url";
+import { splitAddress } from "@quorate/common/address";
 import type { Terminal } from "../../terminal.js";
 
 /** The hosts for a certificate, and the inputs that are not valid hosts. */
@@ -50,7 +51,8 @@ function canonical(host: string): string {
 function hostOf(word: string): string | undefined {
   const address = word.replace(/^(?:[a-z]+:\/\/|(?:DNS|IP):(?!\d+$))/i, "").replace(/\/$/, "");
   if (isIP(address) !== 0) return address;
-  const host = address.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
+  // A certificate can also have wildcards and international names, which an address cannot.
+  const host = splitAddress(address)?.host ?? address.replace(/:\d+$/, "");
   if (isIP(host) !== 0) return host;
   const name = /^[ -~]*$/.test(host) ? host : domainToASCII(host);
   const isMistypedAddress = /^\d+(?:\.\d+)+$/.test(name);

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { hostAndPort } from "@quorate/common/address";
 import { authorityExpiry, certificatesOf } from "@quorate/common/certificate-expiry";
 import { trustedCaExpiry } from "@quorate/common/health/certificate-checks";
 import { checkHealth } from "@quorate/common/health/checks";
@@ -103,7 +104,7 @@ async function nodeDiagnosis(node: string, options: GlobalOptions): Promise<Diag
       `doctor: "${node}" is not a URL; expected one such as http://127.0.0.1:7402`,
     );
   }
-  if (/^[\w.-]+:\d+$/.test(node) && !existsSync(node)) {
+  if (hostAndPort(node) !== undefined && !existsSync(node)) {
     throw new CommandFailure(
       exitCode.usage,
       `doctor: to check the cluster, pass --endpoints ${node}; to check one node, pass the URL of its HTTP port, such as http://HOST:7402`,

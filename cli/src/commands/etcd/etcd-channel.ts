@@ -1,4 +1,5 @@
 import { Client, credentials } from "@grpc/grpc-js";
+import { hostOf } from "@quorate/common/address";
 import { expectedServer, renewingCredentials } from "@quorate/proto/etcd";
 import type { EtcdAccess } from "./etcd-options.js";
 
@@ -14,7 +15,7 @@ const options = {
  */
 export function clientOf(endpoint: string, tls: EtcdAccess["tls"]): Client {
   if (tls === undefined) return new Client(endpoint, credentials.createInsecure(), options);
-  const server = expectedServer(endpoint);
+  const server = expectedServer(hostOf(endpoint));
   const current = () => ({ credentials: credentials.createFromSecureContext(tls(), server.verify) });
   return new Client(endpoint, renewingCredentials(current().credentials, current), {
     ...options,

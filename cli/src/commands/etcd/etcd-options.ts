@@ -1,5 +1,6 @@
 import { createSecureContext, type SecureContext } from "node:tls";
-import { parseEndpoints, requiresTls } from "../../arguments/endpoints.js";
+import { requiresTls } from "@quorate/common/endpoint-list";
+import { parseEndpoints } from "../../arguments/endpoints.js";
 import { currentTls, readGlobalOptions } from "../../arguments/global-options.js";
 import type { Options } from "../../arguments/option.js";
 import { resolveConnection } from "../../client/reserved.js";

@@ -1,5 +1,6 @@
+import { portOf } from "@quorate/common/address";
 import { CONFIG_DIR } from "@quorate/common/path-placeholders";
-import { adjacentAddresses, isLoopback, portOf } from "../../cluster/node-addresses.js";
+import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.js";
 import type { ClusterPlan } from "./cluster-plan.js";
 import { CONFIGURATION_FILE, DATA_FOLDER, ROOT_TOKEN_FILE } from "./layout.js";
 import { nodeText, type PlannedNode } from "./planned-nodes.js";

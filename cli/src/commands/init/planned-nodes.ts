@@ -1,7 +1,8 @@
+import { hostOf, PORT_MAX, portOf } from "@quorate/common/address";
 import { MEMBERS_MAX } from "@quorate/common/member-limit";
 import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
 import { parseEndpoints } from "../../arguments/endpoints.js";
-import { hostOf, isLoopback, portOf } from "../../cluster/node-addresses.js";
+import { isLoopback } from "../../cluster/node-addresses.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { authorities } from "../cert/files.js";
@@ -17,7 +18,6 @@ export interface PlannedNode {
 }
 
 const PEER_PORT_DEFAULT = 7401;
-const PORT_MAX = 65_535;
 /** A node has a client, a peer and an HTTP port. */
 const PORTS_PER_NODE = 3;
 
@@ -44,9 +44,11 @@ function parseNode(text: string): PlannedNode {
   }
   const peerAddress = peerAddressOf(address);
   if (peerAddress === undefined) {
-    throw invalid(`${address} is not a host name or an IP address, with an optional port`);
+    throw invalid(
+      `${address} is not a host name or an IP address, with an optional port; write an IPv6 address in brackets`,
+    );
   }
-  if (/^(?:0\.0\.0\.0|\[[0:]+\])$/.test(hostOf(peerAddress))) {
+  if (/^(?:0\.0\.0\.0|[0:]+)$/.test(hostOf(peerAddress))) {
     throw invalid("give the address at which clients and the other nodes reach it, not a wildcard");
   }
   if ([1, PORT_MAX].includes(portOf(peerAddress))) {

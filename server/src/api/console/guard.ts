@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
+import { splitAddress } from "@quorate/common/address";
 import { isLoopbackHost } from "@quorate/common/loopback";
 import { RequestError } from "../../operations/errors.js";
 
@@ -60,8 +61,7 @@ export function admit({ headers, socket }: IncomingMessage, settings: GuardSetti
 
 /** Returns the host part of "host:port", in lower case and without brackets. */
 export function hostOf(address: string): string {
-  const [, bracketed, plain = ""] = /^(?:\[([^\]]*)\]|([^:]*))(?::\d*)?$/.exec(address) ?? [];
-  return (bracketed ?? plain).toLowerCase().replace(/\.$/, "");
+  return (splitAddress(address)?.host ?? "").toLowerCase().replace(/\.$/, "");
 }
 
 /** Whether the host is safe from DNS rebinding: an IP address, or a name without a domain. */

@@ -1,5 +1,7 @@
-const wildcard = /^(?:0\.0\.0\.0|\[[0:]+\])$/;
-const loopback = /^(?:localhost|127\.[\d.]+|\[::1\])$/;
+import { formatAddress, hostAndPort, hostOf } from "@quorate/common/address";
+import { isLoopbackHost } from "@quorate/common/loopback";
+
+const wildcard = /^(?:0\.0\.0\.0|[0:]+)$/;
 
 /**
  * Returns a URL at which clients can reach a member, or undefined if there is none. A wildcard host is
@@ -7,12 +9,11 @@ const loopback = /^(?:localhost|127\.[\d.]+|\[::1\])$/;
  * machines can reach.
  */
 export function dialableUrl(url: string, addresses: readonly string[]): string | undefined {
-  const [, scheme, host = "", port = "0"] = /^(\w+):\/\/(.+):(\d+)$/.exec(url) ?? [];
-  if (port === "0") return undefined;
+  const [scheme, address = ""] = url.split("://");
+  const { host, port } = hostAndPort(address) ?? {};
+  if (host === undefined || !port) return undefined;
   if (!wildcard.test(host)) return url;
-  const hosts = addresses
-    .map((address) => address.replace(/:\d+$/, ""))
-    .filter((each) => each !== "" && !wildcard.test(each));
-  const chosen = hosts.find((each) => !loopback.test(each)) ?? hosts[0];
-  return chosen === undefined ? undefined : `${scheme}://${chosen}:${port}`;
+  const hosts = addresses.map(hostOf).filter((each) => each !== "" && !wildcard.test(each));
+  const chosen = hosts.find((each) => !isLoopbackHost(each)) ?? hosts[0];
+  return chosen === undefined ? undefined : `${scheme}://${formatAddress({ host: chosen, port })}`;
 }
