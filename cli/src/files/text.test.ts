@@ -30,3 +30,8 @@ it("rejects truncated UTF-16 and a partial byte order mark", async () => {
   );
   await expect(linesOf(Buffer.of(0xff), 8)).rejects.toThrow("import: line 1 is not valid UTF-8");
 });
+
+it("accepts valid characters that resemble the marks for invalid bytes", async () => {
+  const line = "\ufffd\ufffe\u{1f4ff}";
+  expect(await linesOf(Buffer.from(line), 1)).toEqual([line]);
+});

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NOT_TEXT } from "../history/history-error.js";
+import { NOT_TEXT } from "#common/line-decoder";
 import type { CheckSettings } from "./reading.js";
 import { ALL_KEYS, checkTexts } from "./share.js";
 

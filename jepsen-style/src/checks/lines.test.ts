@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { NOT_TEXT } from "../history/history-error.js";
+import { NOT_TEXT } from "#common/line-decoder";
 import { readLines } from "./lines.js";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-lines-"));
@@ -18,8 +18,13 @@ it("a file is read line by line, without its byte-order mark", () => {
   expect(linesOf(Buffer.from("\ufeffä\nö \ufffd"))).toEqual(["ä", "ö \ufffd"]);
 });
 
-it("a file whose lines end with a carriage return alone is read line by line", () => {
-  expect(linesOf(Buffer.from("a\rb\r"))).toEqual(["a", "b"]);
+it("a file from PowerShell, in UTF-16 with CRLF, is read line by line", () => {
+  expect(linesOf(Buffer.from("\ufeffä\r\nb\r\n", "utf16le"))).toEqual(["ä", "b"]);
+});
+
+it("a line that spans several chunks is read whole", () => {
+  const lines = ["a", "äb".repeat(2 ** 20), "c"];
+  expect(linesOf(Buffer.from(lines.join("\n"))).join() === lines.join()).toBe(true);
 });
 
 it("bytes that are not UTF-8 are marked", () => {

@@ -1,3 +1,5 @@
+import { isText } from "#common/line-decoder";
+
 /** Thrown for a malformed history. Reports the line, what was found and what was expected. */
 export class HistoryError extends Error {
   override readonly name = "HistoryError";
@@ -10,11 +12,8 @@ export class HistoryError extends Error {
   }
 }
 
-/** The placeholder for invalid UTF-8. It is a Unicode noncharacter, so ordinary text does not contain it. */
-export const NOT_TEXT = "\ufffe";
-
 /** Throws if the line contained invalid UTF-8, because different values could then compare as equal. */
 export function requireText(text: string, line: number): void {
-  if (text.includes(NOT_TEXT))
+  if (!isText(text))
     throw new HistoryError(line, "expected text in UTF-8: save the file in that encoding, or decompress it");
 }

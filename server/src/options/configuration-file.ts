@@ -26,11 +26,10 @@ export function unknownOption(given: string, known: readonly string[]): string {
  * @throws ConfigurationError if the file cannot be read or parsed, or contains an unknown option.
  */
 export function readConfigurationFile(path: string, known: readonly string[]): ReadonlyMap<string, string> {
-  const given = parsed(path, known);
+  const given = parsed(path);
   if (given === null || given === "") return new Map();
   if (typeof given !== "object" || Array.isArray(given)) {
-    const hint = typeof given === "string" ? typoHints(given, known) : "";
-    throw new ConfigurationError(`${path} must map option names to values, for example "name: n1"${hint}`);
+    throw new ConfigurationError(`${path} must map option names to values, for example "name: n1"`);
   }
   return new Map(
     Object.entries(given).map(([name, value]) => {
@@ -45,35 +44,16 @@ export function readConfigurationFile(path: string, known: readonly string[]): R
 }
 
 /** Parses the file as YAML, which includes JSON. */
-function parsed(path: string, known: readonly string[]): unknown {
-  let text = "";
+function parsed(path: string): unknown {
   try {
-    text = decodeTextFile(readFileSync(path));
+    const text = decodeTextFile(readFileSync(path));
     // In this schema every value stays the text that was written: a token of 0123 does not become a number.
     return parse(text, { schema: "failsafe", logLevel: "error" });
   } catch (cause) {
     const [problem] = (cause instanceof Error ? cause.message : String(cause)).split("\n");
     throw new ConfigurationError(
-      `--config: cannot read ${path}: ${problem?.replace(/:$|; please use YAML.*/, "")}${typoHints(text, known)}`,
+      `--config: cannot read ${path}: ${problem?.replace(/:$|; please use YAML.*/, "")}`,
       { cause },
     );
   }
-}
-
-/** A hint about common YAML mistakes in the text; "" if there are none. */
-function typoHints(text: string, known: readonly string[]): string {
-  if (/\r[^\n]/.test(text)) return ". It has CR-only line endings: save it with LF or CRLF line endings";
-  if (/^\s*```/.test(text)) return ". It begins with a Markdown code fence: delete the lines with ```";
-  if (/^\s*\/[/*]\s/m.test(text)) return ". It has a comment that starts with a slash: start comments with #";
-  if (/^(?:export )?QUORATE_\w+=/m.test(text)) {
-    return ". It looks like an environment file: load it into the environment instead, for example with systemd's EnvironmentFile=";
-  }
-  const dashed = /^([a-z-]+): +-\s*$/m.exec(text);
-  if (dashed !== null) return `. A dash alone needs quotes: ${dashed[1]}: "-"`;
-  if (/^[a-z][\s\S]*^---/m.test(text)) return ". It has several documents: give each node its own file";
-  const glued = [...text.matchAll(/^([a-z-]+):(?=\S)(.*)$/gm)].find(([, name = ""]) => known.includes(name));
-  if (glued !== undefined) return `. A colon must be followed by a space: "${glued[1]}: ${glued[2]}"`;
-  if (text.includes("\u00a0"))
-    return ". It has no-break spaces, as text copied from web pages often does: replace them with ordinary spaces";
-  return /^ *\t/m.test(text) ? ". It has lines that begin with a tab: indent with spaces" : "";
 }

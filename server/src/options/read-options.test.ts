@@ -192,12 +192,9 @@ describe("the options of a server", () => {
     ["name: {a: b}", /name must be a string, a number or a list of them/],
     ["- name", /must map option names to values/],
     ["name: [", /--config: cannot read/],
-    ["name: n1\nlog-level:\u00a0info\nzone: a\n", /no-break spaces, .*: replace them with ordinary spaces/],
-    ["name: n1\njoin:\n\t- a:7400\n\t- b:7400\n", /begin with a tab: indent with spaces/],
-    [
-      "zone: a\nname:n1\nlog-level: info\n",
-      /line \d+, column \d+\. A colon must be followed by a space: "name: n1"$/,
-    ],
+    ["name: n1\nlog-level:\u00a0info\nzone: a\n", /cannot read .* line \d/],
+    ["name: n1\njoin:\n\t- a:7400\n\t- b:7400\n", /Tabs are not allowed.* line 3/],
+    ["zone: a\nname:n1\nlog-level: info\n", /line \d+, column \d+$/],
     ["name: n1\nspace-bytes-max: 8 Megs", /with a unit as in 8MiB or 2GB\); got 8 Megs/],
     ["name: n1\nheartbeat-ms: soon", /with a unit as in 90s or 1m30s\); got soon/],
   ])("rejects the configuration file %j", async (text, says) => {
@@ -261,14 +258,16 @@ it("an option of another system is rejected with its Quorate equivalent", async 
 });
 
 it.each([
-  ["audit-log: -\n", 'A dash alone needs quotes: audit-log: "-"'],
-  ["name: n1\n---\nname: n2\n", "give each node its own file"],
-  ["name: n1\rzone: a\r", "CR-only line endings"],
-  ["```yaml\nname: n1\n```\n", "Markdown code fence"],
-  ['// n1\n{"name":"n1"}\n', "a comment that starts with a slash"],
-  ["# n1\nQUORATE_NAME=n1\nQUORATE_ZONE=a\n", "an environment file"],
-])("rejects the configuration %j with a specific hint: %s", async (text, cause) => {
-  await expect(readOptions(["--config", fileOf(text)], {})).rejects.toThrow(cause);
+  "audit-log: -\n",
+  "name: n1\n---\nname: n2\n",
+  "name: n1\rzone: a\r",
+  "```yaml\nname: n1\n```\n",
+  '// n1\n{"name":"n1"}\n',
+  "# n1\nQUORATE_NAME=n1\nQUORATE_ZONE=a\n",
+])("rejects the malformed configuration %j", async (text) => {
+  await expect(readOptions(["--config", fileOf(text)], {})).rejects.toThrow(
+    /cannot read|must map option names/,
+  );
 });
 
 it.each(["--_", "-_", "--_=1", "--constructor", "--toString=1", "--__proto__"])(

@@ -68,8 +68,8 @@ it("a no-break space does not silently turn a YAML field or list item into a str
 });
 
 it("reports why a document cannot be parsed", async () => {
-  await expect(parsed("a: 1\rb: 2\r")).rejects.toThrow("CR-only line endings");
-  await expect(parsed("```yaml\na: 1\n```\n")).rejects.toThrow("Markdown code fence");
+  await expect(parsed("a: 1\rb: 2\r")).rejects.toThrow("neither JSON nor YAML: ");
+  await expect(parsed("```yaml\na: 1\n```\n")).rejects.toThrow("neither JSON nor YAML: ");
 });
 
 it.each([

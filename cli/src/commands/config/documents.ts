@@ -6,7 +6,6 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { isJsonPair, misreadJson, nonFinite } from "../../files/near-json.js";
-import { strayCharacterHint } from "../../files/text.js";
 import type { Terminal } from "../../terminal.js";
 import { listEntries } from "../keys/listing.js";
 
@@ -127,7 +126,7 @@ export async function parseDocument(
       Scalar(place, { value, source, type }) {
         // With a no-break space after the colon or dash, YAML parses the whole line as one string.
         if (type === "PLAIN" && /^(?:[\w.-]+:|-)\u00a0/.test(source ?? "")) {
-          const message = `${what}: "${source}" would be read as a string${strayCharacterHint("\u00a0")}, or put it in quotes`;
+          const message = `${what}: "${source}" would be read as a string; it has no-break spaces: replace them with ordinary spaces, or put it in quotes`;
           throw new CommandFailure(exitCode.usage, message);
         }
         const isNumber = typeof value === "number" || typeof value === "bigint";
@@ -154,7 +153,7 @@ export async function parseDocument(
   } catch (error) {
     if (error instanceof CommandFailure) throw error;
     const [reason] = String(error instanceof Error ? error.message : error).split(/:?\n/);
-    const message = `${what} is neither JSON nor YAML: ${reason}${strayCharacterHint(text)}`;
+    const message = `${what} is neither JSON nor YAML: ${reason}`;
     throw new CommandFailure(exitCode.usage, message, { cause: error });
   }
 }

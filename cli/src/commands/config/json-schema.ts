@@ -4,7 +4,7 @@ import type { Options } from "../../arguments/option.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { readInputFile } from "../../files/read-input.js";
-import { strayCharacterHint, textIn } from "../../files/text.js";
+import { textIn } from "../../files/text.js";
 import type { Terminal } from "../../terminal.js";
 import { parseDocument } from "./documents.js";
 
@@ -39,10 +39,7 @@ export async function schemaIn(file: string, what: string, terminal: Terminal): 
   const text = textIn(await readInputFile(file, what), `${what}: ${file}`);
   const schema = await parseDocument(`${what}: ${file}`, text, (line) => terminal.error(line));
   if (typeof schema === "object" && schema !== null) return Object.fromEntries(Object.entries(schema));
-  throw new CommandFailure(
-    exitCode.usage,
-    `${what}: ${file} is not a JSON Schema: it is not an object${strayCharacterHint(text)}`,
-  );
+  throw new CommandFailure(exitCode.usage, `${what}: ${file} is not a JSON Schema: it is not an object`);
 }
 
 /**

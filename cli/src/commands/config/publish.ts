@@ -3,7 +3,7 @@ import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { readInputFile } from "../../files/read-input.js";
-import { strayCharacterHint, textIn } from "../../files/text.js";
+import { textIn } from "../../files/text.js";
 import { configPathArgument, parseDocument } from "./documents.js";
 import { schemaOptions } from "./json-schema.js";
 import { publish, publishOptions } from "./publication.js";
@@ -36,10 +36,7 @@ export const configPublish = defineCommand({
     const text = textIn(bytes, argv.file);
     const documents = await parseDocument(argv.file, text, (line) => context.terminal.error(line));
     if (typeof documents !== "object" || documents === null || Array.isArray(documents)) {
-      throw new CommandFailure(
-        exitCode.usage,
-        `${argv.file} is not an object that maps names to documents${strayCharacterHint(text)}`,
-      );
+      throw new CommandFailure(exitCode.usage, `${argv.file} is not an object that maps names to documents`);
     }
     const given = Object.fromEntries(Object.entries(documents));
     const change = (present: readonly string[]): Readonly<Record<string, unknown>> => ({

@@ -1,7 +1,6 @@
 import { parseExportRecord } from "@quorate/common/backup/exported-key";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { strayCharacterHint } from "../../files/text.js";
 
 /** A key as `quorate export` printed it. */
 export interface ExportedKey {
@@ -19,8 +18,8 @@ export interface ExportedKey {
 export function parsedLine(line: string, number: number): unknown {
   try {
     return JSON.parse(line);
-  } catch {
-    throw invalidLine(number, `is not valid JSON${strayCharacterHint(line)}`);
+  } catch (error) {
+    throw invalidLine(number, `is not valid JSON: ${error instanceof Error ? error.message : error}`);
   }
 }
 

@@ -71,8 +71,10 @@ it("reads etcdctl's JSON output: compact, pretty-printed or one key per line", a
   );
 });
 
-it("reports characters in YAML that only look like spaces", async () => {
-  await expect(keysIn("key: /a\nvalue:\u00a0text\nlease: 0\n")).rejects.toThrow(/it has no-break spaces/);
+it("rejects characters in YAML that only look like spaces", async () => {
+  await expect(keysIn("key: /a\nvalue:\u00a0text\nlease: 0\n")).rejects.toThrow(
+    /neither JSON Lines nor YAML: .* line 2/,
+  );
 });
 
 it("distinguishes the end of a top-level JSON object from that of a list element", async () => {
@@ -90,10 +92,10 @@ it("maps distinct Consul keys to distinct keys", async () => {
   ]);
 });
 
-it("reports comments and CR-only line endings in an export", async () => {
+it("rejects comments and CR-only line endings in an export", async () => {
   const line = '{"key":"/a","value":"1"}';
-  await expect(keysIn(`// exported\n${line}`)).rejects.toThrow("a comment with a slash");
-  await expect(keysIn(`${line}\r${line}`)).rejects.toThrow("CR-only line endings");
+  await expect(keysIn(`// exported\n${line}`)).rejects.toThrow("line 1");
+  await expect(keysIn(`${line}\r${line}`)).rejects.toThrow("line 1");
 });
 
 it("a lease of 0 means no lease, also in quotes", async () => {

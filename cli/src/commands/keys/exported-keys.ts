@@ -1,6 +1,5 @@
 import { misreadJson } from "../../files/near-json.js";
 import { INPUT_BYTES_MAX, inputTooLongError } from "../../files/read-input.js";
-import { strayCharacterHint } from "../../files/text.js";
 import { type ExportedKey, exportedRecord, invalidLine, parsedLine } from "./exported-key.js";
 import { normalizedRecords } from "./foreign-records.js";
 
@@ -86,7 +85,7 @@ class Document {
     const parsed = /^\s*[[{]/.test(text) ? parsedJson(text) : undefined;
     const read = parsed ?? (await parsedYaml(text, line)) ?? [];
     // YAML parses JSON that follows a comment as one long string.
-    if (typeof read === "string") throw invalidLine(line, `is not an object${strayCharacterHint(text)}`);
+    if (typeof read === "string") throw invalidLine(line, "is not an object");
     yield* extractKeys(read, line);
   }
 }
@@ -112,9 +111,5 @@ async function parsedYaml(text: string, line: number): Promise<unknown> {
     return document.toJS();
   }
   const [reason] = problem.message.split(/:?\n/);
-  throw invalidLine(
-    line,
-    `begins a document that is neither JSON Lines nor YAML: ${reason}${strayCharacterHint(text)}`,
-    problem,
-  );
+  throw invalidLine(line, `begins a document that is neither JSON Lines nor YAML: ${reason}`, problem);
 }
