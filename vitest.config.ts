@@ -12,8 +12,8 @@ const inProcess = {
   // Tests reach no other machine, and reading these certificates slows the start of every process.
   env: { NODE_EXTRA_CA_CERTS: "" },
   // Node.js loads compiled files much faster than vitest transforms them. Mocks of `node:fs` do not reach
-  // them, so the shared module that writes to the disk is an exception.
-  server: { deps: { external: [/\/dist\//], inline: [/\/(?:make-directory|sync-path)\.js$/] } },
+  // them, so the shared modules that write to the disk are exceptions.
+  server: { deps: { external: [/\/dist\//], inline: [/\/(?:make-directory|replace-file|sync-path)\.js$/] } },
   // More workers than cores, since most tests wait for a process, a lease or an election.
   maxWorkers: 4,
   // Timeouts only detect hangs, so they allow for a busy machine.

@@ -1,6 +1,6 @@
-import { closeSync, existsSync, fsyncSync, openSync, realpathSync, renameSync, statSync } from "node:fs";
+import { chmodSync, chownSync, existsSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { syncPath } from "@quorate/common/sync-path";
+import { replaceFile } from "@quorate/common/replace-file";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { temporaryPath } from "../signals/temporary-path.js";
@@ -31,12 +31,16 @@ export async function writeAtomic<Result>(
   const draft = `${file}.${process.pid}.part`;
   using _ = temporaryPath(draft);
   const result = await write(draft);
-  const opened = openSync(draft, "r+");
-  fsyncSync(opened);
-  closeSync(opened);
-  renameSync(draft, file);
-  syncPath(dirname(file));
+  replaceFile(draft, file);
   return result;
+}
+
+/** Gives a draft the owner and permissions of the file that it replaces, so that a node can still read it. */
+export function keepOwner(draft: string, file: string): void {
+  const old = statSync(file, { throwIfNoEntry: false });
+  if (old === undefined) return;
+  chownSync(draft, old.uid, old.gid);
+  chmodSync(draft, old.mode);
 }
 
 /**

@@ -1,5 +1,5 @@
-import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
-import { dirname } from "node:path";
+import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { replaceFile } from "@quorate/common/replace-file";
 import { findOsError } from "./os-error.js";
 
 /** Windows cannot, so only servers whose data is temporary run there; see `requireDiskSupport`. */
@@ -15,21 +15,12 @@ export function writeDurably(file: string, text: string): void {
     // An existing temporary file may be left from a crash, or be a symbolic link planted to make root write
     // elsewhere.
     rmSync(unfinished, { force: true });
-    const descriptor = openSync(unfinished, "wx", 0o600);
-    try {
-      const bytes = Buffer.from(text);
-      // A write to a nearly full disk may be partial. The next write then reports the error.
-      for (let written = 0; written < bytes.length; ) written += writeSync(descriptor, bytes, written);
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
+    writeFileSync(unfinished, text, { flag: "wx", mode: 0o600 });
+    replaceFile(unfinished, file, syncDirectory);
   } catch (error) {
     removeIfPossible(unfinished);
     throw error;
   }
-  renameSync(unfinished, file);
-  syncDirectory(dirname(file));
 }
 
 /**

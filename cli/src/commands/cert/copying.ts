@@ -1,9 +1,10 @@
-import { appendFileSync, chmodSync, chownSync, copyFileSync, renameSync, statSync } from "node:fs";
+import { appendFileSync, copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { makeDirectory } from "@quorate/common/make-directory";
-import { syncPath } from "@quorate/common/sync-path";
+import { replaceFile } from "@quorate/common/replace-file";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { keepOwner } from "../../files/atomic-write.js";
 
 /**
  * Copies files into a folder, keyed by their new names. An existing file is replaced atomically, and keeps
@@ -23,15 +24,9 @@ export function copyTo(
       copyFileSync(file, draft);
       const addition = additions?.get(name);
       if (addition !== undefined) appendFileSync(draft, `\n${addition}`);
-      const old = statSync(join(folder, name), { throwIfNoEntry: false });
-      if (old !== undefined) {
-        chownSync(draft, old.uid, old.gid);
-        chmodSync(draft, old.mode);
-      }
-      syncPath(draft);
-      renameSync(draft, join(folder, name));
+      keepOwner(draft, join(folder, name));
+      replaceFile(draft, join(folder, name));
     }
-    syncPath(folder);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CommandFailure(exitCode.usage, reason, { cause });

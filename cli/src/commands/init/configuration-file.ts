@@ -1,8 +1,8 @@
-import { chmodSync, chownSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import type { Document } from "yaml";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { writeAtomic } from "../../files/atomic-write.js";
+import { keepOwner, writeAtomic } from "../../files/atomic-write.js";
 import { textIn } from "../../files/text.js";
 
 /** Server options by name, as the server reads them: a list is joined with commas. */
@@ -50,12 +50,10 @@ export class ConfigurationFile {
 
   /** Replaces the file atomically. It keeps its owner and permissions, so that its node can still read it. */
   async save(): Promise<void> {
-    const { uid, gid, mode } = statSync(this.path);
     await writeAtomic(this.path, (draft) => {
       const text = this.#document.toString({ lineWidth: 0, flowCollectionPadding: false });
       writeFileSync(draft, text, { mode: 0o600 });
-      chownSync(draft, uid, gid);
-      chmodSync(draft, mode);
+      keepOwner(draft, this.path);
     });
   }
 }
