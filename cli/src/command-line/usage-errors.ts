@@ -1,4 +1,4 @@
-import leven from "leven";
+import { nearest } from "@quorate/common/nearest";
 import { flagOf } from "../arguments/option.js";
 import type { Catalogue, Command, CommandGroup } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
@@ -85,20 +85,4 @@ function failure(topic: Topic, message: string): CommandFailure {
 
 function helpCall(topic: Topic): string {
   return `\`quorate ${topic === undefined ? "" : `${topic.name} `}--help\``;
-}
-
-/** Returns the known name closest to a misspelled one, or undefined if none is close. */
-function nearest(name: string, known: readonly string[]): string | undefined {
-  const near = known
-    .map((each) => ({ each, edits: each.startsWith(name) && name.length > 1 ? 0 : editsBetween(name, each) }))
-    .filter(({ each, edits }) => edits <= Math.min(2, Math.floor(each.length / 3)))
-    .sort((a, b) => a.edits - b.edits);
-  return near[0]?.each;
-}
-
-/** Computes the edit distance, counting a transposition as one edit. */
-function editsBetween(typed: string, known: string): number {
-  const edits = leven(typed, known);
-  const letters = (word: string): string => [...word].sort().join("");
-  return edits === 2 && letters(typed) === letters(known) ? 1 : edits;
 }

@@ -1,12 +1,9 @@
 import { readFileSync } from "node:fs";
+import { nearest } from "@quorate/common/nearest";
 import { decodeTextFile } from "@quorate/common/text-encoding";
-import { closestMatch } from "leven";
 import { parse } from "yaml";
 import { ConfigurationError } from "./configuration-error.js";
 import { foreignOptions } from "./foreign-options.js";
-
-/** Maximum edit distance at which an unknown name is treated as a typo. */
-const TYPO_EDITS_MAX = 3;
 
 /** Returns the error message for an unknown option, suggesting the closest match. */
 export function unknownOption(given: string, known: readonly string[]): string {
@@ -16,7 +13,7 @@ export function unknownOption(given: string, known: readonly string[]): string {
     .replaceAll("_", "-")
     .toLowerCase();
   const ours = known.find((name) => name === foreignOptions.get(spelled));
-  const near = ours ?? closestMatch(spelled, known, { maxDistance: TYPO_EDITS_MAX });
+  const near = ours ?? nearest(spelled, known);
   return `there is no option "${given}"${near === undefined ? "" : `; did you mean "${near}"?`}`;
 }
 

@@ -1,13 +1,7 @@
 import { resolve } from "node:path";
-import { closestMatch } from "leven";
+import { nearest } from "@quorate/common/nearest";
 import { environmentVariable } from "./option.js";
 import { type Given, optionsByName } from "./option-values.js";
-
-/**
- * Maximum edit distance for a variable name to count as a typo. With 3, the CLI's QUORATE_TOKEN would count
- * as a typo of QUORATE_JOIN.
- */
-const VARIABLE_EDITS_MAX = 2;
 
 /**
  * Returns warnings about environment variables that look like misspelt server options. Other variables with
@@ -17,7 +11,7 @@ export function misspeltVariables(env: NodeJS.ProcessEnv): string[] {
   const known = ["config", ...optionsByName.keys()].map(environmentVariable);
   return Object.keys(env).flatMap((name) => {
     if (!name.startsWith("QUORATE_") || known.includes(name)) return [];
-    const near = closestMatch(name, known, { maxDistance: VARIABLE_EDITS_MAX });
+    const near = nearest(name, known);
     return near === undefined ? [] : `${name} is not a server option: did you mean ${near}?`;
   });
 }
