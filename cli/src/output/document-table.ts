@@ -1,5 +1,6 @@
+import stringWidth from "string-width";
 import { escapeLine } from "./control-characters.js";
-import { type Column, tableLines } from "./table.js";
+import { type Column, padded, tableLines } from "./table.js";
 
 /** The minimum column width in a streamed table, where later rows are not known in advance. */
 const GROWING_WIDTH_MIN = 12;
@@ -36,14 +37,14 @@ export class GrowingTable {
     if (names.length === this.#names.length) return text([this.#line(cells)]);
     this.#names = names;
     this.#widths = names.map((name, at) =>
-      Math.min(GROWING_WIDTH_MAX, Math.max(GROWING_WIDTH_MIN, name.length, cells[at]?.length ?? 0)),
+      Math.min(GROWING_WIDTH_MAX, Math.max(GROWING_WIDTH_MIN, name.length, stringWidth(cells[at] ?? ""))),
     );
     return text([this.#line(names.map(heading)), this.#line(cells)]);
   }
 
   #line(cells: readonly string[]): string {
     return cells
-      .map((each, at) => each.padEnd(this.#widths[at] ?? 0))
+      .map((each, at) => padded(each, this.#widths[at] ?? 0))
       .join("  ")
       .trimEnd();
   }

@@ -71,3 +71,13 @@ describe("a table", () => {
     );
   });
 });
+
+it("aligns characters that take two columns", () => {
+  const columns = ["KEY", "VALUE"].map((heading) => ({ heading, align: "left" }));
+  expect(
+    tableLines(columns, [
+      ["/配置", "1"],
+      ["/abcd", "2"],
+    ]),
+  ).toEqual(["KEY    VALUE", "/配置  1", "/abcd  2"]);
+});

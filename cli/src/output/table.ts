@@ -1,3 +1,4 @@
+import stringWidth from "string-width";
 import { escapeLine } from "./control-characters.js";
 
 /** A column of a table. */
@@ -12,7 +13,7 @@ export interface Column {
 
 /**
  * Formats a table with a header row, two spaces between columns, and no trailing spaces. Drops optional
- * columns until the table fits in `widthMax` characters.
+ * columns until the table fits in `widthMax` columns of a terminal.
  */
 export function tableLines(
   columns: readonly Column[],
@@ -21,7 +22,7 @@ export function tableLines(
 ): string[] {
   const lines = allLines(columns, rows);
   const spare = columns.findLastIndex(({ optional }) => optional);
-  if (spare < 0 || lines.every((line) => line.length <= widthMax)) return lines;
+  if (spare < 0 || lines.every((line) => stringWidth(line) <= widthMax)) return lines;
   return tableLines(
     columns.toSpliced(spare, 1),
     rows.map((row) => row.toSpliced(spare, 1)),
@@ -33,15 +34,11 @@ function allLines(columns: readonly Column[], rows: readonly (readonly string[])
   const all = [columns.map((column) => column.heading), ...rows.map((row) => row.map(escapeLine))];
   // Avoids `Math.max(...cells)`, which overflows the stack at about 130,000 rows.
   const widths = columns.map((_, at) =>
-    all.reduce((widest, row) => Math.max(widest, (row[at] ?? "").length), 0),
+    all.reduce((widest, row) => Math.max(widest, stringWidth(row[at] ?? "")), 0),
   );
   return all.map((row) =>
     columns
-      .map((column, at) => {
-        const cell = row[at] ?? "";
-        const width = widths[at] ?? 0;
-        return column.align === "right" ? cell.padStart(width) : cell.padEnd(width);
-      })
+      .map((column, at) => padded(row[at] ?? "", widths[at] ?? 0, column.align))
       .join("  ")
       .trimEnd(),
   );
@@ -49,6 +46,12 @@ function allLines(columns: readonly Column[], rows: readonly (readonly string[])
 
 /** Formats name-value pairs in two columns, one pair per line. */
 export function fieldLines(fields: readonly (readonly [name: string, value: string])[]): string {
-  const width = Math.max(...fields.map(([name]) => name.length));
-  return fields.map(([name, value]) => `${name.padEnd(width)}  ${escapeLine(value)}\n`).join("");
+  const width = Math.max(...fields.map(([name]) => stringWidth(name)));
+  return fields.map(([name, value]) => `${padded(name, width)}  ${escapeLine(value)}\n`).join("");
+}
+
+/** Pads text to `width` columns of a terminal, in which a character may take two columns, or none. */
+export function padded(text: string, width: number, align: Column["align"] = "left"): string {
+  const padding = " ".repeat(Math.max(0, width - stringWidth(text)));
+  return align === "right" ? padding + text : text + padding;
 }
