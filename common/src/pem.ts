@@ -1,4 +1,5 @@
 // TLS file parsing, shared by the server and the CLI.
+import { derTag, readDerValues } from "./der.js";
 import { decodeTextFile } from "./text-encoding.js";
 
 /** The supported kinds of TLS file, and their PEM labels. */
@@ -11,9 +12,6 @@ const labels = {
 /** The kind of item that a TLS file must contain. */
 export type PemKind = keyof typeof labels;
 
-/** The first byte of every certificate, key and revocation list in DER. It is also the character "0". */
-const DER_SEQUENCE = 0x30;
-
 /**
  * Converts a file to PEM as OpenSSL needs it, from PEM in any usual text encoding, or from certificates or
  * revocation lists in DER.
@@ -25,7 +23,8 @@ const DER_SEQUENCE = 0x30;
  */
 export function pemOf(bytes: Buffer, kind: PemKind): string {
   if (bytes.length === 0) throw new Error("the file is empty");
-  const isDer = bytes[0] === DER_SEQUENCE && !bytes.includes("-----BEGIN ");
+  // The tag with which DER begins is also the character "0".
+  const isDer = bytes[0] === derTag.sequence && !bytes.includes("-----BEGIN ");
   const text = normalized(isDer ? fromDer(bytes, kind) : decoded(bytes));
   const count = (pattern: string, within = text): number =>
     within.match(new RegExp(pattern, "gm"))?.length ?? 0;
@@ -77,28 +76,20 @@ function fromDer(bytes: Buffer, kind: PemKind): string {
   const { X509Certificate } = process.getBuiltinModule("node:crypto");
   let text = "";
   try {
-    for (let at = 0; bytes[at] === DER_SEQUENCE; ) {
-      const item = bytes.subarray(at, derEnd(bytes, at));
-      at += item.length;
+    let at = 0;
+    for (const { encoded } of readDerValues(bytes)) {
+      const item = Buffer.from(encoded);
       const lines = item.toString("base64").replace(/.{64}(?=.)/g, "$&\n");
       text +=
         kind === "certificate"
           ? new X509Certificate(item).toString()
           : `-----BEGIN X509 CRL-----\n${lines}\n-----END X509 CRL-----\n`;
+      at += item.length;
+      // A newline or padding may follow the last item.
+      if (bytes[at] !== derTag.sequence) break;
     }
   } catch {
     return "";
   }
   return text;
-}
-
-/**
- * Returns the end offset of the DER item at `at`. A length byte below 128 is the length itself; otherwise its
- * low seven bits give the number of length bytes that follow.
- */
-function derEnd(bytes: Buffer, at: number): number {
-  const first = bytes.readUInt8(at + 1);
-  if (first < 0x80) return at + 2 + first;
-  const lengthBytes = first - 0x80;
-  return at + 2 + lengthBytes + bytes.readUIntBE(at + 2, lengthBytes);
 }

@@ -1,9 +1,9 @@
 import type { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
+import { type DerValue, derTag, readDerValues } from "@quorate/common/der";
 import { portBounds } from "./bounds.js";
-import { type DerValue, derTag, readDerValues } from "./der.js";
 
-const noValue: DerValue = { tag: 0, content: new Uint8Array() };
+const noValue: DerValue = { tag: 0, content: new Uint8Array(), encoded: new Uint8Array() };
 
 /**
  * Identifiers of a CRL's extensions field and of its authority key identifier extension (RFC 5280, section

@@ -2,6 +2,8 @@
 export interface DerValue {
   readonly tag: number;
   readonly content: Uint8Array;
+  /** The whole value, with its tag and length. */
+  readonly encoded: Uint8Array;
 }
 
 /** The ASN.1 tags that are needed here. */
@@ -21,7 +23,11 @@ export function* readDerValues(bytes: Uint8Array): Generator<DerValue> {
     for (let i = 0; i < lengthBytes; i++) length = length * 256 + (bytes[at + 2 + i] ?? 0);
     const start = at + 2 + lengthBytes;
     if (start + length > bytes.length) throw new Error("it is truncated");
-    yield { tag, content: bytes.subarray(start, start + length) };
+    yield {
+      tag,
+      content: bytes.subarray(start, start + length),
+      encoded: bytes.subarray(at, start + length),
+    };
     at = start + length;
   }
 }
