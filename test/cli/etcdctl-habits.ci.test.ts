@@ -65,7 +65,7 @@ describe.runIf(isInstalled("etcdctl"))("the same words in etcdctl and quorate", 
   ])("`%s` selects no other keys, and says that it differs", async (line) => {
     const [ours, theirs] = [await effectOf(quorate, line), await effectOf(etcdctl, line)];
     expect(theirs.selected).toEqual(expect.arrayContaining(ours.selected));
-    expect(ours.stderr).toMatch(/warning|note|is empty|unexpected argument|no option/);
+    expect(ours.stderr).toMatch(/warning|note|is empty|Unknown argument|no option/);
   });
 
   it.each(["ls", "history", "del --dry-run", "watch --initial --count 1"])(

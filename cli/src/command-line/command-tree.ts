@@ -69,16 +69,36 @@ export function parserOf(args: readonly string[], options: Options = {}): Argv {
   return parser;
 }
 
+/** The commands one level below `parent`, each with the last word of its name. */
+function childrenOf(parent: Topic, catalogue: Catalogue): [word: string, topic: Command | CommandGroup][] {
+  const prefix = parent === undefined ? "" : `${parent.name} `;
+  // A command can have a subcommand too: `import etcd`.
+  const candidates = parent !== undefined && "commands" in parent ? parent.commands : catalogue;
+  return candidates.flatMap((topic) => {
+    const word = topic.name.slice(prefix.length);
+    return topic.name.startsWith(prefix) && !word.includes(" ") ? [[word, topic]] : [];
+  });
+}
+
+/** Finds the command or group with which `words` begin. */
+export function topicOf(
+  [first = "", ...rest]: readonly string[],
+  catalogue: Catalogue,
+  parent?: Topic,
+): Topic {
+  const names = [first, ...aliasesOf(first)];
+  const [, child] = childrenOf(parent, catalogue).find(([word]) => names.includes(word)) ?? [];
+  return child === undefined ? parent : topicOf(rest, catalogue, child);
+}
+
 /** Registers the commands. `onSelect` is called for the selected group, then for its command. */
 export function withCommands(
   parser: Argv,
   catalogue: Catalogue,
   onSelect: (topic: Command | CommandGroup, parser: Argv) => void = () => {},
-  parent = "",
+  parent?: Topic,
 ): Argv {
-  for (const topic of catalogue) {
-    const name = topic.name.slice(parent.length);
-    if (!topic.name.startsWith(parent) || name.includes(" ")) continue;
+  for (const [name, topic] of childrenOf(parent, catalogue)) {
     parser.command({
       command: [name, ...placeholdersOf(topic)].join(" "),
       aliases: aliasesOf(name),
@@ -86,9 +106,7 @@ export function withCommands(
       describe: "hidden" in topic ? false : topic.summary,
       builder(inner) {
         onSelect(topic, inner);
-        // A command can have a subcommand too: `import etcd`.
-        const children = "commands" in topic ? topic.commands : catalogue;
-        return withCommands(inner, children, onSelect, `${topic.name} `);
+        return withCommands(inner, catalogue, onSelect, topic);
       },
       handler(argv) {
         throw new Dispatched(argv);

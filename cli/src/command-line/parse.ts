@@ -10,6 +10,7 @@ import {
   parserOf,
   positionalsOf,
   type Topic,
+  topicOf,
   withCommands,
 } from "./command-tree.js";
 import { foreignOptions, prefixOptions } from "./habits.js";
@@ -91,14 +92,9 @@ export interface ParsedArguments {
   readonly prefix: string | undefined;
 }
 
-/** Runs yargs twice: to find the command, and then with its options, which decide what each word means. */
+/** Finds the command, and then runs yargs with its options, which decide what each word means. */
 export function parseArguments(args: readonly string[], catalogue: Catalogue): ParsedArguments {
-  let topic: Topic;
-  const finder = withCommands(parserOf(plainWords(args)), catalogue, (selected) => {
-    topic = selected;
-  });
-  dispatch(finder);
-
+  const topic = topicOf(plainWords(args), catalogue);
   const options = optionsOf(topic);
   const words = normalized(args, options);
   let reached: Topic;

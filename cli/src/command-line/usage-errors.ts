@@ -6,33 +6,9 @@ import { exitCode } from "../errors/exit-code.js";
 import { optionsOf, type Topic, usageLine } from "./command-tree.js";
 import { equivalentOf, findForeignCommand, optionAdvice } from "./habits.js";
 
-/** Builds a usage error that ends with the command's usage line. Rewords messages that come from yargs. */
+/** Builds a usage error of one line, which ends with the command's usage line. */
 export function wrongUsage(problem: string, command: Command): CommandFailure {
-  const options = Object.entries(optionsOf(command));
-  const find = (name: string) => options.find(([key, { short }]) => name === flagOf(key) || name === short);
-  const named = (name: string): string => {
-    const [key] = find(name) ?? [];
-    return key === undefined ? `<${name}>` : `--${flagOf(key)}`;
-  };
-  const text = problem
-    .replace(/^Not enough arguments following: (.*)/, (_, name) => {
-      const choices = find(name)?.[1].choices;
-      return `${named(name)} needs ${choices === undefined ? "a value" : `one of ${choices.join(", ")}`}`;
-    })
-    .replace(/^Argument unexpected for: (.*)/, (_, name) => `${named(name)} takes no value`)
-    .replace(/^Missing required arguments?: ([^,]*).*/, "<$1> is missing")
-    .replace(/^Not enough non-option arguments: got (\d+).*/, (original, count) => {
-      const missing = Object.keys(command.positionals ?? {})[Number(count)];
-      return missing === undefined ? original : `<${flagOf(missing)}> is missing`;
-    })
-    .replace(/^Unknown arguments?: (.*)/s, (_, words) => {
-      const hint = command.afterDashes === "command…" ? "; the command to run goes after --" : "";
-      return `unexpected argument "${words}"${hint}`;
-    })
-    .replace(
-      /^Invalid values:\s+Argument: (\S+), Given: (.*), Choices: (.*)[\s\S]*/,
-      (_, name, given, choices) => `${named(name)}: ${given} is not one of ${choices.replaceAll('"', "")}`,
-    );
+  const text = problem.replace(/\n\s*/g, " ");
   return failure(command, `${text}; usage: ${usageLine(command)} (see ${helpCall(command)})`);
 }
 
