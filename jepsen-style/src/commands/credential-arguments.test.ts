@@ -23,6 +23,11 @@ test("QUORATE_TOKEN wins over the token file, unless the file replaces it", () =
   expect(read({}, { ...env, QUORATE_TOKEN_FILE_REPLACES: "old" }).credentials.token).toBe("new");
 });
 
+test.each(["endpoints", "etcd-endpoints"])("an https:// address in --%s turns TLS on", (flag) => {
+  expect(read({ [flag]: "https://db:1" }, { QUORATE_TLS: "off" }).credentials.tls).toBe(true);
+  expect(read({ [flag]: "http://db:1" }).credentials.tls).toBeUndefined();
+});
+
 test("an unusable variable or flag is an error that names it", () => {
   expect(() => read({}, { QUORATE_TLS_CA: "missing" })).toThrow("QUORATE_TLS_CA: missing does not exist");
   expect(() => read({}, { QUORATE_TOKEN_FILE: "missing" })).toThrow(/^QUORATE_TOKEN_FILE: .*missing/);

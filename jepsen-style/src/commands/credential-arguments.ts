@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import type { Argv } from "yargs";
+import { requiresTls } from "#common/endpoint-list";
 import { type PemKind, pemOf } from "#common/pem";
 import { type Environment, isToken, SYSTEM_CAS, tokenInFile, variableOf } from "#common/variables";
 import { InputError } from "../checks/input-error.js";
@@ -14,7 +15,11 @@ export const TLS_FLAGS = ["tls-ca", "tls-cert", "tls-key", "tls-server-name"] as
 type TlsFlag = (typeof TLS_FLAGS)[number];
 
 /** The flags with which clients authenticate to an existing cluster, and verify it. */
-export type CredentialArguments = Readonly<Record<TlsFlag | "tls" | "token", string | undefined>>;
+export type CredentialArguments = Readonly<
+  Record<TlsFlag | "tls" | "token" | "endpoints", string | undefined> & {
+    "etcd-endpoints"?: string | undefined;
+  }
+>;
 
 /** What the file of each flag holds. */
 const PEM_KINDS: Readonly<Record<TlsFlag, PemKind | undefined>> = {
@@ -73,7 +78,8 @@ export function credentialsOf(args: CredentialArguments, env: Environment): Omit
     settings.set(flag, settingOf(flag, variable.text, variable.name));
     tlsVariables.push(variable.name);
   }
-  const choice = args.tls ?? variableOf("tls", env)?.text;
+  const isHttps = [args.endpoints, args["etcd-endpoints"]].some((list) => requiresTls(list ?? ""));
+  const choice = isHttps ? "on" : (args.tls ?? variableOf("tls", env)?.text);
   const credentials = {
     tls: tlsOf(settings) ?? (choice === undefined ? undefined : choice !== "off"),
     token: args.token ?? tokenOf(env),

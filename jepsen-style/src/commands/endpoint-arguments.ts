@@ -2,7 +2,6 @@ import { CLIENT_PORT, parseEndpointLists } from "#common/endpoint-list";
 import type { ApiChoice } from "../apis/api.js";
 import { InputError } from "../checks/input-error.js";
 import type { Endpoints } from "../cluster/admission.js";
-import { partsOf } from "./run-arguments.js";
 
 const ETCD_PORT = 2379;
 
@@ -28,15 +27,16 @@ export function endpointsOf(
       return { native: [], etcd: addressesOf("endpoints", endpoints, ETCD_PORT) };
     case "mixed": {
       const native = addressesOf("endpoints", endpoints, CLIENT_PORT);
-      if (etcdEndpoints === undefined || partsOf(etcdEndpoints).length !== native.length) {
+      const etcd = etcdEndpoints === undefined ? [] : addressesOf("etcd-endpoints", etcdEndpoints, ETCD_PORT);
+      if (etcd.length !== native.length) {
         throw new InputError("--etcd-endpoints: --api mixed needs one for each node of --endpoints");
       }
-      return { native, etcd: addressesOf("etcd-endpoints", etcdEndpoints, ETCD_PORT) };
+      return { native, etcd };
     }
   }
 }
 
-/** Accepts URLs too, as etcdctl does. The TLS flags decide whether connections are encrypted. */
+/** Accepts URLs too, as etcdctl does. `credentialsOf` turns TLS on for https://. */
 function addressesOf(flag: string, list: string, defaultPort: number): string[] {
   const invalid = (): Error =>
     new InputError(`--${flag}: expected host:port, such as 10.0.0.1:${defaultPort}; found "${list}"`);

@@ -147,7 +147,7 @@ export function clientsOf({ concurrency }: LoadArguments, workloads: number): nu
 }
 
 /** Splits a comma-separated list such as `kill,pause`. */
-export function partsOf(value: string): string[] {
+function partsOf(value: string): string[] {
   return value.split(",").flatMap((part) => part.trim() || []);
 }
 
