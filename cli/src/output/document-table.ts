@@ -1,6 +1,5 @@
-import stringWidth from "string-width";
 import { escapeLine } from "./control-characters.js";
-import { type Column, padded, tableLines } from "./table.js";
+import { type Column, padded, tableLines, widthOf } from "./table.js";
 
 /** The minimum column width in a streamed table, where later rows are not known in advance. */
 const GROWING_WIDTH_MIN = 12;
@@ -37,7 +36,7 @@ export class GrowingTable {
     if (names.length === this.#names.length) return text([this.#line(cells)]);
     this.#names = names;
     this.#widths = names.map((name, at) =>
-      Math.min(GROWING_WIDTH_MAX, Math.max(GROWING_WIDTH_MIN, name.length, stringWidth(cells[at] ?? ""))),
+      Math.min(GROWING_WIDTH_MAX, Math.max(GROWING_WIDTH_MIN, name.length, widthOf(cells[at] ?? ""))),
     );
     return text([this.#line(names.map(heading)), this.#line(cells)]);
   }

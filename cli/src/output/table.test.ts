@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { nodeTable } from "../cluster/node-table.js";
 import { colorsFor } from "./colors.js";
-import { tableLines } from "./table.js";
+import { tableLines, widthOf } from "./table.js";
 
 describe("a table", () => {
   it("aligns names left and numbers right, without trailing spaces", () => {
@@ -80,4 +80,9 @@ it("aligns characters that take two columns", () => {
       ["/abcd", "2"],
     ]),
   ).toEqual(["KEY    VALUE", "/配置  1", "/abcd  2"]);
+});
+
+it("does not measure a long value character by character", () => {
+  const value = `配${"x".repeat(1 << 20)}`;
+  expect(widthOf(value)).toBe(value.length);
 });
