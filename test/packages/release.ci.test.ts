@@ -42,7 +42,7 @@ describe("set-version", () => {
     expect(setVersion("97.8.9-rc.1").status).toBe(0);
     const grep = ["grep", "-lwF", version, "--", "*package.json", "Dockerfile", "deploy"];
     expect(spawnSync("git", grep, { cwd: copy, encoding: "utf8" })).toMatchObject({ status: 1, stdout: "" });
-    expect(git(copy, "grep", "-h", "\\.tgz", "docs")).toContain("quorate-server-97.8.9-rc.1.tgz");
+    expect(git(copy, "grep", "-h", "\\.tgz", "docs")).toContain("quorate-sdk-97.8.9-rc.1.tgz");
     expect(JSON.parse(read("package-lock.json")).packages.sdk).toMatchObject({
       version: "97.8.9-rc.1",
       dependencies: { "@quorate/proto": "97.8.9-rc.1" },
