@@ -61,8 +61,6 @@ export class ScriptedNode {
   welcomeAfter: Promise<void> | undefined;
   /** Delays responses until it resolves. The operations are applied first. */
   answersAfter: Promise<void> | undefined;
-  /** False simulates a version without heartbeats. */
-  hasHeartbeats = true;
   isLeader = false;
 
   /** The session counts that the node reports. */

@@ -73,7 +73,7 @@ export class ScriptedSession {
         const hasRequests = this.#inFlight > 0;
         const isStuck = hasRequests && !this.#hasAnswered && !node.isLeader;
         this.#hasAnswered = false;
-        if (!node.hasHeartbeats || !(hasRequests || this.#isStandingBy)) return undefined;
+        if (!(hasRequests || this.#isStandingBy)) return undefined;
         return { hasQuorum: node.hasQuorum, hasRequests, isStuck };
       },
       (heartbeat) => this.send({ heartbeat }),
@@ -160,14 +160,14 @@ export class ScriptedSession {
 
   #welcome(real: SessionWelcome): void {
     this.#sessionId = real.sessionId;
-    const { name, leaderEndpoint, sessions, clusterSessions, hasHeartbeats, historyId } = this.#node;
+    const { name, leaderEndpoint, sessions, clusterSessions, historyId } = this.#node;
     const welcome = {
       ...real,
       node: name,
       leaderEndpoint,
       sessions,
       clusterSessions,
-      heartbeats: hasHeartbeats,
+      heartbeats: true,
     };
     if (this.#welcomeAfter === undefined) this.send({ welcome, historyId });
     else void this.#welcomeAfter.then(() => this.send({ welcome, historyId }));

@@ -37,8 +37,8 @@ export class ScriptedWatches {
   opened = 0;
   /** The total number of events sent, counted once for each watch. */
   eventsSent = 0;
-  /** Whether lock waiters are told of their grant: normally, never despite a promise, or as by an older version. */
-  grants: "sent" | "withheld" | "unsupported" = "sent";
+  /** Whether lock waiters are told of their grant: normally, or never. */
+  grants: "sent" | "withheld" = "sent";
   /** Drops all events, as if they were still on their way. */
   withholdsEvents = false;
   /** Fails every new stream at once with this code. */
@@ -89,10 +89,7 @@ export class ScriptedWatches {
     let isAwaited = false;
     sendHeartbeats(
       call,
-      () =>
-        isAwaited && node.hasHeartbeats
-          ? { hasQuorum: node.hasQuorum, hasRequests: false, isStuck: false }
-          : undefined,
+      () => (isAwaited ? { hasQuorum: node.hasQuorum, hasRequests: false, isStuck: false } : undefined),
       (value) => this.#send(relay, [0n], { case: "heartbeat", value }),
     );
     call.on("data", (message: WatchRequest) => {
@@ -138,7 +135,7 @@ export class ScriptedWatches {
       return;
     }
     const historyId = this.#node.upstream.translate(create.historyId);
-    const value = { ...create, historyId, ...(this.grants === "unsupported" && { notifyTurn: false }) };
+    const value = { ...create, historyId };
     relay.upstream.write({ $typeName: "quorate.v1.WatchRequest", request: { case: "create", value } });
   }
 
@@ -147,9 +144,6 @@ export class ScriptedWatches {
     const ids = [watchId, ...alsoFor].filter((id) => relay.open.has(id));
     if (ids.length === 0) return;
     switch (reply.case) {
-      case "created":
-        this.#send(relay, ids, { ...reply, value: { ...reply.value, heartbeats: this.#node.hasHeartbeats } });
-        return;
       case "initial":
         this.#sendInitial(relay, watchId, reply.value);
         return;

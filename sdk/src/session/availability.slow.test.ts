@@ -26,11 +26,10 @@ interface Site {
 }
 
 /** Starts two nodes of one cluster, and a client with a long TTL that uses the first. */
-async function twoSites(options: ConnectOptions = {}, delaysMs = [0, 0], hasHeartbeats = true) {
+async function twoSites(options: ConnectOptions = {}, delaysMs = [0, 0]) {
   const store = await startStore(historyId);
   const site = async (delayMs = 0): Promise<Site> => {
     const node = await startNode(store);
-    node.hasHeartbeats = hasHeartbeats;
     return { node, link: await FakeLink.to(node, delayMs) };
   };
   const [first, second] = [await site(delaysMs[0]), await site(delaysMs[1])];
@@ -79,52 +78,43 @@ const faults: [string, (site: Site) => void][] = [
   ["is cut off from the majority", cutFromMajority],
 ];
 
-const versions = [true, false].flatMap((hasHeartbeats) =>
-  faults.map(([name, fail]) => ({ name, fail, hasHeartbeats })),
-);
+describe.each(faults)("when a client's node %s", (_, fail) => {
+  it("its session completes a write in time, although the node is still the leader", async () => {
+    const { first, second, client } = await twoSites();
+    second.node.leaderEndpoint = first.link.endpoint;
+    first.node.announceLeader(first.link.endpoint);
+    fail(first);
+    expect(await elapsedMs(client.put("/a", "1"))).toBeLessThan(PROMISED_MS);
+    await pause(1_500);
+    expect(second.node.sessionStreams).toBe(1);
+  });
 
-describe.each(versions)(
-  "when a client's node $name (heartbeats: $hasHeartbeats)",
-  ({ fail, hasHeartbeats }) => {
-    const sites = (options?: ConnectOptions) => twoSites(options, [0, 0], hasHeartbeats);
+  it("a client without a session completes a read in time", async () => {
+    const { first, client } = await twoSites({ session: false, requestTimeoutMs: 60_000 });
+    fail(first);
+    expect(await elapsedMs(client.get("/a"))).toBeLessThan(PROMISED_MS);
+  });
 
-    it("its session completes a write in time, although the node is still the leader", async () => {
-      const { first, second, client } = await sites();
-      second.node.leaderEndpoint = first.link.endpoint;
-      first.node.announceLeader(first.link.endpoint);
-      fail(first);
-      expect(await elapsedMs(client.put("/a", "1"))).toBeLessThan(PROMISED_MS);
-      await pause(1_500);
-      expect(second.node.sessionStreams).toBe(1);
-    });
+  it("an idle watch receives the next event in time", async () => {
+    const { first, second, client, store } = await twoSites({ session: false });
+    const next = client.watch("/a").next();
+    await eventually(() => first.node.watches.count + second.node.watches.count === 1);
+    await pause(50);
+    const site = first.node.watches.count === 1 ? first : second;
+    fail(site);
+    site.node.watches.stop();
+    await store.put("/a", "1");
+    expect(await elapsedMs(next)).toBeLessThan(PROMISED_MS);
+  });
 
-    it("a client without a session completes a read in time", async () => {
-      const { first, client } = await sites({ session: false, requestTimeoutMs: 60_000 });
-      fail(first);
-      expect(await elapsedMs(client.get("/a"))).toBeLessThan(PROMISED_MS);
-    });
-
-    it("an idle watch receives the next event in time", async () => {
-      const { first, second, client, store } = await sites({ session: false });
-      const next = client.watch("/a").next();
-      await eventually(() => first.node.watches.count + second.node.watches.count === 1);
-      await pause(50);
-      const site = first.node.watches.count === 1 ? first : second;
-      fail(site);
-      site.node.watches.stop();
-      await store.put("/a", "1");
-      expect(await elapsedMs(next)).toBeLessThan(PROMISED_MS);
-    });
-
-    it("close() still ends the session", async () => {
-      const { first, client, store } = await sites();
-      fail(first);
-      first.node.pauseSessions();
-      await client.close();
-      expect(store.sessions.size).toBe(0);
-    });
-  },
-);
+  it("close() still ends the session", async () => {
+    const { first, client, store } = await twoSites();
+    fail(first);
+    first.node.pauseSessions();
+    await client.close();
+    expect(store.sessions.size).toBe(0);
+  });
+});
 
 it("a watch that a silent node has not served fails after its timeout, unless the node recovers", async () => {
   const link = await FakeLink.to(await startNode());

@@ -186,7 +186,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
 
   /**
    * Called when the server reports that the watched queue entry held its lock at `revision`; 0 if the server
-   * does not support this.
+   * cannot decide that.
    */
   reportGrant(revision: number): void {
     this.#onGrant?.(revision === 0 ? undefined : revision);

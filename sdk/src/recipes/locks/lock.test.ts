@@ -88,29 +88,6 @@ describe("a lock", () => {
     expect(queue(node)).toEqual([]);
   });
 
-  it("on an older server, waiters watch only their own entry and their predecessor's", async () => {
-    const node = await startNode();
-    node.watches.grants = "unsupported";
-    const [owner, second, third] = await Promise.all([open(node), open(node), open(node)]);
-    const lock = await owner.lock("/l");
-    const waits = second.lock("/l");
-    await eventually(() => queue(node).length === 2);
-    const waitsLonger = third.lock("/l");
-    await eventually(() => node.watches.creates.length === 5);
-    const [first, middle, last] = queue(node);
-    expect(node.watches.creates.map((create) => create.path).sort()).toEqual([
-      first,
-      first,
-      middle,
-      middle,
-      last,
-    ]);
-    await lock.release();
-    const next = await waits;
-    await next.release();
-    await (await waitsLonger).release();
-  });
-
   it("a waiter fails immediately when its entry is deleted, even while the lock stays held", async () => {
     const node = await startNode();
     const [owner, waiter, operator] = await Promise.all([open(node), open(node), open(node)]);
@@ -154,15 +131,14 @@ describe("a lock", () => {
     const client = await open(node);
     const others = Array.from({ length: 20 }, () => "/other");
     for (let waiters = 0; waiters < 500; waiters += 1) {
-      const queued = node.store.put("/l", "", { sequential: true, lease: client.sessionId });
+      const queued = node.store.put("/l/write", "", { sequential: true, lease: client.sessionId });
       await Promise.all([queued, ...others.map((path) => node.store.put(path))]);
     }
     const before = queue(node);
-    node.watches.grants = "unsupported";
     const stop = new AbortController();
-    const waits = expect(client.lock("/l", { signal: stop.signal })).rejects.toThrow("aborted");
-    await eventually(() => node.watches.creates.length === 2);
-    expect(node.watches.creates[1]?.path).toBe(before.at(-1));
+    // The server reports the grant of a mutex, but a writer must find its predecessor itself.
+    const waits = expect(client.writeLock("/l", { signal: stop.signal })).rejects.toThrow("aborted");
+    await eventually(() => node.watches.creates.some(({ path }) => path === before.at(-1)));
     const nodesRead = node.results.flatMap(({ result }) =>
       result.case === "list" ? result.value.nodes : [],
     );
@@ -403,13 +379,9 @@ describe("a lock", () => {
   });
 });
 
-describe.each([
-  ["is told of its grant", "sent", 1],
-  ["watches its predecessor, on an older server", "unsupported", 2],
-])("a waiter that %s", (_, grants, watchesPerWaiter) => {
+describe("a waiter that is told of its grant", () => {
   it("a waiter does not acquire the lock when its predecessor leaves while others are still ahead", async () => {
     const node = await startNode();
-    node.watches.grants = grants;
     const [owner, quitter, patient] = await Promise.all([open(node), open(node), open(node)]);
     const lock = await owner.lock("/l");
     const abort = new AbortController();
@@ -421,12 +393,11 @@ describe.each([
     const waits = patient.lock("/l").then((won) => {
       acquired = won;
     });
-    await eventually(() => node.watches.creates.length === 1 + 2 * watchesPerWaiter);
+    await eventually(() => node.watches.creates.length === 3);
     abort.abort();
     await quits;
     await eventually(() => queue(node).length === 2);
-    if (grants === "unsupported") await eventually(() => node.watches.creates.length === 6);
-    else await sleep(100);
+    await sleep(100);
     expect(acquired).toBeUndefined();
     await lock.release();
     await waits;
@@ -437,11 +408,10 @@ describe.each([
   it("a waiter whose session is revoked gets a session error, not a deleted-entry error", async () => {
     expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
-    node.watches.grants = grants;
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     await using _ = await owner.lock("/l");
     const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
-    await eventually(() => node.watches.creates.length === 1 + watchesPerWaiter);
+    await eventually(() => node.watches.creates.length === 2);
     await owner.revokeLease(waiter.sessionId);
     await waits;
   });
@@ -449,22 +419,20 @@ describe.each([
   it("a waiter gets SESSION_EXPIRED when the session that it shares with the holder ends", async () => {
     expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
-    node.watches.grants = grants;
     const client = await open(node);
     await client.lock("/l");
     const waits = expect(client.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
-    await eventually(() => node.watches.creates.length === 1 + watchesPerWaiter);
+    await eventually(() => node.watches.creates.length === 2);
     await node.store.endLease(client.sessionId);
     await waits;
   });
 
   it("an entry that was deleted and recreated does not grant the lock", async () => {
     const node = await startNode();
-    node.watches.grants = grants;
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     const lock = await owner.lock("/l");
     const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "FENCED" });
-    await eventually(() => node.watches.creates.length === 1 + watchesPerWaiter);
+    await eventually(() => node.watches.creates.length === 2);
     const [, replaced = ""] = queue(node);
     await replaceUnseen(node, replaced);
     await lock.release();
