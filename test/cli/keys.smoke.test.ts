@@ -210,7 +210,7 @@ describe("wrong usage", () => {
       [["get", "/x", "--nonsense"], /nonsense/],
       [["nonsense"], /nonsense/],
       [[], /command/],
-      [["get"], /missing/],
+      [["get"], /Missing required argument: key/],
       [["get", "no-slash"], /must begin with/],
       [["get", "/x", "--revision", "-1"], /revision/],
       [["get", "/x", "--consistency", "eventual"], /consistency|eventual/],

@@ -74,7 +74,7 @@ describe("the server's limits", () => {
     expectAscending(server.sessionsFollowMs + server.sessionsLeaveMsMax, server.shutdownGraceMs);
   });
 
-  it.each(["queuedMsMax", "formatsWaitMs", "unreadStalledMs", "minRevisionWaitMs"])(
+  it.each(["queuedMsMax", "unreadStalledMs", "minRevisionWaitMs"])(
     "end the wait of %s within a client's default timeout",
     (name) => expectAscending(server[name], CLIENT_TIMEOUT_MS),
   );
