@@ -11,9 +11,10 @@ it("doctor repeats the log's warning about an open port as a note, but only to a
   const run = (...args: string[]) => cli([...args, "--endpoints", endpoint]);
   const open = endpoint.replace(/.*:/, "0.0.0.0:");
   await cluster.shutDown(0);
-  await using node = new ServerRun(
-    withFlags(cluster.flags(0), { "client-listen": open, "client-advertise": endpoint }),
-  );
+  await using node = new ServerRun([
+    ...withFlags(cluster.flags(0), { "client-listen": open, "client-advertise": endpoint }),
+    "--insecure",
+  ]);
   const problem = `anyone who can reach ${open} can read and write everything`;
   await node.says(new RegExp(problem));
   await waitForReadiness(cluster, 0);

@@ -33,7 +33,7 @@ it.each(entryPoints)("the bundle of %s exports the names of the compiled module"
 it.each(["await import", "require"])("a stack trace names the function and its source: %s", async (load) => {
   const program = `(async () => {
     const { connect } = ${load}("@quorate/sdk");
-    await connect("localhost").catch(({ stack }) => console.log(stack));
+    await connect("no:where").catch(({ stack }) => console.log(stack));
   })()`;
   expect(await outputOf(program)).toMatch(/at connect \(/);
   expect(await outputOf(program, "--enable-source-maps")).toMatch(
@@ -42,6 +42,6 @@ it.each(["await import", "require"])("a stack trace names the function and its s
 });
 
 it("tests import the compiled modules, which are current without bundling", async () => {
-  const stack = await connect("localhost").catch((error) => error.stack);
+  const stack = await connect("no:where").catch((error) => error.stack);
   expect(stack).toMatch(/dist.client.connect\.js:/);
 });
