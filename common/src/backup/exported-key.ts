@@ -51,21 +51,49 @@ export function exportRecord(key: string, value: ExportedValue, metadata: Export
   return { key, ...value, ...exportMetadata(metadata) };
 }
 
+/** Where a key was exported from. */
+export interface KeyOrigin extends Pick<ExportedMetadata, "createRevision" | "lease" | "queued"> {
+  /** The history ID of the cluster, in which the lease's ID is valid. Only leased keys have it. */
+  readonly history?: string;
+}
+
 /** The fields of a record that an import uses. */
 export interface ImportRecord extends ExportedValue {
   readonly key: string;
   /** Whether the key was attached to a lease. */
   readonly leased: boolean;
+  /** Absent if the record has no revisions, like one that was written by hand. */
+  readonly origin?: KeyOrigin;
+  /** For a key that was put with a TTL, the time that it had left. */
+  readonly remainingMs?: number;
+}
+
+function originOf(fields: Readonly<Record<string, unknown>>): Pick<ImportRecord, "origin"> {
+  const { createRevision, lease, queued, history } = fields;
+  if (typeof createRevision !== "number" || !isLeaseId(lease)) return {};
+  return {
+    origin: {
+      createRevision,
+      lease,
+      ...(queued === true && { queued }),
+      ...(typeof history === "string" && { history }),
+    },
+  };
+}
+
+function isLeaseId(lease: unknown): lease is ExportedMetadata["lease"] {
+  return typeof lease === "string" ? /^-?\d+$/.test(lease) : Number.isSafeInteger(lease);
 }
 
 /** Validates a parsed line. A returned `problem` is worded to follow a prefix such as "line 3". */
 export function parseExportRecord(record: unknown): ImportRecord | { readonly problem: string } {
   if (typeof record !== "object" || record === null) return { problem: "is not an object" };
-  const { key, value, encoding, lease = 0 }: Readonly<Record<string, unknown>> = { ...record };
+  const fields: Readonly<Record<string, unknown>> = { ...record };
+  const { key, value, encoding, lease = 0 } = fields;
   if (typeof key === "string" && (typeof value === "number" || typeof value === "boolean"))
     return { problem: `has the value ${value}, which is not a string: write it in quotes` };
   if (typeof key !== "string" || typeof value !== "string") return { problem: "has no key and value" };
-  const parsed = { key, value, leased: lease !== 0 && lease !== "0" };
+  const parsed = { key, value, leased: lease !== 0 && lease !== "0", ...originOf(fields) };
   if (encoding === undefined) return parsed;
   if (encoding !== "base64") return { problem: "has an unknown encoding" };
   try {

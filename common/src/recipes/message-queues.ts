@@ -105,6 +105,12 @@ export function isClaim(lock: string): boolean {
   return parseLane(/.\/messages\/([^/]+)\/\d{16}\/claim$/.exec(lock)?.[1] ?? "") !== undefined;
 }
 
+/** Whether the path is a message or a dead letter of any queue, or a key below one. */
+export function isQueueKey(path: string): boolean {
+  const [, lane, deadLane] = /.\/(?:messages\/([^/]+)\/|dead\/([^/]+)-)\d{16}(?:\/|$)/.exec(path) ?? [];
+  return parseLane(lane ?? deadLane ?? "") !== undefined;
+}
+
 /**
  * Returns the path of a message's delivery counter. That key's version is the number of deliveries from the
  * message's current lane.

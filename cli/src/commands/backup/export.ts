@@ -1,6 +1,7 @@
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { historyJson } from "../../output/json.js";
 import { subtreeOf, wholeStore } from "../keys/foreign-names.js";
 import { openBackup } from "./archive.js";
 
@@ -23,14 +24,14 @@ export const backupExport = defineCommand({
     ],
   ],
   async run({ file, path }, { terminal, output }) {
-    const { keys } = await openBackup(file, terminal);
+    const { head, keys } = await openBackup(file, terminal);
     const isWithin = subtreeOf(path ?? wholeStore);
     let exported = 0;
-    for await (const { key, line } of keys) {
+    for await (const { key, line, leased } of keys) {
       if (!isWithin(key)) continue;
       exported += 1;
       await output.event(
-        () => JSON.parse(line),
+        () => ({ ...JSON.parse(line), ...(leased && historyJson(head.history ?? undefined)) }),
         () => "",
       );
     }

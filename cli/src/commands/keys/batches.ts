@@ -5,7 +5,7 @@ import type { ExportedKey } from "./exported-key.js";
  * Groups keys into as few batches as a transaction's limits allow. A repeated key starts a new batch, so that
  * its last value wins.
  */
-export async function* splitIntoBatches<Key extends ExportedKey>(
+export async function* splitIntoBatches<Key extends Pick<ExportedKey, "key" | "value">>(
   keys: AsyncIterable<Key> | Iterable<Key>,
 ): AsyncGenerator<Key[]> {
   let batch: Key[] = [];

@@ -1,9 +1,11 @@
+import type { Entry } from "@quorate/sdk";
 import { readOf, readOptions } from "../../arguments/read-options.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson, valueJson } from "../../output/entry.js";
+import { historyJson } from "../../output/json.js";
 import { allKeys } from "./all-keys.js";
 import { patternHint } from "./not-found.js";
 
@@ -38,7 +40,8 @@ export const exportCommand = defineCommand({
       let keys = 0;
       for await (const entry of client.walk(root, readOf(argv))) {
         await context.output.event(
-          () => (argv.bare ? { key: entry.path, ...valueJson(entry.value) } : entryJson(entry)),
+          () =>
+            argv.bare ? { key: entry.path, ...valueJson(entry.value) } : exportJson(entry, client.historyId),
           () => "",
         );
         keys += 1;
@@ -52,3 +55,7 @@ export const exportCommand = defineCommand({
     context.terminal.error(`quorate: ${nothing}`);
   },
 });
+
+function exportJson(entry: Entry, history: string | undefined): object {
+  return { ...entryJson(entry), ...(entry.lease !== 0 && historyJson(history)) };
+}

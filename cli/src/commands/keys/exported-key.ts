@@ -1,13 +1,10 @@
-import { parseExportRecord } from "@quorate/common/backup/exported-key";
+import { type ImportRecord, parseExportRecord } from "@quorate/common/backup/exported-key";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
 /** A key as `quorate export` printed it. */
-export interface ExportedKey {
-  readonly key: string;
+export interface ExportedKey extends Omit<ImportRecord, "value" | "encoding"> {
   readonly value: Uint8Array;
-  /** Whether the key was attached to a lease. */
-  readonly leased: boolean;
 }
 
 /**
@@ -31,8 +28,8 @@ export function parsedLine(line: string, number: number): unknown {
 export function exportedRecord(record: unknown, number: number): ExportedKey {
   const parsed = parseExportRecord(record);
   if ("problem" in parsed) throw invalidLine(number, parsed.problem);
-  const { key, value, encoding, leased } = parsed;
-  return { key, value: Buffer.from(value, encoding), leased };
+  const { value, encoding, ...rest } = parsed;
+  return { ...rest, value: Buffer.from(value, encoding) };
 }
 
 /** Builds the error for an invalid line in an export. */

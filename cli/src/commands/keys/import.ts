@@ -1,6 +1,7 @@
 import { open } from "node:fs/promises";
-import type { MutationOptions } from "@quorate/sdk";
+import type { Quorate } from "@quorate/sdk";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
+import { withoutSlash } from "../../arguments/option.js";
 import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -9,10 +10,13 @@ import { readLines } from "../../files/text.js";
 import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
 import { splitIntoBatches } from "./batches.js";
-import { differenceLine, differences } from "./differences.js";
 import type { ExportedKey } from "./exported-key.js";
 import { type PlacedKey, parseExportedKeys, SPLIT_ADVICE } from "./exported-keys.js";
-import { pathWithSlash } from "./foreign-names.js";
+import { pathWithSlash, subtreeOf } from "./foreign-names.js";
+import { type ImportRules, importBatch, writeLine } from "./import-batch.js";
+import { LeftAlone } from "./left-alone.js";
+import { Pruning } from "./prune.js";
+import { classifyKeys } from "./saved-state.js";
 import { addSlashes } from "./slashes.js";
 
 /** `quorate import`: imports the output of `quorate export`. */
@@ -20,11 +24,24 @@ export const importCommand = defineCommand({
   name: "import",
   summary: "Import keys from the output of `quorate export`",
   details:
-    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. Leased keys are skipped.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
-    leased: { type: "boolean", describe: "Also import leased keys, without their leases" },
+    leased: { type: "boolean", describe: "Import all leased keys as permanent keys" },
+    prune: {
+      type: "string",
+      value: "PATH",
+      completes: "key",
+      describe: "Also delete the keys at and below this path that the file lacks; implies --changed",
+    },
+    recipes: {
+      type: "string",
+      value: "PATH",
+      multiple: true,
+      completes: "key",
+      describe: "Also restore messages, numbers and times at and below this path, even if that repeats work",
+    },
     slash: {
       type: "boolean",
       describe:
@@ -40,102 +57,100 @@ export const importCommand = defineCommand({
   examples: [
     ["quorate import app.jsonl", "Import from a file"],
     ["quorate import app.yaml --changed --dry-run", "Preview the changes"],
+    ["quorate import app.jsonl --prune /app", "Also delete the keys that were added since the export"],
     [
       "quorate export /app --endpoints a:7400 | quorate import --endpoints b:7400",
       "Copy keys from one cluster to another",
     ],
   ],
-  async run({ file, changed, leased, slash, dryRun, fenceKey, fenceToken }, context) {
-    const fenced = readFence(fenceKey, fenceToken);
-    const read: Read = { keys: 0, leftOut: 0, flagged: 0, slashless: 0 };
+  async run({ file, leased, slash, dryRun, prune, recipes = [], fenceKey, fenceToken, ...argv }, context) {
+    if (prune !== undefined && file === "-") {
+      throw new CommandFailure(
+        exitCode.usage,
+        "import: --prune needs a file, because a pipe that ends early would delete the remaining keys",
+      );
+    }
+    const changed = argv.changed || prune !== undefined;
+    const included = recipes.map((root) => subtreeOf(withoutSlash(root)));
+    const includesState = (key: string): boolean => included.some((isWithin) => isWithin(key));
+    const rules = { changed, dryRun, leased, includesState, fenced: readFence(fenceKey, fenceToken) };
+    const pruning = prune === undefined ? undefined : new Pruning(withoutSlash(prune));
+    const tally: Tally = { read: 0, keys: 0, created: 0, overwritten: 0, flagged: 0, slashless: 0 };
+    const left = new LeftAlone();
     const input = file === "-" ? context.terminal.input() : await opened(file);
-    const { op } = await import("@quorate/sdk");
-    const check = ({ key, value }: ExportedKey): unknown => op.put(key, value);
     const found = parseExportedKeys(readLines(rejectGzip(input), "import", SPLIT_ADVICE));
-    const keys = selectKeys(slash ? addSlashes(found) : found, leased, read, check);
-    let different = { created: 0, overwritten: 0 };
+    const keys = selectKeys(checkKeys(slash ? addSlashes(found) : found, tally, pruning), rules, left);
+    let deleted: number | undefined;
     // Checking a file needs no cluster.
-    if (dryRun && !changed) for await (const _ of keys);
-    else different = await importKeys(keys, { changed, dryRun, fenced }, context);
-    if (read.leftOut > 0) {
-      context.terminal.error(
-        `quorate: left out ${count(read.leftOut, "key")} attached to a lease; --leased imports them`,
-      );
+    if (dryRun && !changed) for await (const _ of keys) tally.keys += 1;
+    else {
+      await withClient(context, { session: dryRun ? "none" : "brief", uploads: true }, async (client) => {
+        await importKeys(client, keys, rules, tally, left, context);
+        deleted = await pruning?.run(client, rules, left, context);
+      }).catch((error: unknown) => {
+        const written = dryRun ? 0 : tally.created + tally.overwritten;
+        if (written > 0)
+          context.terminal.error(
+            `quorate: the import stopped after ${count(written, "key")}, which remain written`,
+          );
+        throw error;
+      });
     }
-    if (read.flagged > 0) {
-      context.terminal.error(
-        `quorate: ${count(read.flagged, "key")} had flags, which are lost: Quorate keys have no flags`,
-      );
-    }
-    if (read.slashless > 0) {
-      context.terminal.error(
-        `quorate: ${count(read.slashless, "key")} without a leading "/": \`foo\` is named \`etcd:foo\` here; --slash makes it \`/foo\``,
-      );
-    }
-    if (read.keys + read.leftOut === 0) {
-      context.terminal.error("quorate: the input holds no keys, so nothing was imported");
-    }
-    const verb = dryRun ? "would import" : "imported";
-    const { keys: taken, leftOut } = read;
-    context.output.document({ keys: taken, leftOut, ...(changed ? different : {}) }, () => {
-      if (!changed) return `${verb} ${count(read.keys, "key")}\n`;
-      const { created, overwritten } = different;
-      return `${verb} ${count(created + overwritten, "key")} of ${read.keys}, ${created} of them new\n`;
+    for (const line of [...left.lines(), ...notes(tally)]) context.terminal.error(line);
+    const { keys: taken, created, overwritten } = tally;
+    const differences = changed && { created, overwritten, ...(deleted !== undefined && { deleted }) };
+    context.output.document({ keys: taken, leftOut: left.keys, ...differences }, () => {
+      const verb = dryRun ? "would import" : "imported";
+      if (!changed) return `${verb} ${count(taken, "key")}\n`;
+      const pruned = deleted === undefined ? "" : `, and ${dryRun ? "delete" : "deleted"} ${deleted}`;
+      return `${verb} ${count(created + overwritten, "key")} of ${taken}, ${created} of them new${pruned}\n`;
     });
   },
 });
 
-/** Counters for the export records read so far. */
-interface Read {
+/** Counters for the export records so far. */
+interface Tally {
+  read: number;
+  /** The number of keys that were written, or needed no write. */
   keys: number;
-  leftOut: number;
+  /** The numbers of writes. They are told apart reliably only with --changed. */
+  created: number;
+  overwritten: number;
   /** The number of keys that had flags in Consul. */
   flagged: number;
   /** The number of etcd keys that --slash would turn into paths. */
   slashless: number;
 }
 
-/**
- * Writes and counts the keys. With `changed`, skips those that are identical in the cluster. A dry run prints
- * the keys instead of writing them.
- */
+function* notes({ read, flagged, slashless }: Tally): Generator<string> {
+  if (flagged > 0)
+    yield `quorate: ${count(flagged, "key")} had flags, which are lost: Quorate keys have no flags`;
+  if (slashless > 0)
+    yield `quorate: ${count(slashless, "key")} without a leading "/": \`foo\` is named \`etcd:foo\` here; --slash makes it \`/foo\``;
+  if (read === 0) yield "quorate: the input holds no keys, so nothing was imported";
+}
+
+/** Writes and counts the keys. A dry run prints them instead of writing them. */
 async function importKeys(
+  client: Quorate,
   keys: AsyncIterable<ExportedKey>,
-  {
-    changed,
-    dryRun,
-    fenced,
-  }: { readonly changed: boolean; readonly dryRun: boolean; readonly fenced: MutationOptions },
-  context: CommandContext,
-): Promise<{ created: number; overwritten: number }> {
-  const { op } = await import("@quorate/sdk");
-  const onProgress = keyProgress(context.terminal, changed ? "compared" : "imported");
-  const counted = { created: 0, overwritten: 0 };
-  let done = 0;
-  let written = 0;
-  await withClient(context, { session: dryRun ? "none" : "brief", uploads: true }, async (client) => {
-    for await (const batch of splitIntoBatches(keys)) {
-      const different = changed ? await differences(client, batch) : [];
-      for (const { present } of different) counted[present === undefined ? "created" : "overwritten"] += 1;
-      const due = changed ? different : batch;
-      if (dryRun) {
-        if (!context.output.structured) context.terminal.out(different.map(differenceLine).join(""));
-        await context.terminal.ready();
-      } else if (due.length > 0) {
-        await client.txn({ then: due.map(({ key, value }) => op.put(key, value)) }, fenced);
-        written += due.length;
-      }
-      done += batch.length;
-      onProgress(done);
+  rules: ImportRules,
+  tally: Tally,
+  left: LeftAlone,
+  { terminal, output }: CommandContext,
+): Promise<void> {
+  const onProgress = keyProgress(terminal, rules.changed ? "compared" : "imported");
+  for await (const batch of splitIntoBatches(keys)) {
+    for (const step of await importBatch(client, batch, rules)) {
+      if (step.kind === "leave") left.add(step.reason, step.key);
+      else tally.keys += 1;
+      if (step.kind !== "write") continue;
+      tally[step.present === undefined ? "created" : "overwritten"] += 1;
+      if (rules.dryRun && !output.structured) terminal.out(writeLine(step));
     }
-  }).catch((error: unknown) => {
-    if (written > 0)
-      context.terminal.error(
-        `quorate: the import stopped after ${count(written, "key")}, which remain written`,
-      );
-    throw error;
-  });
-  return counted;
+    await terminal.ready();
+    onProgress(tally.keys);
+  }
 }
 
 /** The gzip magic number. */
@@ -165,29 +180,40 @@ async function opened(file: string): Promise<AsyncIterable<Uint8Array>> {
   }
 }
 
-/**
- * Yields the keys to import, and updates the counters in `read`. `check` throws for a key that cannot be
- * written.
- */
-async function* selectKeys(
+/** Counts the keys. @throws CommandFailure (usage) for a key that cannot be written. */
+async function* checkKeys(
   keys: AsyncIterable<PlacedKey>,
-  leased: boolean,
-  read: Read,
-  check: (key: ExportedKey) => unknown,
+  tally: Tally,
+  pruning: Pruning | undefined,
 ): AsyncGenerator<ExportedKey> {
+  const { op } = await import("@quorate/sdk");
   for await (const { exported, line, hasFlags } of keys) {
     try {
-      check(exported);
+      op.put(exported.key, exported.value);
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause);
       throw new CommandFailure(exitCode.usage, `import: line ${line}: ${reason}`, { cause });
     }
-    if (exported.leased && !leased) read.leftOut += 1;
-    else {
-      read.keys += 1;
-      if (hasFlags) read.flagged += 1;
-      if (pathWithSlash(exported.key) !== undefined) read.slashless += 1;
-      yield exported;
-    }
+    tally.read += 1;
+    if (hasFlags) tally.flagged += 1;
+    if (pathWithSlash(exported.key) !== undefined) tally.slashless += 1;
+    pruning?.keep(exported.key);
+    yield exported;
+  }
+}
+
+/** Leaves out the keys that the file alone rules out. */
+async function* selectKeys(
+  keys: AsyncIterable<ExportedKey>,
+  rules: ImportRules,
+  left: LeftAlone,
+): AsyncGenerator<ExportedKey> {
+  for await (const { exported, isState } of classifyKeys(keys)) {
+    const { key, leased, origin, remainingMs } = exported;
+    // A lock's entry never returns to its lease: its client has been told that it lost the lock.
+    const canReturn = !isState && (origin?.history !== undefined || remainingMs !== undefined);
+    if (leased && !rules.leased && !canReturn) left.add("lease", key);
+    else if (!leased && isState && !rules.includesState(key)) left.add("recipe", key);
+    else yield exported;
   }
 }

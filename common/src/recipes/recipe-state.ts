@@ -1,0 +1,45 @@
+// Which keys record the progress of a recipe. Writing their old values back, or deleting them, repeats work.
+import { parseObject } from "../json.js";
+import { type QueuedEntry, queuePositionOf, releaseRequestTarget } from "./lock-queues.js";
+import { isQueueKey } from "./message-queues.js";
+import { groupDirectories } from "./partition-groups.js";
+
+/** Whether the key belongs to a message queue, a lock or an assignment of partitions. */
+export function isRecipeState(entry: QueuedEntry, text: string): boolean {
+  return isQueueKey(entry.path) || isLockState(entry) || isAssignment(entry.path, text);
+}
+
+function isLockState(entry: QueuedEntry): boolean {
+  if (Number(entry.lease) === 0) return false;
+  return queuePositionOf(entry) !== undefined || releaseRequestTarget(entry.path) !== undefined;
+}
+
+function isAssignment(path: string, text: string): boolean {
+  if (!path.endsWith(`/${groupDirectories.workers}`)) return false;
+  const { partitions, workers } = parseObject(text);
+  return typeof partitions === "number" && typeof workers === "object";
+}
+
+/**
+ * A value that may record progress: the next free number of `ids`, or the time of the last run of `everyCron`
+ * or `quorate once`. Nothing distinguishes it from a setting of the same form.
+ */
+export interface Progress {
+  readonly kind: "number" | "time";
+  readonly position: number;
+}
+
+/** Parses a value that has the form in which a recipe records progress; undefined for any other value. */
+export function progressOf(text: string): Progress | undefined {
+  if (/^[1-9]\d{0,15}$/.test(text)) return { kind: "number", position: Number(text) };
+  if (/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/.test(text))
+    return { kind: "time", position: Date.parse(text) };
+  return undefined;
+}
+
+/** Whether replacing the value `present` with `saved` would move a counter or a time backwards. */
+export function movesBackwards(present: string, saved: string): boolean {
+  const from = progressOf(present);
+  const to = progressOf(saved);
+  return from !== undefined && from.kind === to?.kind && to.position < from.position;
+}

@@ -1,0 +1,120 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Quorate } from "@quorate/sdk";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { cli } from "./cli-run.js";
+
+let cluster: LocalCluster;
+let client: Quorate;
+let dir: string;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1 });
+  client = await cluster.connect();
+  dir = mkdtempSync(join(tmpdir(), "quorate-subtree-"));
+});
+
+afterAll(async () => {
+  await client.close();
+  await cluster[Symbol.asyncDispose]();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+const quorate = (...args: string[]) => cli(args, { endpoints: cluster.endpoints });
+const textOf = async (key: string) => (await client.get(key))?.text();
+
+/** Saves the output of a command, and returns the file's path. */
+async function saved(args: string[], edit = (text: string) => text) {
+  const file = join(dir, "subtree.jsonl");
+  writeFileSync(file, edit((await quorate(...args)).stdout));
+  return file;
+}
+
+it("a restored subtree repeats no ID, job or message, unless asked, and names what it left", async () => {
+  const nextId = () => client.ids("/shop/ids", { block: 10 }).next();
+  const mail = client.queue("/shop/mail");
+  await client.put("/shop/gateway", "a");
+  await nextId();
+  await mail.send("invoice");
+  await client.put("/shop/nightly", "2027-01-01T03:00:00.000Z");
+  const file = await saved(["export", "/shop"]);
+  expect(await nextId()).toBe(11);
+  await client.delete("/shop/mail", { recursive: true });
+  await client.put("/shop/nightly", "2027-01-02T03:00:00.000Z");
+  await client.delete("/shop/gateway");
+
+  const { code, stderr } = await quorate("import", file);
+  expect(code).toBe(0);
+  expect(await textOf("/shop/gateway")).toBe("a");
+  expect(await nextId()).toBe(21);
+  expect(await textOf("/shop/nightly")).toBe("2027-01-02T03:00:00.000Z");
+  expect((await client.stat("/shop/mail")).keys).toBe(0);
+  for (const key of ["/shop/ids", "/shop/nightly", "/shop/mail/messages"]) expect(stderr).toContain(key);
+
+  await quorate("import", file, "--recipes", "/shop/mail", "--recipes", "/shop/nightly");
+  expect((await client.stat("/shop/mail")).keys).toBe(1);
+  expect(await textOf("/shop/nightly")).toBe("2027-01-01T03:00:00.000Z");
+  expect(await nextId()).toBe(31);
+});
+
+it("a deleted job does not get its old last run back, but other times and numbers return", async () => {
+  const time = "2027-01-01T03:00:00.000Z";
+  for (const key of ["/jobs/nightly", "/jobs/nightly-since"]) await client.put(key, time);
+  await client.put("/jobs/limit", "10");
+  const lock = await client.lock("/jobs/nightly");
+  const file = await saved(["export", "/jobs"]);
+  await lock.release();
+  await client.delete("/jobs", { recursive: true });
+  await quorate("import", file);
+  const { nodes } = await client.list("/jobs", { recursive: true });
+  expect(nodes.map(({ path }) => path)).toEqual(["/jobs/limit", "/jobs/nightly-since"]);
+});
+
+it("a file without revisions lowers a number", async () => {
+  await client.put("/bare/replicas", "5");
+  await quorate("import", await saved(["export", "/bare", "--bare"], (text) => text.replace("5", "3")));
+  expect(await textOf("/bare/replicas")).toBe("3");
+});
+
+it.each(["export", "backup"])("a key from an %s returns to its lease, if that is alive", async (source) => {
+  const [alive, ended] = await Promise.all([client.grantLease(600_000), client.grantLease(600_000)]);
+  await client.put("/leased/alive", "x", { lease: alive.id });
+  await client.put("/leased/ended", "x", { lease: ended.id });
+  const backup = join(dir, `${source}.quorate`);
+  await quorate("backup", "create", backup);
+  const command = source === "export" ? ["export", "/leased"] : ["backup", "export", backup, "/leased"];
+  const file = await saved(command);
+  await client.revokeLease(ended.id);
+  await client.delete("/leased", { recursive: true });
+  expect((await quorate("import", file)).stderr).toContain("/leased/ended");
+  expect(await client.get("/leased/alive")).toMatchObject({ lease: alive.id });
+  expect(await client.get("/leased/ended")).toBeUndefined();
+  expect((await quorate("import", file, "--changed")).stdout).toBe("imported 0 keys of 1, 0 of them new\n");
+
+  const foreign = await saved(command, (text) => text.replaceAll(/"history":"[^"]+"/g, '"history":"other"'));
+  await client.delete("/leased", { recursive: true });
+  await quorate("import", foreign);
+  expect(await client.get("/leased/alive")).toBeUndefined();
+});
+
+it("--prune deletes the data that the file lacks, and leaves the state of recipes", async () => {
+  await client.put("/app/old", "a");
+  const file = await saved(["export", "/app"]);
+  for (const key of ["/app/new", "/apple"]) await client.put(key, "b");
+  await client.put("/app/instance", "b", { lease: "session" });
+  await client.ids("/app/ids").next();
+  await client.queue("/app/mail").send("pending");
+  await using _lock = await client.lock("/app/lock");
+  const dry = await quorate("import", file, "--prune", "/app", "--dry-run");
+  expect(dry.stdout).toBe("- /app/new: b\nwould import 0 keys of 1, 0 of them new, and delete 1\n");
+  expect((await client.stat("/app")).keys).toBe(6);
+  expect((await quorate("import", file, "--prune", "/app/")).stderr).toContain("/app/ids");
+  expect(await textOf("/app/new")).toBeUndefined();
+  expect((await client.stat("/app")).keys).toBe(5);
+
+  expect(await quorate("import", file, "--prune", "/apple")).toMatchObject({ code: 1 });
+  expect(await quorate("import", "--prune", "/apple")).toMatchObject({ code: 2 });
+  expect(await textOf("/apple")).toBe("b");
+});
