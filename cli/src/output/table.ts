@@ -4,6 +4,8 @@ import { escapeLine } from "./control-characters.js";
 /** Longer text wraps in any terminal, and Node.js 20 takes quadratic time to measure it. */
 const MEASURED_LENGTH_MAX = 256;
 
+const GAP = "  ";
+
 /** A column of a table. */
 export interface Column {
   /** Its heading. */
@@ -23,28 +25,50 @@ export function tableLines(
   rows: readonly (readonly string[])[],
   widthMax = Number.POSITIVE_INFINITY,
 ): string[] {
-  const lines = allLines(columns, rows);
-  const spare = columns.findLastIndex(({ optional }) => optional);
-  if (spare < 0 || lines.every((line) => widthOf(line) <= widthMax)) return lines;
-  return tableLines(
-    columns.toSpliced(spare, 1),
-    rows.map((row) => row.toSpliced(spare, 1)),
-    widthMax,
+  const all = [columns.map((column) => column.heading), ...rows.map((row) => row.map(escapeLine))];
+  const shown = columns.map((column, at) => ({ ...column, ...measured(all.map((row) => row[at] ?? "")) }));
+  for (;;) {
+    const spare = shown.findLastIndex(({ optional }) => optional);
+    if (spare < 0 || all.every((_, row) => lineWidth(shown, row) <= widthMax)) break;
+    shown.splice(spare, 1);
+  }
+  return all.map((_, row) =>
+    shown
+      .map(({ cells, width, align }) => withPadding(cells[row] ?? EMPTY_CELL, width, align))
+      .join(GAP)
+      .trimEnd(),
   );
 }
 
-function allLines(columns: readonly Column[], rows: readonly (readonly string[])[]): string[] {
-  const all = [columns.map((column) => column.heading), ...rows.map((row) => row.map(escapeLine))];
+/** Text with its width. Measuring is slow for text that is not ASCII, so each cell is measured once. */
+interface Cell {
+  readonly text: string;
+  readonly width: number;
+}
+
+const EMPTY_CELL: Cell = { text: "", width: 0 };
+
+interface MeasuredColumn extends Column {
+  readonly cells: readonly Cell[];
+  readonly width: number;
+}
+
+function measured(texts: readonly string[]): Pick<MeasuredColumn, "cells" | "width"> {
+  const cells = texts.map((text) => ({ text, width: widthOf(text) }));
   // Avoids `Math.max(...cells)`, which overflows the stack at about 130,000 rows.
-  const widths = columns.map((_, at) =>
-    all.reduce((widest, row) => Math.max(widest, widthOf(row[at] ?? "")), 0),
-  );
-  return all.map((row) =>
-    columns
-      .map((column, at) => padded(row[at] ?? "", widths[at] ?? 0, column.align))
-      .join("  ")
-      .trimEnd(),
-  );
+  return { cells, width: cells.reduce((widest, { width }) => Math.max(widest, width), 0) };
+}
+
+/** The position at which the last cell of a row that is not empty ends. */
+function lineWidth(columns: readonly MeasuredColumn[], row: number): number {
+  let start = 0;
+  let end = 0;
+  for (const { cells, width, align } of columns) {
+    const cell = cells[row] ?? EMPTY_CELL;
+    if (cell.width > 0) end = start + (align === "right" ? width : cell.width);
+    start += width + GAP.length;
+  }
+  return end;
 }
 
 /** Formats name-value pairs in two columns, one pair per line. */
@@ -55,8 +79,12 @@ export function fieldLines(fields: readonly (readonly [name: string, value: stri
 
 /** Pads text to `width` columns of a terminal, in which a character may take two columns, or none. */
 export function padded(text: string, width: number, align: Column["align"] = "left"): string {
-  const padding = " ".repeat(Math.max(0, width - widthOf(text)));
-  return align === "right" ? padding + text : text + padding;
+  return withPadding({ text, width: widthOf(text) }, width, align);
+}
+
+function withPadding(cell: Cell, width: number, align: Column["align"]): string {
+  const padding = " ".repeat(Math.max(0, width - cell.width));
+  return align === "right" ? padding + cell.text : cell.text + padding;
 }
 
 /** Returns the number of columns that text takes in a terminal. */
