@@ -64,10 +64,9 @@ class TxnReading {
 
   /** Reads one operation. */
   operation(value: unknown): TxnOp {
-    const expected = "an operation made by `op`";
-    if (typeof value !== "object" || value === null) throw unexpected(expected, value);
-    const chosen = readAt(kind, Reflect.get(value, "kind"), ".kind");
-    const fields = fieldsOfObject(value, expected, operationFields[chosen]);
+    const given = objectOf(value, "an operation made by `op`");
+    const chosen = readAt(kind, Reflect.get(given, "kind"), ".kind");
+    const fields = fieldsOfObject(given, operationFields[chosen]);
     const read = <T>(name: string, reader: Reader<T>): T => readAt(reader, fields(name), `.${name}`);
     switch (chosen) {
       case "get":
@@ -109,13 +108,13 @@ const operationFields = {
 const compareFields = ["path", "recursive", "relation", "target"];
 const targetFields = ["attribute", "bytes", "number"];
 
-/** Returns a reader of an object's fields. Rejects unknown ones. */
-function fieldsOfObject(
-  value: unknown,
-  expected: string,
-  known: readonly string[],
-): (name: string) => unknown {
+function objectOf(value: unknown, expected: string): object {
   if (typeof value !== "object" || value === null) throw unexpected(expected, value);
+  return value;
+}
+
+/** Returns a reader of an object's fields. Rejects unknown ones. */
+function fieldsOfObject(value: object, known: readonly string[]): (name: string) => unknown {
   for (const name of Object.keys(value)) {
     if (!known.includes(name)) throw unknownOption(name, known, notInTxn.get(name));
   }
@@ -124,8 +123,7 @@ function fieldsOfObject(
 
 function compareOf(value: unknown): TxnCompare {
   const fields = fieldsOfObject(
-    value,
-    "a condition made by `compare`, as in compare.value(path).equals(value)",
+    objectOf(value, "a condition made by `compare`, as in compare.value(path).equals(value)"),
     compareFields,
   );
   return {
@@ -137,7 +135,7 @@ function compareOf(value: unknown): TxnCompare {
 }
 
 function targetOf(value: unknown): CompareTarget {
-  const fields = fieldsOfObject(value, "what to compare", targetFields);
+  const fields = fieldsOfObject(objectOf(value, "what to compare"), targetFields);
   const chosen = readAt(attribute, fields("attribute"), ".attribute");
   return chosen === "value"
     ? { attribute: chosen, bytes: readAt(bytesOrText, fields("bytes"), ".bytes") }
