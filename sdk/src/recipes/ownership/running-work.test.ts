@@ -2,8 +2,10 @@ import { describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { codeOf, gate, workRecipes } from "../../../test-support/work-recipes.js";
+import { Fenced } from "../../errors/quorate-error.js";
 import { op } from "../../kv/op.js";
 import { untilAborted } from "../../process/abort-listeners.js";
+import { enclosingMarkers } from "../../process/work-context.js";
 
 const { startNode, open } = scriptedCluster();
 
@@ -279,4 +281,16 @@ describe("a function's lock does not fence", () => {
     expect(await codeOf(running)).toBe("SESSION_EXPIRED");
     expect(await Promise.all(writes)).toEqual(["applied", "applied"]);
   });
+});
+
+it("a function that released its lock leaves no marker, although it rejects with another lock's loss", async () => {
+  const { client } = await setUp();
+  let leftBehind: Promise<unknown>;
+  const running = client.withLock("/released", async (_, lock) => {
+    await lock.release();
+    leftBehind = new Promise((resolve) => setTimeout(() => resolve(enclosingMarkers()), 0));
+    throw new Fenced("another lock was lost");
+  });
+  await expect(running).rejects.toMatchObject({ code: "FENCED" });
+  expect(await leftBehind).toEqual([]);
 });

@@ -59,7 +59,11 @@ export class RunningWork {
     const run = new Run(this, owned);
     this.#runs.add(run);
     try {
-      return await runMarked(run, work, (error) => error instanceof OwnershipLost || this.#hasLost(run));
+      return await runMarked(
+        run,
+        work,
+        (error) => !run.hasReleased && (error instanceof OwnershipLost || this.#hasLost(run)),
+      );
     } finally {
       this.#runs.delete(run);
       run.release?.();
