@@ -232,7 +232,7 @@ class Server implements RunningServer {
     return this.#firstAdministrator?.obstacle;
   }
 
-  /** With --auto-replace, obtains an empty node's identity from the existing cluster, if any. */
+  /** Obtains the identity of a node without usable data from the existing cluster, if any. */
   async #enroll(): Promise<Identity | undefined> {
     const { options, logger, ports } = this.#parts;
     if (!needsEnrollment(options, this.#known)) return undefined;
@@ -353,7 +353,8 @@ class Server implements RunningServer {
     const { options, logger, ports, onFatal } = this.#parts;
     const dialling = options.peerFrames === "on" ? ports.peers.dialling : withoutFrames(ports.peers.dialling);
     this.#membership = new NodeStartup(node, identity, this.#directory, logger, dialling);
-    this.#membership.begin(onFatal).catch(async (error: unknown) => {
+    const begun = this.#membership.begin(onFatal, options);
+    begun.catch(async (error: unknown) => {
       // The cluster rejected the node before it took part, so the directory is left as it was found.
       if (error instanceof UnusableDataDirectory && identity.standing === "fresh") {
         await this.#cleanUp(() => emptyDataDirectory(this.#directory, identity));

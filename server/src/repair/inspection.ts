@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { decodeConfiguration, idText, type LogPosition } from "../raft/index.js";
+import { RECOVERY_FILE } from "../storage/data-directory.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
 import { type Identity, IdentityFile } from "../storage/identity/identity-file.js";
 import { sqliteDriver } from "../storage/sqlite-driver.js";
@@ -9,9 +10,6 @@ import { lockForReading } from "./reading-lock.js";
 import type { IdentityReport, Inspection, MemberReport, RecoveryRecord } from "./report.js";
 import { startProblems } from "./start-problems.js";
 import { type InspectedState, inspectState } from "./state-inspection.js";
-
-/** The file in which `quorate recover` records the source of a recovered directory. */
-export const RECOVERY_FILE = "recovered.json";
 
 /**
  * Inspects a data directory, even a damaged one, without modifying it. Operating system errors are rethrown

@@ -9,13 +9,12 @@ import { isDeltaFull } from "../node/state/state-flusher.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { encodeConfiguration, idText, type LogPosition } from "../raft/index.js";
 import { type CommandBody, inheritedUsersKey, StateMachine } from "../state-machine/index.js";
-import type { DataDirectory } from "../storage/data-directory.js";
+import { type DataDirectory, RECOVERY_FILE } from "../storage/data-directory.js";
 import { syncDirectory, writeDurably } from "../storage/durable-file.js";
 import { LogStore } from "../storage/log/log-store.js";
 import { StateFile } from "../storage/state/state-file.js";
-import { RECOVERY_FILE } from "./inspection.js";
 import { entriesAfter } from "./log-tail.js";
-import type { Inspection, Recovered, RecoveryOptions, RecoveryRecord } from "./report.js";
+import type { Inspection, Recovered, RecoveryOptions, RecoveryRecord, RestoreOptions } from "./report.js";
 import { copyDatabase, readState } from "./state-inspection.js";
 
 /**
@@ -46,7 +45,7 @@ export function makeDirectory(
   survivor: Inspection,
   directory: DataDirectory,
 ): Promise<Recovered> {
-  return foundCluster(options, directory, async (renew) => {
+  return foundCluster({ ...options, isOnlyNode: true }, directory, async (renew) => {
     const begin = applyAll(survivor, directory, renew);
     // Read the state back as the node will, so that any error surfaces now rather than at startup.
     const state = readState(directory.stateFile);
@@ -60,7 +59,7 @@ export function makeDirectory(
  * there. The identity is written last, when all else is durable.
  */
 export async function foundCluster(
-  { name, peerAddress }: Pick<RecoveryOptions, "name" | "peerAddress">,
+  { name, peerAddress, isOnlyNode = false }: Pick<RestoreOptions, "name" | "peerAddress" | "isOnlyNode">,
   directory: DataDirectory,
   makeState: (renew: Renew) => Promise<FirstState>,
 ): Promise<Recovered> {
@@ -79,7 +78,8 @@ export async function foundCluster(
   await beginLog(directory.logFolder, incarnation, begin);
   writeDurably(join(directory.path, RECOVERY_FILE), `${JSON.stringify(record, undefined, 2)}\n`);
   const identity = { clusterId, memberId, name, incarnation, standing: "formed", founders: [] } as const;
-  directory.identityFile.write({ ...identity, starts: 0, nonces: [] });
+  const restored = { history: record.history ?? "", members: record.members, isChosen: isOnlyNode };
+  directory.identityFile.write({ ...identity, starts: 0, nonces: [], restored });
   syncDirectory(dirname(directory.path));
   return {
     directory: directory.path,

@@ -137,6 +137,8 @@ export interface RestoreOptions extends Pick<RecoveryOptions, "to" | "inPlace" |
   readonly from: string;
   /** Revisions to skip after the snapshot's; a billion by default. */
   readonly raisedBy: number | undefined;
+  /** Whether no other node is restored, so that this one may start the cluster whatever its name. */
+  readonly isOnlyNode?: boolean;
 }
 
 /** The result of `quorate recover` or `quorate snapshot restore`. */

@@ -33,6 +33,8 @@ export interface DataDirectory {
   readonly outgoingFile: string;
 }
 
+/** The file that records where a restore or recovery took the directory's data from. */
+export const RECOVERY_FILE = "recovered.json";
 /** The subdirectory with a complete new data directory, while its files replace the old ones. */
 export const REPLACEMENT_FOLDER = "new.ready";
 /** The start of the names of subdirectories that hold a member's earlier data. */
@@ -117,7 +119,7 @@ export function emptyDataDirectory(directory: DataDirectory, { incarnation, stan
   const isObsolete = found.standing === "fresh" || (found.standing === "removed" && standing === "removed");
   if (!isObsolete || found.incarnation !== incarnation) return;
   const files = [stateFile, incomingFile, outgoingFile, peersFile, logFolder, oldLogFile, lockFile];
-  for (const file of files) {
+  for (const file of [...files, join(path, RECOVERY_FILE)]) {
     for (const companion of COMPANIONS) rmSync(`${file}${companion}`, { force: true, recursive: true });
     // A crash must not leave a state without a log, which could not be opened again.
     if (file === stateFile) syncDirectory(path);

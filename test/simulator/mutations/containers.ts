@@ -51,8 +51,8 @@ export const containerMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/bootstrap/enrollment-gate.ts",
-        find: "found.incarnation === incarnation",
-        replace: 'found.incarnation !== ""',
+        find: "response.incarnation === incarnation",
+        replace: 'response.incarnation !== ""',
       },
     ],
   },

@@ -6,16 +6,24 @@ import { dataDirectoryAt } from "../repair/node-folder.js";
 import { translateErrors } from "../repair/server-errors.js";
 import { readPieces, withSourceInErrors } from "./snapshot-input.js";
 
+const OTHER_NODES = `Or restore the snapshot on them too: with --auto-replace, they then join by themselves.
+Only the node whose name sorts first starts the cluster, unless you pass --only-node.
+`;
+
 /** `quorate snapshot restore FILE`: makes the data directory of a new cluster from a snapshot. */
 export const snapshotRestore = defineCommand({
   name: "snapshot restore",
-  summary: "Create the data directory of a one-member cluster from a snapshot",
+  summary: "Create the data directory of a new cluster from a snapshot",
   details:
-    "Works offline. Run it for one node only, start that node, and then add the other members. Keys keep their versions and revisions, and leases, quotas, users and tokens are restored: credentials that were revoked after the snapshot become valid again. The cluster gets a new history ID, and fencing tokens higher than all earlier ones; earlier revisions count as compacted. Needs @quorate/server.",
+    "Works offline. Stop all nodes, restore on each, and start them. The node whose name sorts first in --initial-cluster starts the new cluster, and with --auto-replace the others join it. You can also restore only that node, and add the others as new members. Keys keep their versions and revisions, and leases, quotas, users and tokens are restored: credentials that were revoked after the snapshot become valid again. The cluster gets a new history ID, and fencing tokens higher than all earlier ones; earlier revisions count as compacted. Needs @quorate/server.",
   local: "prints",
   positionals: { file: { describe: "The snapshot; - for stdin", required: true, completes: "file" } },
   options: {
     ...newClusterOptions,
+    onlyNode: {
+      type: "boolean",
+      describe: "Start the new cluster from this node although it is not the first; restore no other node",
+    },
     raiseBy: {
       type: "string",
       value: "REVISIONS",
@@ -30,7 +38,7 @@ export const snapshotRestore = defineCommand({
       "Create the first node's directory",
     ],
   ],
-  async run({ file, to, inPlace, name, peerAddress, raiseBy }, { terminal, output }) {
+  async run({ file, to, inPlace, name, peerAddress, onlyNode, raiseBy }, { terminal, output }) {
     if (to === undefined || name === undefined || peerAddress === undefined) {
       throw missingFlags("snapshot restore", { to, name, "peer-address": peerAddress });
     }
@@ -38,8 +46,10 @@ export const snapshotRestore = defineCommand({
     const options = { from: file, to: dataDirectoryAt(to), inPlace, name, peerAddress, raisedBy };
     const repair = await loadRepair();
     const made = await withSourceInErrors(file, () =>
-      translateErrors(() => repair.restoreSnapshot(options, readPieces(file, terminal))),
+      translateErrors(() =>
+        repair.restoreSnapshot({ ...options, isOnlyNode: onlyNode }, readPieces(file, terminal)),
+      ),
     );
-    output.document(made, () => newClusterText(made, peerAddress));
+    output.document(made, () => newClusterText(made, peerAddress) + (onlyNode ? "" : OTHER_NODES));
   },
 });

@@ -12,7 +12,13 @@ const incarnations = new Map([
 ]);
 
 /** The leader's action when an empty node "n2" enrolls, and member `id`'s address responds with `found`. */
-async function outcome({ id = 2, autoReplace = true, request = {}, found = {} }): Promise<string> {
+async function outcome({
+  id = 2,
+  autoReplace = true,
+  restorable = [],
+  request = {},
+  found = {},
+}): Promise<string> {
   let done = "";
   const caller = { name: "n2", incarnation: "bb" };
   const gate = new EnrollmentGate({
@@ -28,6 +34,10 @@ async function outcome({ id = 2, autoReplace = true, request = {}, found = {} })
     discover: async () => {
       if (found instanceof Error) throw found;
       return create(DiscoverResponseSchema, { ...installation, ...caller, ...found });
+    },
+    restorable: restorable.map((name) => ({ name, address: `${name}:1` })),
+    add: async ({ name }) => {
+      done = `adds ${name}`;
     },
     replace: (member) => {
       done = `replaces ${member}`;
@@ -51,6 +61,18 @@ it("enrollment replaces a member that may have voted, and reuses a member ID onl
 
 it("replaces no member unless the leader runs with --auto-replace", async () => {
   expect(await outcome({ autoReplace: false })).toContain("quorate member replace n2");
+});
+
+it("adds a node only if it is listed, and says at its listed address that it was restored", async () => {
+  const request = { name: "n3" };
+  const found = { name: "n3", restored: true };
+  const restorable = ["n3"];
+  expect(await outcome({ restorable, request, found })).toBe("adds n3");
+  expect(await outcome({ request, found })).toContain("is not a member");
+  expect(await outcome({ restorable, request, found: { name: "n3" } })).toContain("is not a member");
+  expect(await outcome({ restorable, request, found: { ...found, incarnation: "cc" } })).toContain(
+    "another process",
+  );
 });
 
 it.each([

@@ -1,6 +1,6 @@
 import type { DiscoverResponse, EnrollRequest } from "@quorate/proto";
+import type { MemberAddress } from "../../options/addresses.js";
 import { callProblem } from "../../transport/peer-channel.js";
-import type { PeerAddress } from "../../transport/peers.js";
 import { isFirstMember } from "../members/first-members.js";
 import type { MemberList } from "../members/member-list.js";
 import { type Installation, mismatchOf } from "./installation.js";
@@ -11,6 +11,10 @@ export interface EnrollmentGateParts {
   readonly installation: Installation;
   readonly autoReplace: boolean;
   readonly memberList: Pick<MemberList, "applied" | "peersOf" | "incarnationOf" | "isRemoved">;
+  /** The nodes that may add themselves after a restore: none unless this cluster was restored or recovered. */
+  readonly restorable: readonly MemberAddress[];
+  /** Adds a learner. Rejects with the reason why that is not possible now. */
+  readonly add: (node: MemberAddress) => Promise<void>;
   readonly discover: (address: string) => Promise<DiscoverResponse>;
   /** See `Autopilot.replace`. */
   readonly replace: (id: number) => string | undefined;
@@ -26,12 +30,12 @@ export interface EnrollmentGateParts {
  * conditions are listed under "Automatic replacement" in docs/operations.md.
  *
  * Invariant: the request itself is not trusted. The leader acts only on the response from the member's own
- * address, and never adds a name that is not already a member.
+ * address. It adds a name only if its own options list it, and that node was restored from a snapshot too.
  */
 export class EnrollmentGate {
   readonly #parts: EnrollmentGateParts;
-  /** Members that are currently being probed. Prevents repeated requests from piling up connections. */
-  readonly #verifying = new Set<number>();
+  /** The names of the nodes that are currently being probed. Prevents repeated requests from piling up connections. */
+  readonly #verifying = new Set<string>();
 
   constructor(parts: EnrollmentGateParts) {
     this.#parts = parts;
@@ -42,11 +46,7 @@ export class EnrollmentGate {
     const { clusterId, memberList, autoReplace, replace, claim } = this.#parts;
     const { name, incarnation } = request;
     const member = memberList.peersOf(memberList.applied.configuration).find((each) => each.name === name);
-    if (member === undefined) {
-      throw new Error(
-        `"${name}" is not a member that can join: add it with \`quorate member add\` or \`quorate member scale\``,
-      );
-    }
+    if (member === undefined) throw new Error(await this.#addIfRestored(request));
     this.#checkOldData(request);
     await this.#verify(member, incarnation);
     const bound = memberList.incarnationOf(member.id) ?? incarnation;
@@ -59,6 +59,16 @@ export class EnrollmentGate {
         ? "the old member is being replaced"
         : `the old member cannot be replaced yet: ${obstacle}`,
     );
+  }
+
+  /** Handles a caller that is not a member. Resolves to the reason why it must retry. */
+  async #addIfRestored({ name, incarnation }: EnrollRequest): Promise<string> {
+    const { restorable, add } = this.#parts;
+    const node = restorable.find((each) => each.name === name);
+    if (node === undefined || !(await this.#verify(node, incarnation)).restored)
+      return `"${name}" is not a member that can join: add it with \`quorate member add\` or \`quorate member scale\``;
+    await add(node);
+    return "its member is being added";
   }
 
   /**
@@ -74,18 +84,20 @@ export class EnrollmentGate {
     );
   }
 
-  async #verify({ id, name, address }: PeerAddress, incarnation: string): Promise<void> {
+  /** Resolves to the caller's description, as the leader finds it at the node's address. */
+  async #verify({ name, address }: MemberAddress, incarnation: string): Promise<DiscoverResponse> {
     const { installation, discover } = this.#parts;
-    if (this.#verifying.has(id)) throw new Error(`the leader is still calling ${address}`);
-    this.#verifying.add(id);
-    const problem = await discover(address).then((found) => {
-      const isCaller = incarnation !== "" && found.incarnation === incarnation;
+    if (this.#verifying.has(name)) throw new Error(`the leader is still calling ${address}`);
+    this.#verifying.add(name);
+    const found = await discover(address).then((response) => {
+      const isCaller = incarnation !== "" && response.incarnation === incarnation;
       return (
-        mismatchOf(installation, found, name) ?? (isCaller ? undefined : "another process responds there")
+        mismatchOf(installation, response, name) ?? (isCaller ? response : "another process responds there")
       );
     }, callProblem);
-    this.#verifying.delete(id);
-    if (problem !== undefined)
-      throw new Error(`the leader does not find this node at ${address}: ${problem}`);
+    this.#verifying.delete(name);
+    if (typeof found === "string")
+      throw new Error(`the leader does not find this node at ${address}: ${found}`);
+    return found;
   }
 }

@@ -23,9 +23,10 @@ export function nextStep(
   isFounder: boolean,
   obstacle?: string,
 ): EnrollmentStep {
-  const problems = contacts.flatMap(({ address, found }) =>
-    typeof found === "string" ? `${address}: ${found}` : [],
-  );
+  const problems = contacts.flatMap(({ address, found }) => {
+    if (typeof found === "string") return `${address}: ${found}`;
+    return found.restored ? `${address}: it holds a snapshot, which must be restored on the first node` : [];
+  });
   const wait = (reason: string): EnrollmentStep => ({
     kind: "wait",
     reason: [reason, ...problems].join("; "),
@@ -58,4 +59,28 @@ export function nextStep(
   return wait(
     `waiting for a leader: this node has no data, and the cluster continues on ${names}. If a majority of the voters has lost its data, see \`quorate runbook quorum-lost\``,
   );
+}
+
+/**
+ * Chooses the next step of a node that holds a snapshot of `history`, and must not serve it for the reason
+ * `surplus`. It does not join the cluster that made the snapshot, because the restore would be lost unnoticed.
+ */
+export function nextStepOfRestored(
+  contacts: readonly Contact[],
+  history: string | undefined,
+  surplus: string,
+): EnrollmentStep {
+  const old = contacts.flatMap(({ found }) =>
+    typeof found !== "string" && found.formed && found.historyId === history ? found.name : [],
+  );
+  if (old.length > 0) {
+    return {
+      kind: "wait",
+      reason: `the cluster that made this node's snapshot still runs on ${old.join(", ")}. Stop it and restore its nodes too, or empty this node's directory to rejoin it. Also, ${surplus}`,
+    };
+  }
+  const step = nextStep(contacts, false);
+  return step.kind === "enroll"
+    ? step
+    : { kind: "wait", reason: `waiting for the restored cluster: ${surplus}` };
 }

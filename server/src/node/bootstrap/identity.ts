@@ -18,6 +18,7 @@ import { needsEnrollment } from "./enrollment.js";
 import { foundingObstacle } from "./founding.js";
 import { newIncarnation, newNonce } from "./incarnation.js";
 import { joinCluster } from "./joining.js";
+import { surplusReason } from "./restored-start.js";
 import { checkNoSurvivorSeen } from "./survivor-check.js";
 
 /** Creates the identity of an initial member of a new cluster. */
@@ -112,6 +113,10 @@ export async function establishIdentity(
   dialling: Dialling,
   peerDialling?: Dialling,
 ): Promise<Identity> {
+  const surplus = surplusReason(options, known);
+  if (surplus !== undefined) {
+    throw new ConfigurationError(`${surplus}. To join that cluster, ${addAdvice(options.name)}`);
+  }
   if (known?.standing === "formed" || known?.standing === "disowned") {
     warnOfIgnoredOptions(directory, known, options, logger);
     return known;

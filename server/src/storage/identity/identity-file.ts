@@ -36,6 +36,16 @@ export interface Founder {
   readonly address: string;
 }
 
+/** The origin of a directory that a restore or recovery has made. */
+export interface Restored {
+  /** The history ID of the data, or "" if they had none. */
+  readonly history: string;
+  /** The names of the members of the cluster that the data came from. */
+  readonly members: readonly string[];
+  /** Whether the operator has chosen this node to start the new cluster. */
+  readonly isChosen: boolean;
+}
+
 /** Which member a data directory belongs to. */
 export interface Identity {
   readonly clusterId: number;
@@ -56,6 +66,8 @@ export interface Identity {
   readonly nonces: readonly string[];
   /** The cluster's initial members. Empty if this node joined later. */
   readonly founders: readonly Founder[];
+  /** Present from a restore or recovery until the node first serves. */
+  readonly restored?: Restored | undefined;
 }
 
 /** The file `identity.json` of a data directory. */
@@ -101,10 +113,9 @@ export class IdentityFile {
     }
     const { clusterId, memberId, name, incarnation, standing, starts = 0, nonces = [], founders } = found;
     const reason = isText(found.reason) && { reason: found.reason };
-    return {
-      format,
-      identity: { clusterId, memberId, name, incarnation, standing, starts, nonces, founders, ...reason },
-    };
+    const restored = found.restored !== undefined && { restored: found.restored };
+    const always = { clusterId, memberId, name, incarnation, standing, starts, nonces, founders };
+    return { format, identity: { ...always, ...reason, ...restored } };
   }
 
   /**
@@ -150,7 +161,18 @@ function isIdentity(value: unknown): value is Omit<Identity, Counted> & Partial<
     (value.starts === undefined || Number.isSafeInteger(value.starts)) &&
     (value.nonces === undefined || (Array.isArray(value.nonces) && value.nonces.every(isText))) &&
     Array.isArray(value.founders) &&
-    value.founders.every(isFounder)
+    value.founders.every(isFounder) &&
+    (value.restored === undefined || isRestored(value.restored))
+  );
+}
+
+function isRestored(value: unknown): value is Restored {
+  return (
+    isRecord(value) &&
+    isText(value.history) &&
+    Array.isArray(value.members) &&
+    value.members.every(isText) &&
+    typeof value.isChosen === "boolean"
   );
 }
 

@@ -31,6 +31,9 @@ export function readDiscoverRequest(r: WireReader, end: number): DiscoverRequest
 
 export function writeDiscoverResponse(w: WireWriter, m: Written<DiscoverResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.restored !== false) {
+    w.bool(m.restored, 80);
+  }
   if (m.start !== "") {
     w.string(m.start, 74);
   }
@@ -74,6 +77,7 @@ export function readDiscoverResponse(r: WireReader, end: number): DiscoverRespon
     leader: "",
     leaderAddress: "",
     start: "",
+    restored: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -103,6 +107,9 @@ export function readDiscoverResponse(r: WireReader, end: number): DiscoverRespon
         break;
       case 74:
         m.start = r.string(end);
+        break;
+      case 80:
+        m.restored = r.bool();
         break;
       default:
         r.leave();

@@ -1,0 +1,53 @@
+// A restore or recovery makes the directory of a cluster with one member, so two such directories would serve
+// as two clusters. These rules apply until a directory has served for the first time.
+//
+// Invariants:
+// 1. Of the nodes that were restored from snapshots, only the first may serve. Its name follows from the
+//    options alone, so the order and timing of their starts do not matter. The others join its cluster. An
+//    operator can choose another node, as `quorate recover` always does.
+// 2. That node does not begin while another node of its installation responds with the data of a cluster.
+//    It listens before it asks, so of two such nodes at least one finds the other.
+import type { ServerOptions } from "../../options/server-options.js";
+import type { Identity } from "../../storage/identity/identity-file.js";
+import type { Dialling } from "../../transport/dialling.js";
+import { discover } from "../../transport/enrollment-calls.js";
+import { installationOf, mismatchOf } from "./installation.js";
+
+/** The options that list the nodes of an installation. */
+export type InstallationOptions = Pick<
+  ServerOptions,
+  "name" | "clusterToken" | "clusterScope" | "initialCluster" | "addedMembers"
+>;
+
+/** Returns why a restored directory must not serve as a cluster; undefined if it may, or has done so before. */
+export function surplusReason(
+  { name, initialCluster, join }: Pick<ServerOptions, "name" | "initialCluster" | "join">,
+  identity: Identity | undefined,
+): string | undefined {
+  if (identity?.standing !== "formed" || identity.restored === undefined) return undefined;
+  const { isChosen, members } = identity.restored;
+  if (isChosen) return undefined;
+  const founders = initialCluster.map((member) => member.name);
+  const names = founders.length === 0 && members.includes(name) ? members : founders;
+  const [first = name] = names.toSorted();
+  if (first === name && join.length === 0) return undefined;
+  const starter = first === name ? "a node without --join" : first;
+  return `only ${starter} starts a cluster from a snapshot, so that restoring it on several nodes cannot make several clusters. To start it from ${name} instead, repeat \`quorate snapshot restore\` here with --in-place --only-node`;
+}
+
+/** Returns why a restored node must not begin to serve now; undefined if it may. */
+export async function rivalReason(
+  options: InstallationOptions,
+  dialling: Dialling,
+): Promise<string | undefined> {
+  const installation = installationOf(options);
+  const others = [...options.initialCluster, ...options.addedMembers].filter(
+    ({ name }) => name !== options.name,
+  );
+  const found = await Promise.all(others.map(({ address }) => discover(address, dialling).catch(() => {})));
+  const rivals = found.flatMap((node) =>
+    node?.formed === true && mismatchOf(installation, node) === undefined ? node.name : [],
+  );
+  if (rivals.length === 0) return undefined;
+  return `waiting for ${rivals.join(", ")} to stop: this node was restored or recovered, and would serve as a second cluster. Stop the other nodes and move their data away, or empty this node's directory to keep their cluster. For a drill beside that cluster, give this node a --cluster-scope of its own`;
+}

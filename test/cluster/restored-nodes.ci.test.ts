@@ -1,0 +1,95 @@
+import { rmSync } from "node:fs";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { cli } from "../cli/cli-run.js";
+import { eventuallyPasses } from "../eventually.js";
+import { unusedPort } from "../free-ports.js";
+import { InitCluster } from "./init-cluster.js";
+
+let cluster: InitCluster;
+
+async function succeeds(running): Promise<string> {
+  const { code, stdout, stderr } = await running;
+  expect(code, stderr).toBe(0);
+  return stdout;
+}
+
+const target = (name: string): string[] => [
+  ...["--to", cluster.path(name, "data"), "--in-place"],
+  ...["--name", name, "--peer-address", cluster.address(name, "peer")],
+];
+
+async function restore(name: string, ...flags: string[]): Promise<void> {
+  await cluster.stop(name);
+  await succeeds(cli(["snapshot", "restore", cluster.path("saved.snapshot"), ...target(name), ...flags]));
+}
+
+const stopAll = () => Promise.all(cluster.names.map((name) => cluster.stop(name)));
+const voters = async () =>
+  (await succeeds(cluster.admin("member", "list"))).match(/^n\d(?=.*\b(?:voter|leader)\b)/gm)?.sort();
+
+beforeAll(async () => {
+  cluster = await InitCluster.serving(3);
+  await succeeds(cluster.admin("put", "/a", "saved"));
+  await succeeds(cluster.admin("snapshot", "save", cluster.path("saved.snapshot")));
+  await succeeds(cluster.admin("put", "/a", "later"));
+});
+afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+it("nodes that are restored one after the other wait for the old cluster to stop, and then form one cluster", async () => {
+  await restore("n1");
+  await cluster.start("n1").says(/waiting for n2, n3 to stop/);
+  expect(await succeeds(cluster.admin("get", "/a"))).toContain("later");
+
+  await restore("n3");
+  await cluster.start("n3").says(/the cluster that made this node's snapshot still runs on n2/);
+  await restore("n2");
+  cluster.start("n2");
+  await eventuallyPasses(async () => expect(await voters()).toEqual(cluster.names));
+  expect(await succeeds(cluster.admin("get", "/a"))).toContain("saved");
+
+  await cluster.stop("n1");
+  cluster.start("n1");
+  await cluster.ready();
+});
+
+it("no node but the first serves a snapshot while it is alone, unless it was chosen", async () => {
+  await stopAll();
+  await restore("n2");
+  await cluster.start("n2").says(/only n1 starts a cluster from a snapshot/);
+  await cluster.stop("n2");
+  for (const flags of [[], ["--initial-cluster", ""]])
+    await cluster.start("n2", ["--auto-replace", "off", ...flags]).says(/only n1 starts.*--only-node/);
+
+  await restore("n2", "--only-node");
+  cluster.start("n2");
+  expect(await succeeds(cluster.admin("get", "/a"))).toContain("saved");
+});
+
+it("a recovered node does not serve beside another one, except as a drill in a scope of its own", async () => {
+  await succeeds(cli(["recover", "--from", cluster.path("n3/data"), "--yes", ...target("n3")]));
+  await cluster.start("n3").says(/waiting for n2 to stop/);
+  await cluster.stop("n3");
+  cluster.start("n3", ["--cluster-scope", "drill"]);
+  const at = (name: string) => ["--endpoints", cluster.address(name, "client")];
+  await succeeds(cluster.admin("put", "/a", "drill", ...at("n3")));
+  expect(await succeeds(cluster.admin("get", "/a", ...at("n2")))).toContain("saved");
+});
+
+it("the founder of a cluster that has grown from one node forms no second one after it has lost its disk", async () => {
+  await using grown = await InitCluster.write(2);
+  const peer = (name: string): string => grown.address(name, "peer");
+  const founding = [
+    ...["--auto-replace", "off", "--initial-cluster", `n1=${peer("n1")}`],
+    ...["--peer-listen", peer("n1").replace(/.*:/, "0.0.0.0:")],
+  ];
+  grown.start("n1", founding);
+  const elsewhere = peer("n2").replace(/\d+$/, String(await unusedPort()));
+  await succeeds(grown.admin("member", "add", "n2", elsewhere));
+  const joining = ["--initial-cluster", "", "--join", grown.address("n1", "client")];
+  grown.start("n2", ["--auto-replace", "off", "--peer-listen", elsewhere, ...joining]);
+  await eventuallyPasses(() => succeeds(grown.admin("member", "promote", "n2")));
+
+  await grown.stop("n1");
+  rmSync(grown.path("n1/data"), { recursive: true });
+  await grown.start("n1", founding).says(/this node has no data, and the cluster continues on n2/);
+});
