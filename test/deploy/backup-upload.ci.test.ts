@@ -26,12 +26,15 @@ const textOf = (...path: string[]) => readFileSync(join(...path), "utf8");
 const hasTools = isInstalled("rclone") && isInstalled("minio");
 let store: ObjectStore;
 let cluster: InitCluster;
+let backup: Buffer;
 
 beforeAll(async () => {
   if (!hasTools) return;
   store = await ObjectStore.start();
   cluster = await InitCluster.serving();
   expect(await cluster.admin("put", "/kept", "value")).toMatchObject({ code: 0 });
+  expect(await cluster.admin("backup", "create", cluster.path("backup"))).toMatchObject({ code: 0 });
+  backup = readFileSync(cluster.path("backup"));
 });
 afterAll(() => Promise.all([store?.[Symbol.asyncDispose](), cluster?.[Symbol.asyncDispose]()]));
 
@@ -75,12 +78,23 @@ describe("the systemd unit", () => {
     return site;
   }
 
-  function addFile(site: UploadSite, name: string, ageHours: number): void {
-    mkdirSync(site.path(BACKUPS), { recursive: true });
-    writeFileSync(site.path(BACKUPS, name), name);
+  /** Writes a scheduled backup of that age, and returns its name. */
+  function addBackup(site: UploadSite, ageHours: number, content = backup): string {
     const time = new Date(Date.now() - ageHours * 3_600_000);
+    const name = `quorate-0123456789abcdef-${time.toISOString().replace(/[-:]|\.\d+/g, "")}.quorate`;
+    mkdirSync(site.path(BACKUPS), { recursive: true });
+    writeFileSync(site.path(BACKUPS, name), content);
     utimesSync(site.path(BACKUPS, name), time, time);
+    return name;
   }
+
+  /** Puts a file into the bucket, which then has the current time. */
+  async function addToBucket(site: UploadSite, name: string, content: Buffer): Promise<void> {
+    writeFileSync(site.path("content"), content);
+    await succeeds(site.type(`rclone --config rclone.conf copyto content backups:${name}`));
+  }
+
+  const noBackup = { succeeded: false, output: expect.stringContaining("no recent backup") };
 
   it("uploads a node's scheduled backup, which the runbook restores", async ({ skip }) => {
     using site = await installed(skip);
@@ -99,27 +113,45 @@ describe("the systemd unit", () => {
 
   it("skips unfinished and expired backups, and deletes nothing in the bucket", async ({ skip }) => {
     using site = await installed(skip);
-    addFile(site, "first.quorate", 6);
-    addFile(site, "expired.quorate", 8 * 24);
-    addFile(site, "0123456789abcdef-n1.part", 0);
+    const first = addBackup(site, 6);
+    addBackup(site, 8 * 24);
+    writeFileSync(site.path(BACKUPS, "0123456789abcdef-n1.part"), backup);
     await succeeds(site.runUnit(UNIT));
-    rmSync(site.path(BACKUPS, "first.quorate"));
-    addFile(site, "second.quorate", 0);
+    rmSync(site.path(BACKUPS, first));
+    const second = addBackup(site, 0);
     await succeeds(site.runUnit(UNIT));
     // A node that has never been the leader has no such directory.
     rmSync(site.path(BACKUPS), { recursive: true });
     await succeeds(site.runUnit(UNIT));
-    expect(await uploaded(site)).toEqual(["first.quorate", "second.quorate"]);
+    expect(await uploaded(site)).toEqual([first, second]);
+  });
+
+  it("takes neither a folder, an old backup's new copy, nor a part for a recent backup", async ({ skip }) => {
+    using site = await installed(skip);
+    const [old, recent] = [addBackup(site, 30 * 24), addBackup(site, 0)];
+    rmSync(site.path(BACKUPS), { recursive: true });
+    await addToBucket(site, `before-upgrade/${old}`, backup);
+    await addToBucket(site, old, backup);
+    await addToBucket(site, recent, backup.subarray(0, -1));
+    expect(await site.runUnit(UNIT)).toEqual(noBackup);
+    // The part may be another node's upload in progress.
+    addBackup(site, 6);
+    await succeeds(site.runUnit(UNIT));
+  });
+
+  it("completes an upload that was interrupted", async ({ skip }) => {
+    using site = await installed(skip);
+    const name = addBackup(site, 0);
+    await addToBucket(site, name, backup.subarray(0, 10));
+    await succeeds(site.runUnit(UNIT));
+    await succeeds(site.type(`rclone --config rclone.conf cat backups:${name} | cmp - ${BACKUPS}/${name}`));
   });
 
   it("fails if the bucket has no recent backup, or rejects the upload", async ({ skip }) => {
     using site = await installed(skip);
-    addFile(site, "old.quorate", 14);
-    expect(await site.runUnit(UNIT)).toEqual({
-      succeeded: false,
-      output: expect.stringContaining("no recent backup"),
-    });
-    addFile(site, "new.quorate", 0);
+    addBackup(site, 14);
+    expect(await site.runUnit(UNIT)).toEqual(noBackup);
+    addBackup(site, 0);
     spoilSecret(site.path("etc/quorate/rclone.conf"));
     expect(await site.runUnit(UNIT)).toEqual({ succeeded: false, output: expect.stringContaining("403") });
   });
@@ -131,7 +163,7 @@ describe("the chart's job", () => {
     const manual = textOf(root, "docs/backup.md");
     const [, secret, file] = /kubectl create secret generic (\S+) --from-file (\S+)/.exec(manual);
     const flags = /helm upgrade .* (--set .*)/.exec(manual)[1].split(" ");
-    const values = { auth: { existingSecret: "root" }, tls: { clientSecret: "client" } };
+    const values = { auth: { existingSecret: "root" }, tls: { clientSecret: "client", peerSecret: "peer" } };
     const { metadata, spec } = found(renderChart(values, skip, flags), "CronJob");
     expect(manual).toContain(`--from cronjob/${metadata.name}\n`);
     const secrets = {

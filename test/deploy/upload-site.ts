@@ -53,12 +53,14 @@ export class UploadSite implements Disposable {
 
   /** Runs the commands of an installed unit of type `oneshot` in order, until one fails, as systemd does. */
   async runUnit(name: string): Promise<Ended> {
-    const unit = readFileSync(this.path("etc/systemd/system", name), "utf8");
+    const unit = readFileSync(this.path("etc/systemd/system", name), "utf8").replaceAll("\\\n", " ");
     const variables = [...unit.matchAll(/^Environment=(\w+)=(.*)$/gm)];
     const env = Object.fromEntries(variables.map(([, variable = "", value = ""]) => [variable, value]));
     const commands = [...unit.matchAll(/^ExecStart=(.*)$/gm)].map(([, line = ""]) =>
       [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) =>
-        (quoted ?? word).replace(/\$\{(\w+)\}/g, (_, variable) => env[variable] ?? ""),
+        (quoted ?? word).replace(/\$\$|%%|\$\{(\w+)\}/g, (escaped, variable) =>
+          variable === undefined ? escaped.slice(1) : (env[variable] ?? ""),
+        ),
       ),
     );
     return await this.#runAll(commands.map((command) => ({ command, env })));

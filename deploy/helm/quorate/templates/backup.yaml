@@ -31,8 +31,8 @@ spec:
           containers:
             - name: upload
               image: {{ .Values.backup.image | default "docker.io/rclone/rclone:1.73.3" | quote }}
-              # Unlike `sync`, `copy` deletes nothing in the bucket.
-              command: [rclone, copy, /backup, "backups:", --verbose]
+              # Unlike `sync`, `copy` deletes nothing in the bucket. It compares the size and checksum of what has arrived.
+              command: [rclone, copy, /backup, "backups:", --verbose, --immutable, --error-on-no-transfer]
               env:
                 - { name: RCLONE_CONFIG, value: /rclone/rclone.conf }
               resources: {{ toJson $create.resources }}
