@@ -7,6 +7,7 @@ tests:
     input_series:
       - { series: 'up{job="q", instance="n1"}', values: 1x80 }
       - { series: 'quorate_has_leader{job="q", instance="n1"}', values: 1x80 }
+      - { series: 'quorate_members{job="q", instance="n1"}', values: 1x80 }
       - { series: 'quorate_leader_changes_total{job="q", instance="n1"}', values: 1x80 }
       - { series: 'quorate_follower_lag_entries{job="q", instance="n1", member="n2"}', values: 10000x80 }
       - {
@@ -57,33 +58,93 @@ tests:
             exp_annotations:
               summary: n1 has no leader
               description: The node is partitioned from the others, or the cluster has no leader.
-      - { alertname: QuorateNodeDown, eval_time: 2m15s }
-      - alertname: QuorateNodeDown
-        eval_time: 2m30s
-        exp_alerts:
-          - exp_labels: { job: q, instance: n2, severity: warning }
-            exp_annotations:
-              summary: n2 is not responding
-              description: The end of its log shows why it exited. With three nodes, the cluster stops if another one fails before it is back.
-          - exp_labels: { job: q, instance: n3, severity: warning }
-            exp_annotations:
-              summary: n3 is not responding
-              description: The end of its log shows why it exited. With three nodes, the cluster stops if another one fails before it is back.
 
-  - name: all nodes are gone, and another job's targets as well
-    interval: 15s
+  - name: a node that is down
+    interval: 1m
     input_series:
-      - { series: 'up{job="q", instance="n1"}', values: 1 0x20 }
-      - { series: 'quorate_has_leader{job="q", instance="n1"}', values: 1 stale }
-      - { series: 'up{job="other", instance="o1"}', values: 0x20 }
+      - { series: 'quorate_members{job="q", instance="n1"}', values: 3x10 }
+      - { series: 'quorate_has_leader{job="q", instance="n1"}', values: 1x10 }
+      - { series: 'quorate_has_leader{job="q", instance="n2"}', values: 1x10 }
+      - { series: 'quorate_has_leader{job="q", instance="n3"}', values: 1 stale }
     alert_rule_test:
-      - alertname: QuorateNoLeader
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: { job: q, severity: critical }
+      - { alertname: QuorateNodeDown, eval_time: 2m45s }
+      - alertname: QuorateNodeDown
+        eval_time: 3m
+        exp_alerts: &oneNodeDown
+          - exp_labels: { job: q, severity: warning }
             exp_annotations:
-              summary: The cluster has no leader and cannot accept writes
-              description: "`quorate status` shows which nodes respond. A majority must be running and connected. If it is permanently lost, see `quorate runbook quorum-lost`."
+              summary: No metrics from 1 of the members
+              description: "`quorate status` shows which node is down, and the end of its log why. If all respond, Prometheus does not scrape them all. With three nodes, the cluster stops if another one fails."
+
+  - name: a pod that is replaced by one that crashes
+    interval: 1m
+    input_series:
+      - { series: 'quorate_members{job="q", instance="10.0.0.1"}', values: 3x60 }
+      - { series: 'quorate_has_leader{job="q", instance="10.0.0.1"}', values: 1x60 }
+      - { series: 'quorate_has_leader{job="q", instance="10.0.0.2"}', values: 1x60 }
+      - { series: 'quorate_has_leader{job="q", instance="10.0.0.3"}', values: 1 stale }
+      - { series: 'up{job="q", instance="10.0.0.3"}', values: 1 stale }
+      - { series: 'up{job="q", instance="10.0.0.4"}', values: _ 0x59 }
+    alert_rule_test:
+      - { alertname: QuorateNodeDown, eval_time: 1h, exp_alerts: *oneNodeDown }
+
+  - name: a pending pod, which is no target, beside a learner
+    interval: 1m
+    input_series:
+      - { series: 'quorate_members{job="q", instance="10.0.0.1"}', values: 4x60 }
+      - { series: 'quorate_has_leader{job="q", instance="10.0.0.1"}', values: 1x60 }
+      - { series: 'quorate_has_leader{job="q", instance="10.0.0.2"}', values: 1x60 }
+      - { series: 'quorate_has_leader{job="q", instance="10.0.0.4"}', values: 1x60 }
+    alert_rule_test:
+      - { alertname: QuorateNodeDown, eval_time: 1h, exp_alerts: *oneNodeDown }
+
+  - name: a pod that is replaced within a minute, and a member that is removed but still a target
+    interval: 1m
+    input_series:
+      - { series: 'quorate_members{job="quorate", instance="10.0.0.1"}', values: 3x4 2x5 }
+      - { series: 'quorate_has_leader{job="quorate", instance="10.0.0.1"}', values: 1x4 1x5 }
+      - { series: 'quorate_has_leader{job="quorate", instance="10.0.0.2"}', values: 1x4 stale }
+      - { series: 'up{job="quorate", instance="10.0.0.2"}', values: 1x4 0x5 }
+      - { series: 'quorate_has_leader{job="quorate", instance="10.0.0.3"}', values: 1 stale }
+      - { series: 'quorate_has_leader{job="quorate", instance="10.0.0.4"}', values: _ _ 1x2 1x5 }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[10m])', eval_time: 10m, exp_samples: [] }
+
+  - name: all pods of one cluster are pending, beside another cluster and another job that is down
+    interval: 1m
+    input_series:
+      - { series: 'quorate_has_leader{job="q", namespace="shop", instance="n1"}', values: 1 stale }
+      - { series: 'quorate_has_leader{job="q", namespace="staging", instance="n1"}', values: 1x10 }
+      - { series: 'up{job="other", instance="o1"}', values: 0x10 }
+    alert_rule_test:
+      - { alertname: QuorateUnreachable, eval_time: 1m45s }
+      - alertname: QuorateUnreachable
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: q, namespace: shop, severity: critical }
+            exp_annotations: &unreachable
+              summary: No metrics from any node
+              description: "Start the nodes. If `quorate status` reaches them, Prometheus's page of targets shows why it does not."
+
+  - name: scrapes that never worked, beside a cluster that is well
+    interval: 1m
+    input_series:
+      - { series: 'up{job="quorate", instance="n1"}', values: 0x60 }
+      - { series: 'up{job="quorate", instance="n2"}', values: 0x60 }
+      - { series: 'up{job="shop/locks", namespace="shop", container="quorate", instance="n1"}', values: 0x60 }
+      - { series: 'quorate_has_leader{job="q", instance="n1"}', values: 1x60 }
+    alert_rule_test:
+      - alertname: QuorateUnreachable
+        eval_time: 1h
+        exp_alerts:
+          - { exp_labels: { job: quorate, severity: critical }, exp_annotations: *unreachable }
+          - { exp_labels: { job: shop/locks, namespace: shop, severity: critical }, exp_annotations: *unreachable }
+
+  - name: a scrape that never found a target
+    alert_rule_test:
+      - alertname: QuorateUnreachable
+        eval_time: 1h
+        exp_alerts: [{ exp_labels: { severity: critical }, exp_annotations: *unreachable }]
 
   - name: one of two clusters has no leader
     interval: 15s

@@ -3,24 +3,36 @@
 groups:
   - name: quorate
     rules:
-      - alert: QuorateNoLeader
-        # An unreachable node counts as having no leader. Otherwise this alert would not fire when all nodes are down.
+      - alert: QuorateUnreachable
+        # A cluster is known by its job's name, by its pods' container, or by its metrics of the last week. Pending pods are no targets.
         expr: >-
-          max by (job, namespace) (
-            quorate_has_leader or up == 0 and on (job, instance) present_over_time(quorate_has_leader[1d])
-          ) == 0
+          (
+            group by (job, namespace) (
+              up{job=~".*quorate.*"} == 0 or up{container="quorate"} == 0 or present_over_time(quorate_has_leader[7d])
+            )
+            unless on (job, namespace) quorate_has_leader
+          )
+          or on () absent(quorate_has_leader)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: No metrics from any node
+          description: "Start the nodes. If `quorate status` reaches them, Prometheus's page of targets shows why it does not."
+      - alert: QuorateNoLeader
+        expr: max by (job, namespace) (quorate_has_leader) == 0
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: The cluster has no leader and cannot accept writes
           description: "`quorate status` shows which nodes respond. A majority must be running and connected. If it is permanently lost, see `quorate runbook quorum-lost`."
       - alert: QuorateNodeDown
-        expr: up == 0 and on (job, instance) present_over_time(quorate_has_leader[1d])
+        # Counts the nodes, because a pod's address changes when it is replaced, and a pending pod has none.
+        expr: max by (job, namespace) (quorate_members) - count by (job, namespace) (quorate_has_leader) > 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} is not responding"
-          description: The end of its log shows why it exited. With three nodes, the cluster stops if another one fails before it is back.
+          summary: "No metrics from {{ $value }} of the members"
+          description: "`quorate status` shows which node is down, and the end of its log why. If all respond, Prometheus does not scrape them all. With three nodes, the cluster stops if another one fails."
       - alert: QuorateNodeWithoutLeader
         expr: quorate_has_leader == 0
         for: 1m

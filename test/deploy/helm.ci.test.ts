@@ -249,6 +249,35 @@ describe("the chart", () => {
     expect(probesOf({})).toEqual([undefined, undefined, undefined]);
   });
 
+  it("the chart's PodMonitor uses TLS when the HTTP port does, or asks for what it lacks", ({ skip }) => {
+    const endpointOf = (options, podMonitorTls = {}) => {
+      const values = { podMonitor: true, podMonitorTls, tlsSecret: "quorate-tls", options };
+      const monitor = found(renderChart(values, skip), "PodMonitor");
+      validate(monitor);
+      return monitor.spec.podMetricsEndpoints[0];
+    };
+    expect(endpointOf({})).toEqual({ port: "http", interval: "15s" });
+    const shared = { QUORATE_HTTP_TLS_CERT: "/tls/quorate.crt" };
+    const ca = { secret: { name: "quorate-tls", key: "ca.crt" } };
+    expect(endpointOf(shared)).toMatchObject({
+      scheme: "https",
+      tlsConfig: { ca, serverName: "quorate-0.quorate-peers" },
+    });
+
+    const foreign = { QUORATE_HTTP_TLS_CERT: "/web/tls.crt" };
+    expect(() => endpointOf(foreign)).toThrow("set podMonitorTls.ca");
+    const own = { ca: { configMap: { name: "web", key: "ca.crt" } }, serverName: "quorate.example" };
+    expect(endpointOf(foreign, own).tlsConfig).toEqual(own);
+
+    const mutual = { ...shared, QUORATE_HTTP_TLS_CA: "/tls/ca.crt" };
+    expect(() => endpointOf(mutual)).toThrow("set podMonitorTls.cert");
+    const client = {
+      cert: { secret: { name: "prometheus", key: "tls.crt" } },
+      keySecret: { name: "prometheus", key: "tls.key" },
+    };
+    expect(endpointOf(mutual, client).tlsConfig).toMatchObject({ ca, ...client });
+  });
+
   it("the chart's schema accepts the default values, and rejects invalid ones", () => {
     const takes = new Ajv().compile(JSON.parse(fileOf("values.schema.json")));
     const values = parse(fileOf("values.yaml"));

@@ -2,12 +2,17 @@ import { readFileSync } from "node:fs";
 import { MembershipRefused, OutcomeUnknown, SpaceExceeded } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, type TestContext } from "vitest";
 import { parse } from "yaml";
+import { root } from "../cli/cli-run.js";
+import { InitCluster } from "../cluster/init-cluster.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually, sleep } from "../eventually.js";
+import { codeBlocks } from "../readme/code-block.js";
 import { deployed, outputOf } from "./program.js";
 import { PrometheusProcess, type Series } from "./prometheus-process.js";
 
 const alerts = readFileSync(deployed("prometheus/alerts.yml"), "utf8");
+/** The shipped alerts with reduced durations and thresholds. alerts.test.yml tests the real values. */
+const quick = alerts.replace(/for: \w+/g, "for: 1s").replace("> 10000", "> 100");
 const installed = outputOf("prometheus", ["--version"]) !== undefined;
 
 let cluster: LocalCluster;
@@ -17,8 +22,6 @@ beforeAll(async () => {
   if (!installed) return;
   cluster = await LocalCluster.start({ flags: ["--space-bytes-max", "1048576"], defaultTimeouts: true });
   const targets = [0, 1, 2].map((index) => `127.0.0.1:${cluster.node(index).httpPort}`);
-  // The shipped alerts with reduced durations and thresholds. alerts.test.yml tests the real values.
-  const quick = alerts.replace(/for: \w+/g, "for: 1s").replace("> 10000", "> 100");
   prometheus = await PrometheusProcess.start(targets, quick);
 });
 
@@ -55,7 +58,8 @@ const ignoreUnfinishedTransfer = only(MembershipRefused, OutcomeUnknown);
 it("each alert fires under its fault, and not otherwise", ({ skip }) => {
   needPrometheus(skip);
   const tests = deployed("prometheus/alerts.test.yml");
-  expect(outputOf("promtool", ["test", "rules", tests])).toContain("SUCCESS");
+  for (const file of [tests, deployed("prometheus/long-outages.test.yml")])
+    expect(outputOf("promtool", ["test", "rules", file])).toContain("SUCCESS");
   const { groups } = parse(alerts) as { groups: { rules: { alert: string }[] }[] };
   const names = groups.flatMap(({ rules }) => rules.map(({ alert }) => alert));
   const tested = readFileSync(tests, "utf8");
@@ -136,9 +140,7 @@ it("an alert fires when a member lags", async ({ skip }) => {
   await cluster.kill(away);
   const write = async () => void (await quorate.delete("/none"));
   expect(await fires("QuorateMemberLags", write)).toMatchObject({ member: cluster.node(away).name });
-  expect(await fires("QuorateNodeDown")).toMatchObject({
-    instance: `127.0.0.1:${cluster.node(away).httpPort}`,
-  });
+  expect(await fires("QuorateNodeDown")).toMatchObject({ job: "quorate" });
 });
 
 it("alerts fire when a majority is down, and when all nodes are", async ({ skip }) => {
@@ -147,9 +149,22 @@ it("alerts fire when a majority is down, and when all nodes are", async ({ skip 
   expect(await fires("QuorateNoLeader")).toMatchObject({ job: "quorate", severity: "critical" });
   await fires("QuorateNodeWithoutLeader");
   for (const index of [0, 1, 2]) await cluster.kill(index);
-  await eventually(
-    async () => (await prometheus.query("sum(up)"))[0]?.value[1] === "0",
-    "Prometheus to miss all nodes",
-  );
-  await fires("QuorateNoLeader");
+  expect(await fires("QuorateUnreachable")).toMatchObject({ job: "quorate", severity: "critical" });
+});
+
+it("the manual's job scrapes a cluster from init, and an alert fires for a job without TLS", async ({
+  skip,
+}) => {
+  needPrometheus(skip);
+  await using secured = await InitCluster.serving();
+  const targets = [secured.address("n1", "http")];
+  const blocks = codeBlocks(readFileSync(`${root}/docs/monitoring.md`, "utf8"));
+  const { code } = blocks.find((block) => block.code.includes("scrape_configs"));
+  const [job] = parse(code.replace(/\S+\.crt/, secured.path("admin", "ca.crt"))).scrape_configs;
+  await using working = await PrometheusProcess.start(targets, quick, job);
+  await using failing = await PrometheusProcess.start(targets, quick, { ...job, scheme: "http" });
+  const has = (server, expression) =>
+    eventually(async () => (await server.query(expression)).length > 0, expression);
+  await has(working, "quorate_members == 1 unless on () ALERTS");
+  await has(failing, 'ALERTS{alertname="QuorateUnreachable", alertstate="firing", job="quorate"}');
 });

@@ -12,7 +12,7 @@ export interface Series {
   readonly value: readonly [timeSeconds: number, value: string];
 }
 
-/** A private Prometheus that scrapes `targets` (host:port) every second, as the job `quorate`. */
+/** A private Prometheus that scrapes `targets` (host:port) every second. */
 export class PrometheusProcess implements AsyncDisposable {
   readonly #dir: string;
   readonly #url: string;
@@ -38,11 +38,18 @@ export class PrometheusProcess implements AsyncDisposable {
     this.#child.kill("SIGKILL");
   };
 
-  /** @throws Error with the tail of the log if Prometheus fails to start. */
-  static async start(targets: readonly string[], rules: string): Promise<PrometheusProcess> {
+  /**
+   * `job` has the other settings of the scrape job.
+   * @throws Error with the tail of the log if Prometheus fails to start.
+   */
+  static async start(
+    targets: readonly string[],
+    rules: string,
+    job: object = { job_name: "quorate" },
+  ): Promise<PrometheusProcess> {
     const dir = mkdtempSync(join(tmpdir(), "quorate-prometheus-"));
     const every = { scrape_interval: "1s", evaluation_interval: "1s" };
-    const scrapes = [{ job_name: "quorate", static_configs: [{ targets }] }];
+    const scrapes = [{ ...job, static_configs: [{ targets }] }];
     // JSON is valid YAML.
     const configuration = { global: every, rule_files: ["rules.yml"], scrape_configs: scrapes };
     writeFileSync(join(dir, "prometheus.yml"), JSON.stringify(configuration));

@@ -105,3 +105,5 @@ etcd: false
 
 # For the Prometheus operator.
 podMonitor: false
+# With options.QUORATE_HTTP_TLS_CERT, overrides fields of the PodMonitor's tlsConfig, which trusts the CA of the client port.
+podMonitorTls: {}

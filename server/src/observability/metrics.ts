@@ -127,6 +127,11 @@ export const metricDefinitions = {
     help: "Members that lost their data and were replaced automatically by this node as the leader",
     read: ({ node }) => node.autopilot.replacements,
   },
+  members: {
+    type: "gauge",
+    help: "Members of the cluster, voters and learners",
+    read: ({ node }) => node.memberList.members().length,
+  },
   zone_voters: {
     type: "gauge",
     help: "Voters by zone; the zone label is empty for voters without one",

@@ -6,10 +6,12 @@
 {{- range $volume, $secret := dict "tls" (include "quorate.clientSecret" .) "peer-tls" (include "quorate.peerSecret" .) "auth" (include "quorate.tokenSecret" .) -}}
 {{- if $secret }}{{ $_ := set $secrets $volume $secret }}{{ end -}}
 {{- end -}}
+{{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" "7402" -}}
+{{- if .Values.options.QUORATE_HTTP_TLS_CERT }}{{ $_ := set $scrape "prometheus.io/scheme" "https" }}{{ end -}}
 metadata:
   labels: {{- merge (include "quorate.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 4 }}
   annotations:
-    {{- mergeOverwrite (dict "prometheus.io/scrape" "true" "prometheus.io/port" "7402") (.Values.podAnnotations | default dict) | toYaml | nindent 4 }}
+    {{- mergeOverwrite $scrape (.Values.podAnnotations | default dict) | toYaml | nindent 4 }}
     # Nodes read their options at startup, so a change triggers a rolling restart. Scaling does not.
     checksum/configuration: {{ print (include "quorate.options" .) (toJson .Values.options) | sha256sum }}
 spec:
