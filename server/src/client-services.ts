@@ -124,9 +124,6 @@ export class ClientServices {
       services: services.map(({ typeName }) => typeName),
       isReady: () => node.readiness.ready && callers.unreadyReason === undefined,
     });
-    // Record no timestamps while the node is starting or lagging, since the entries that it applies were
-    // written earlier.
-    operations.times.start(() => (node.readiness.ready ? operations.state.revision : undefined));
     this.inspect = inspection(node, operations.state, identity, this.sessions);
     this.console = new ConsoleOpening({
       node,
@@ -176,7 +173,6 @@ export class ClientServices {
   async close(): Promise<void> {
     const etcd = this.#etcd;
     etcd?.gateway.closeAllConnections();
-    this.operations.times.stop();
     await Promise.all([shutdown(this.#grpc), etcd && shutdown(etcd.grpc)]);
   }
 }

@@ -4,7 +4,7 @@ import { checkTogether } from "./options/server-options.js";
 import { type RunningServer, startServer } from "./server.js";
 import { memoryStorage } from "./storage/memory-storage.js";
 
-export { advanceReportedTime } from "./operations/advanced-time.js";
+export { advanceReportedTime } from "./node/advanced-time.js";
 export { advanceClock } from "./process/virtual-clock.js";
 
 /**

@@ -27,8 +27,14 @@ export function brokenReplay(dataDir: string): string[] {
     if (record.kind !== "entry" || record.entry.index > found.machine.appliedIndex) return;
     const { index, term, kind } = record.entry;
     const data = Buffer.from(record.entry.data);
-    const commands = kind === "commands" ? decodeBatch(data).commands : [];
-    machine.apply(index, term, commands, kind === "configuration" ? data : undefined);
+    const batch = kind === "commands" ? decodeBatch(data) : undefined;
+    machine.apply(
+      index,
+      term,
+      batch?.commands ?? [],
+      kind === "configuration" ? data : undefined,
+      batch?.stamp,
+    );
   });
   return machine.hash === found.machine.hash ? [] : ["replaying the stored log gives another state"];
 }

@@ -186,7 +186,7 @@ export class ClusterClient implements Cluster {
     const response = await this.#unary.call(
       {
         method: service.raiseRevision,
-        request: { $typeName: "quorate.v1.RaiseRevisionRequest", revision: BigInt(revision) },
+        request: { $typeName: "quorate.v1.RaiseRevisionRequest", revision: BigInt(revision), continues: [] },
         // Safe to retry like a read, because the call is idempotent.
         mutation: false,
         needsQuorum: true,

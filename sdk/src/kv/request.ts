@@ -113,6 +113,7 @@ export function putRequest(
     path: wirePath(path),
     value: bytesOf(value),
     leaseId: leaseOf(fields.lease, sessionId),
+    ttlMs: 0n,
     sequential: fields.sequential ?? false,
     returnPrevious: fields.returnPrevious ?? false,
     fence: fenceOf(fence),

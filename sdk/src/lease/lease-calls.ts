@@ -55,6 +55,7 @@ export async function restoreLease(
       $typeName: "quorate.v1.RestoredLease" as const,
       remainingMs: int64("remainingMs", remainingMs),
       user,
+      endsWithKeys: false,
     },
     ...fencePart(options),
   };

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Command } from "../state-machine/command.js";
 import { del } from "../state-machine/machine.test-support.js";
-import { type CommandBatchData, decodeBatch, encodeBatch } from "./command-codec.js";
+import { type CommandBatchData, decodeBatch, encodeBatch, stamped } from "./command-codec.js";
 
 /** Generate objects with the ordinary prototype. */
 const plain = { noNullPrototype: true } as const;
@@ -44,6 +44,7 @@ const put = fc.record(
     returnPrevious: fc.boolean(),
     ignoreValue: fc.boolean(),
     ignoreLease: fc.boolean(),
+    ttlMs: number.map((ms) => ms || undefined),
     unlessEtcdQueued: fc.constantFrom(true as const, undefined),
   },
   plain,
@@ -78,7 +79,9 @@ it("any batch encodes to the same bytes as with the protobuf library, and round-
       expect(Buffer.compare(toBinary(CommandBatchSchema, fromBinary(CommandBatchSchema, bytes)), bytes)).toBe(
         0,
       );
-      expect(isDeepStrictEqual(decodeBatch(bytes), given)).toBe(true);
+      expect(isDeepStrictEqual(decodeBatch(bytes), { ...given, stamp: undefined })).toBe(true);
+      const stamp = { timeMs: 1.8e12, ledMs: given.batchId };
+      expect(isDeepStrictEqual(decodeBatch(stamped(bytes, stamp)), { ...given, stamp })).toBe(true);
     }),
     { numRuns: 200 },
   );

@@ -6,7 +6,7 @@ import {
   codecOf,
   type Written,
 } from "@quorate/proto";
-import type { Command, CommandBody } from "../state-machine/command.js";
+import type { Command, CommandBody, Stamp } from "../state-machine/command.js";
 import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import { asBuffer, keyFromBytes, keyToBytes } from "./bytes.js";
 import { clientFromMessage, clientToMessage } from "./client-codec.js";
@@ -32,6 +32,8 @@ export interface CommandBatchData {
   /** The batch's sequence number in the process that created it. */
   readonly batchId: number;
   readonly commands: readonly Command[];
+  /** Added by the leader: see {@link stamped}. */
+  readonly stamp?: Stamp | undefined;
 }
 
 /** Encodes a batch for the log and for peers. */
@@ -42,8 +44,17 @@ export function encodeBatch(batch: CommandBatchData): Uint8Array {
     origin: batch.origin,
     batchId: batch.batchId,
     commands: batch.commands.map(commandToMessage),
+    timeMs: 0,
+    ledMs: 0,
   };
   return wire.encode(message);
+}
+
+/** Adds a stamp to an encoded batch without decoding it: protobuf merges concatenated messages. */
+export function stamped(batch: Uint8Array, { timeMs, ledMs }: Stamp): Uint8Array {
+  const $typeName = "quorate.v1.CommandBatch";
+  const stamp = wire.encode({ $typeName, format: 0, origin: 0n, batchId: 0, commands: [], timeMs, ledMs });
+  return Buffer.concat([batch, stamp]);
 }
 
 /** Returns the ID of a batch of any format. */
@@ -57,9 +68,10 @@ export function batchIdOf(bytes: Uint8Array): bigint {
  * @throws UnknownFormat if a newer version wrote the batch, in which case the node must stop.
  */
 export function decodeBatch(bytes: Uint8Array, known = NEWEST_LEVEL): CommandBatchData {
-  const { format, origin, batchId, commands } = wire.decode(asBuffer(bytes));
+  const { format, origin, batchId, commands, timeMs, ledMs } = wire.decode(asBuffer(bytes));
   if (format > known || format === 0) throw new UnknownFormat(`command format ${format}`, known);
-  return { origin, batchId: Number(batchId), commands: commands.map(commandFromMessage) };
+  const stamp = timeMs === 0n ? undefined : { timeMs: Number(timeMs), ledMs: Number(ledMs) };
+  return { origin, batchId: Number(batchId), commands: commands.map(commandFromMessage), stamp };
 }
 
 function commandToMessage(command: Command): Written<CommandMessage> {
@@ -116,6 +128,7 @@ function bodyToCase(body: CommandBody): Written<CommandMessage["command"]> {
             $typeName: "quorate.v1.RestoredState",
             remainingMs: BigInt(body.restored.remainingMs),
             user: body.restored.owner,
+            endsWithKeys: body.restored.endsWithKeys === true,
           },
         },
       };
@@ -187,7 +200,11 @@ function bodyToCase(body: CommandBody): Written<CommandMessage["command"]> {
     case "raise":
       return {
         case: "raise",
-        value: { $typeName: "quorate.v1.RaiseCommand", revision: BigInt(body.revision) },
+        value: {
+          $typeName: "quorate.v1.RaiseCommand",
+          revision: BigInt(body.revision),
+          continues: [...(body.continues ?? [])],
+        },
       };
   }
 }
@@ -212,7 +229,13 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
         ...clientFromMessage(command.value.client),
         ...(allowsAnyId && { allowsAnyId }),
         ...(firstId !== 0n && { firstId: Number(firstId) }),
-        ...(restored && { restored: { remainingMs: Number(restored.remainingMs), owner: restored.user } }),
+        ...(restored && {
+          restored: {
+            remainingMs: Number(restored.remainingMs),
+            owner: restored.user,
+            ...(restored.endsWithKeys && { endsWithKeys: true }),
+          },
+        }),
       };
     }
     case "revoke":
@@ -264,8 +287,10 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
       return importFromMessage(command.value);
     case "acknowledge":
       return { kind: "acknowledge" };
-    case "raise":
-      return { kind: "raise", revision: Number(command.value.revision) };
+    case "raise": {
+      const { revision, continues } = command.value;
+      return { kind: "raise", revision: Number(revision), ...(continues.length > 0 && { continues }) };
+    }
     case undefined:
       throw new UnknownFormat("a command of unknown kind");
   }

@@ -47,6 +47,7 @@ export function putToMessage(put: Put): Written<PutCommand> {
     ignoreValue: put.ignoreValue,
     ignoreLease: put.ignoreLease,
     unlessEtcdQueued: put.unlessEtcdQueued === true,
+    ttlMs: put.ttlMs ?? 0,
   };
 }
 
@@ -61,6 +62,7 @@ export function putFromMessage(message: PutCommand): Put {
     ignoreValue: message.ignoreValue,
     ignoreLease: message.ignoreLease,
     unlessEtcdQueued: message.unlessEtcdQueued || undefined,
+    ttlMs: message.ttlMs === 0n ? undefined : Number(message.ttlMs),
   };
 }
 

@@ -43,6 +43,7 @@ function caseOf(result: Result): CommandResult["result"] {
           revision: BigInt(result.revision),
           key: keyToBytes(result.key),
           previous: result.previous === undefined ? undefined : entryToRecord(result.previous),
+          leaseId: BigInt(result.lease ?? 0),
         },
       };
     case "delete":
@@ -113,6 +114,7 @@ export function resultFromRecord(record: CommandResult): Result {
         revision: Number(result.value.revision),
         key: keyFromBytes(result.value.key),
         previous: result.value.previous === undefined ? undefined : entryFromRecord(result.value.previous),
+        ...(result.value.leaseId !== 0n && { lease: Number(result.value.leaseId) }),
       };
     case "deleteRange":
       return {
@@ -169,6 +171,7 @@ function entryToRecord(entry: Entry, childCount = 0): StoredEntry {
     childCount: BigInt(childCount),
     valueOmitted: entry.valueOmitted === true,
     user: entry.user ?? "",
+    timeMs: BigInt(entry.timeMs ?? 0),
   };
 }
 
@@ -180,6 +183,7 @@ function entryFromRecord(record: StoredEntry): Entry {
     modRevision: Number(record.modRevision),
     version: Number(record.version),
     lease: leaseIdOf(record.leaseId),
+    timeMs: Number(record.timeMs) || undefined,
   };
   const entry = attributed(unattributed, record.user);
   return record.valueOmitted ? { ...entry, valueOmitted: true } : entry;

@@ -36,6 +36,11 @@ const values = {
    * reconnect.
    */
   leaseCheckpointFirstMs: 2_000,
+  /**
+   * The longest interval between log entries while keys with a TTL exist, in milliseconds. A change of leader
+   * prolongs those keys by at most this and the outage.
+   */
+  elapsedTimeEntryMs: 30_000,
 
   /** Maximum bytes and commands per log entry: small enough to copy and fsync without a stall. */
   batchBytesMax: 1_048_576,

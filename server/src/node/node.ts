@@ -260,7 +260,7 @@ export class Node {
     tracing?.committed(index);
     const isAwaited = batch !== undefined && proposals.beginApply(batch);
     const configuration = isConfiguration ? data : undefined;
-    const entry = machine.begin(index, term, batch?.commands ?? [], configuration, isAwaited);
+    const entry = machine.begin(index, term, batch?.commands ?? [], configuration, isAwaited, batch?.stamp);
     let result = during("apply", () => entry.step());
     while (result === undefined) {
       applyBarrier.begin();

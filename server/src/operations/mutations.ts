@@ -10,7 +10,7 @@ import {
   type Txn,
   withdrawal,
 } from "../state-machine/index.js";
-import { type Admission, type CheckedMutation, WriteAdmission } from "./admission.js";
+import { type Admission, type AdmittingNode, type CheckedMutation, WriteAdmission } from "./admission.js";
 import { withoutHiddenRoots } from "./auth/hidden-roots.js";
 import { operationBounds } from "./bounds.js";
 import type { InFlightOperation } from "./in-flight-operation.js";
@@ -28,7 +28,7 @@ import { SessionWrites } from "./session-writes.js";
 import { acknowledgeResults, type ReceivedResults } from "./sessions/acknowledgements.js";
 
 /** The parts of a node that mutations need. */
-type ChangingNode = Pick<Node, "machine" | "submit" | "read" | "memory" | "memberList">;
+type ChangingNode = AdmittingNode & Pick<Node, "submit" | "read">;
 
 /** Submits clients' mutations to the cluster, and serves read-only transactions itself. */
 export class Mutations {

@@ -46,7 +46,6 @@ import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
 import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
 import { endWithinMemory } from "./reads/within-memory.js";
-import { RevisionTimes } from "./revision-times.js";
 import type { ReceivedResults } from "./sessions/acknowledgements.js";
 import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
 import { SessionOpening, type SessionOpeningParts } from "./sessions/session-opening.js";
@@ -99,7 +98,6 @@ export class Operations {
   readonly pace: ReadPace;
   readonly state: StateReader;
   readonly cluster: ClusterOperations;
-  readonly times = new RevisionTimes();
   readonly quorum: QuorumCheck;
   readonly scheduler = new RequestScheduler();
   readonly #node: OperatedNode;

@@ -1,42 +1,47 @@
-import { revisionAtTime, timeOfRevision } from "@quorate/common/timeline";
 import { expect, it } from "vitest";
-import { operationBounds } from "./bounds.js";
-import { RevisionTimes } from "./revision-times.js";
+import { revisionAtTime, timelineOf } from "./revision-times.js";
 
-it("maps revisions to the times at which the node reached them, except revisions that predate its first sample", () => {
-  const times = new RevisionTimes();
-  const timesOf = (...revisions: number[]) => revisions.map((each) => timeOfRevision(times.marks, each));
-  times.record(10, 1_000);
-  times.record(10, 2_000);
-  times.record(15, 3_000);
-  expect(timesOf(9, 10, 11, 15, 16)).toEqual([undefined, undefined, 3_000, 3_000, undefined]);
-  expect([500, 2_999, 3_000].map((ms) => revisionAtTime(times.marks, ms))).toEqual([
-    { revision: 0, isExact: false },
-    { revision: 10, isExact: true },
-    { revision: 15, isExact: true },
+function historyOf(revision, time, compactedRevision = 0) {
+  const isRetained = (each) => each >= Math.max(1, compactedRevision) && each <= revision;
+  return { revision, compactedRevision, timeOf: (each) => (isRetained(each) ? time(each) : undefined) };
+}
+
+it("lists each revision of a short history, and samples a long one", () => {
+  expect(timelineOf(historyOf(0, () => 1))).toEqual([]);
+  expect(timelineOf(historyOf(2, (revision) => revision * 1e9))).toEqual([
+    { revision: 1, timeMs: 1e9, afterGap: false },
+    { revision: 2, timeMs: 2e9, afterGap: false },
   ]);
-  times.record(4, 4_000);
-  times.record(5, 5_000);
-  expect(timesOf(4, 5, 15)).toEqual([undefined, 5_000, undefined]);
+  const marks = timelineOf(historyOf(1e7, (revision) => 1e9 + revision, 500));
+  expect(marks.length).toBeLessThan(350);
+  expect(marks.filter((mark) => mark.afterGap)).toMatchObject([{ revision: 500 }]);
 });
 
-it("a node reports no timestamps for revisions that it applied while catching up after an outage", () => {
-  const times = new RevisionTimes();
-  times.record(1, 1_000);
-  times.record(9, 60_000);
-  times.record(10, 61_000);
-  expect([5, 10].map((revision) => timeOfRevision(times.marks, revision))).toEqual([undefined, 61_000]);
-  expect(revisionAtTime(times.marks, 30_000)).toEqual({ revision: 1, isExact: false });
+it("marks a sample that follows a long pause", () => {
+  const marks = timelineOf(historyOf(10_000, (revision) => (revision < 5_000 ? 1e9 : 2e9) + revision));
+  expect(marks.filter((mark) => mark.afterGap)).toEqual([marks.find((mark) => mark.revision >= 5_000)]);
 });
 
-it("keeps a day of revision times in bounded space, accurate to 1% of their age", () => {
-  const times = new RevisionTimes();
-  for (let second = 0; second <= 86_400; second += 1) times.record(second, second * 1_000);
-  expect(times.marks.length).toBeLessThanOrEqual(operationBounds.timelineMarksMax);
-  for (const age of [1, 600, 3_600, 80_000]) {
-    const second = 86_400 - age;
-    const errorMs = (timeOfRevision(times.marks, second) ?? 0) - second * 1_000;
-    expect(errorMs).toBeGreaterThanOrEqual(0);
-    expect(errorMs).toBeLessThanOrEqual(age * 10);
-  }
+it("finds the last revision written by a time", () => {
+  const history = historyOf(100_000, (revision) => 10 * revision);
+  const found = [5, 10, 123_459, 2e6].map((timeMs) => revisionAtTime(history, timeMs));
+  expect(found).toEqual([0, 1, 12_345, 100_000].map((revision) => ({ revision, isExact: true })));
+});
+
+it("finds later revisions although a clock was a year ahead for a while", () => {
+  const isAhead = (revision) => revision > 20_000 && revision <= 80_000;
+  const history = historyOf(100_000, (revision) => 10 * revision + (isAhead(revision) ? 3e10 : 0));
+  const found = [100_000, 800_010, 900_000].map((timeMs) => revisionAtTime(history, timeMs).revision);
+  expect(found).toEqual([10_000, 80_001, 90_000]);
+});
+
+it("does not guess for a time before the upgrade or the compaction", () => {
+  const upgraded = historyOf(100, (revision) => (revision > 50 ? revision : undefined));
+  expect(revisionAtTime(upgraded, 20)).toEqual({ revision: 0, isExact: false });
+  expect(
+    revisionAtTime(
+      historyOf(100, (revision) => revision, 50),
+      20,
+    ),
+  ).toEqual({ revision: 0, isExact: false });
 });

@@ -1,69 +1,60 @@
 import type { TimelineMark } from "@quorate/common/timeline";
-import { operationBounds } from "./bounds.js";
+import type { StateView } from "./state-reader.js";
 
-/** Milliseconds between samples of the node's revision. */
-const SAMPLE_MS = 250;
 /**
- * If two samples are more than this many milliseconds apart, the times of the revisions between them are
- * unknown.
+ * The factor by which the distance from the current revision grows with each sample. A history of ten million
+ * revisions then has about 300.
  */
+const SAMPLE_GROWTH = 1.05;
+/** A sample stands for the revisions before it if they are older by at most this, or by this share of its age. */
 const GAP_MS = 5_000;
-/** Maximum gap between samples after downsampling, as a fraction of their age. */
-const RESOLUTION = 1 / 512;
+const GAP_SHARE = 0.1;
+
+type TimedHistory = Pick<StateView, "revision" | "compactedRevision" | "timeOf">;
 
 /**
- * Records when this node reached each revision. The replicated state holds no timestamps, because it must be
- * identical on all nodes.
+ * Samples the stored times of the history, in ascending order. It leaves out a revision whose time is later
+ * than that of a newer one: the leader's clock was wrong, and has been corrected.
  */
-export class RevisionTimes {
-  #marks: TimelineMark[] = [];
-  #sampledMs = Number.NEGATIVE_INFINITY;
-  #timer: NodeJS.Timeout | undefined;
-
-  get marks(): readonly TimelineMark[] {
-    return this.#marks;
+export function timelineOf(history: TimedHistory): TimelineMark[] {
+  const oldest = Math.max(1, history.compactedRevision);
+  const samples: { revision: number; timeMs: number }[] = [];
+  for (let distance = 0; ; distance = Math.max(distance + 1, Math.floor(distance * SAMPLE_GROWTH))) {
+    const revision = Math.max(oldest, history.revision - distance);
+    const timeMs = history.timeOf(revision);
+    if (timeMs === undefined) break;
+    if (timeMs <= (samples.at(-1)?.timeMs ?? timeMs)) samples.push({ revision, timeMs });
+    if (revision === oldest) break;
   }
-
-  /** Samples until `stop`. `currentRevision` returns undefined while the node is not up to date. */
-  start(currentRevision: () => number | undefined): void {
-    this.#timer = setInterval(() => {
-      const revision = currentRevision();
-      if (revision !== undefined) this.record(revision, Date.now());
-    }, SAMPLE_MS).unref();
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
-  }
-
-  /** Records the node's revision at a time, in milliseconds since 1970. */
-  record(revision: number, nowMs: number): void {
-    const isAfterPause = nowMs - this.#sampledMs > GAP_MS;
-    this.#sampledMs = nowMs;
-    // The revision goes backwards when a restored backup starts a new history.
-    if (revision < (this.#marks.at(-1)?.revision ?? 0)) this.#marks = [];
-    const last = this.#marks.at(-1);
-    if (last?.revision === revision) return;
-    // The marks must stay in order if the clock is set back.
-    const timeMs = Math.max(nowMs, last?.timeMs ?? 0);
-    this.#marks.push({ revision, timeMs, afterGap: last === undefined || isAfterPause });
-    if (this.#marks.length <= operationBounds.timelineMarksMax) return;
-    for (let share = RESOLUTION; this.#marks.length > 0.75 * operationBounds.timelineMarksMax; share *= 1.5) {
-      this.#marks = thinned(this.#marks, timeMs, share);
-    }
-  }
+  const newestMs = samples[0]?.timeMs ?? 0;
+  return samples.reverse().map(({ revision, timeMs }, at) => {
+    const before = samples[at - 1] ?? { revision: 0, timeMs: 0 };
+    const isClose = timeMs - before.timeMs <= Math.max(GAP_MS, GAP_SHARE * (newestMs - timeMs));
+    return { revision, timeMs, afterGap: before.revision < revision - 1 && !isClose };
+  });
 }
 
-/** Downsamples the marks by dropping each one whose neighbours are close together relative to its age. */
-function thinned(marks: readonly TimelineMark[], nowMs: number, share: number): TimelineMark[] {
-  const kept: TimelineMark[] = [];
-  let afterGap = false;
-  for (const [at, mark] of marks.entries()) {
-    const [before, after] = [kept.at(-1), marks[at + 1]];
-    afterGap ||= mark.afterGap;
-    if (before && after && after.timeMs - before.timeMs <= share * (nowMs - mark.timeMs + 1)) continue;
-    kept.push({ ...mark, afterGap });
-    afterGap = false;
+/**
+ * Returns the last revision that was written by `timeMs`, or 0 if there is none. It returns an inexact 0 if
+ * that revision was compacted, or has no plausible time.
+ */
+export function revisionAtTime(
+  history: TimedHistory,
+  timeMs: number,
+): { revision: number; isExact: boolean } {
+  const marks = timelineOf(history);
+  const at = marks.findLastIndex((mark) => mark.timeMs <= timeMs);
+  // The result is at least `low`, and below `high`. Revisions without a time precede all others.
+  let low = marks[at]?.revision ?? Math.max(0, history.compactedRevision - 1);
+  let high = marks[at + 1]?.revision ?? history.revision + 1;
+  const latestMs = marks[at + 1]?.timeMs ?? Number.POSITIVE_INFINITY;
+  while (high - low > 1) {
+    const middle = low + Math.floor((high - low) / 2);
+    const middleMs = history.timeOf(middle) ?? 0;
+    // A time after that of a newer revision is wrong, and must not hide the revisions that follow it.
+    if (middleMs <= timeMs || middleMs > latestMs) low = middle;
+    else high = middle;
   }
-  return kept;
+  const isExact = low === 0 || (history.timeOf(low) ?? Number.POSITIVE_INFINITY) <= timeMs;
+  return { revision: isExact ? low : 0, isExact };
 }

@@ -20,6 +20,7 @@ export type StateView = Pick<
   | "appliedIndex"
   | "changeLog"
   | "compactedRevision"
+  | "continuedHistories"
   | "hash"
   | "historyBytes"
   | "historyId"
@@ -34,6 +35,7 @@ export type StateView = Pick<
   | "revision"
   | "roughResultBytes"
   | "spaceBytes"
+  | "timeOf"
 >;
 
 /** Gives the APIs read access to this node's state. */

@@ -181,6 +181,11 @@ export class Raft {
     return this.isLeader && this.#core.log.applied >= this.#core.termStartIndex;
   }
 
+  /** Whether this node leads, and was elected with an empty log: nothing had been committed before. */
+  get isFirstLeader(): boolean {
+    return this.isLeader && this.#core.termStartIndex === 1;
+  }
+
   /**
    * The newest configuration in the log, in effect from the moment it is appended (thesis, section 4.1). The
    * same object until it changes.

@@ -115,8 +115,14 @@ function applyAll(
     };
     const applied = { index: machine.appliedIndex, term: machine.appliedTerm };
     for (const { index, term, kind, data } of log === null ? [] : entriesAfter(join(from, "log"), applied)) {
-      const commands = kind === "commands" ? decodeBatch(data).commands : [];
-      machine.apply(index, term, commands, kind === "configuration" ? data : undefined);
+      const batch = kind === "commands" ? decodeBatch(data) : undefined;
+      machine.apply(
+        index,
+        term,
+        batch?.commands ?? [],
+        kind === "configuration" ? data : undefined,
+        batch?.stamp,
+      );
       if (isDeltaFull(machine)) flush();
     }
     const begin = renew(machine, { lastTerm: log?.term ?? 0, revision: machine.revision + RAISED_BY });

@@ -20,6 +20,8 @@ import type { HistoryId } from "./history-id.js";
 import { applyImport } from "./import.js";
 import { subtreeEnd, subtreeStart } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
+import { firstLeaseIdFrom } from "./leases/derived-first-id.js";
+import type { ElapsedTime } from "./leases/elapsed-time.js";
 import type { Lease, LeaseTable } from "./leases/lease.js";
 import { endLease } from "./leases/lease-end.js";
 import type { LeaseId } from "./leases/lease-id.js";
@@ -34,6 +36,7 @@ import {
 } from "./limits.js";
 import type { MemberTable } from "./members.js";
 import { withdrawnResult } from "./mutation-withdrawal.js";
+import type { Predecessors } from "./predecessors.js";
 import { measureSubtreeInSteps } from "./reads/subtree-measure.js";
 import { reject } from "./results/rejection.js";
 import type { DoneResult, Result } from "./results/result.js";
@@ -57,6 +60,8 @@ export interface StateTables {
   readonly quotas: QuotaTable;
   readonly limits: AgreedLimits;
   readonly historyId: HistoryId;
+  readonly predecessors: Predecessors;
+  readonly elapsed: ElapsedTime;
   readonly spaceGuard: SpaceGuard;
   readonly auth: Auth;
 }
@@ -73,12 +78,17 @@ export class Applier {
   readonly #quotas: QuotaTable;
   readonly #limits: AgreedLimits;
   readonly #historyId: HistoryId;
+  readonly #predecessors: Predecessors;
+  readonly #elapsed: ElapsedTime;
   readonly #spaceGuard: SpaceGuard;
   readonly #auth: Auth;
   readonly #writer: Writer;
   // The position of the entry being applied.
   #index = 0;
   #term = 0;
+  #timeMs: number | undefined;
+  /** The user of the command being applied. */
+  #user = "";
   #isAwaited = true;
   #loader: ResultLoader | undefined;
   readonly #budget: StepBudget;
@@ -99,13 +109,16 @@ export class Applier {
     this.#quotas = tables.quotas;
     this.#limits = tables.limits;
     this.#historyId = tables.historyId;
+    this.#predecessors = tables.predecessors;
+    this.#elapsed = tables.elapsed;
     this.#spaceGuard = tables.spaceGuard;
     this.#auth = tables.auth;
-    this.#writer = new Writer(tables.mvcc, tables.leases, tables.quotas, tables.auth, tables.members);
+    this.#writer = new Writer(tables, (ttlMs) => this.#grantToPut(ttlMs));
   }
 
-  /** Begins the entry at `index`, created by the leader of `term`. */
-  beginEntry(index: number, term: number, isAwaited: boolean): void {
+  /** Begins the entry at `index`, created by the leader of `term`. Its changes get the time `timeMs`. */
+  beginEntry(index: number, term: number, isAwaited: boolean, timeMs: number | undefined): void {
+    this.#timeMs = timeMs;
     this.#isAwaited = isAwaited;
     this.#index = index;
     this.#term = term;
@@ -124,7 +137,8 @@ export class Applier {
    * the fence. If execution is incremental, it must run to completion before the next command.
    */
   apply(command: Command): Execution {
-    this.#mvcc.beginCommand(command.attributed === true && this.#auth.isOn ? command.user : "");
+    this.#mvcc.beginCommand(command.attributed === true && this.#auth.isOn ? command.user : "", this.#timeMs);
+    this.#user = command.user ?? "";
     const { sessionId, sequence } = command;
     if (sessionId === 0) return this.#loadBounded(this.#applyAllowed(command));
     const lease = this.#leases.get(sessionId);
@@ -175,6 +189,18 @@ export class Applier {
     return "kind" in outcome && storedBytes(outcome) === 0
       ? this.#keep(lease, session, sequence, boundedResult(outcome))
       : this.#loadAndKeep(lease, session, sequence, outcome);
+  }
+
+  /**
+   * Ends one lease whose last key the command has removed, and returns whether there was one. This waits for
+   * the end of the command, because a transaction may attach another key to that lease.
+   */
+  endEmptiedLease(): boolean {
+    const lease = this.#leases.takeEmptied();
+    if (lease === undefined) return false;
+    this.#leases.remove(lease);
+    this.leasesEnded.push(lease.id);
+    return true;
   }
 
   /** Whether a session retains so little that it may write, whatever the others retain. */
@@ -325,10 +351,20 @@ export class Applier {
     ) {
       return { kind: "grant", lease: existing.id, ttlMs: existing.ttlMs };
     }
-    const lease = this.#leases.grant(grant, this.#index, user);
+    const lease = this.#leases.grant(grant, this.#index, user, this.#elapsed.nowMs);
     if ("kind" in lease) return lease;
     this.leasesGranted.push(lease.id);
     return { kind: "grant", lease: lease.id, ttlMs: lease.ttlMs };
+  }
+
+  #grantToPut(ttlMs: number): number {
+    const leases = this.#leases;
+    // No grant has brought a random start yet. The IDs of the members' data directories are random too.
+    if (!leases.hasRandomIds)
+      leases.renewIds(firstLeaseIdFrom(this.#members.all().map((each) => each.incarnation)));
+    const id = leases.grantToPut(ttlMs, this.#index, this.#user, this.#elapsed.nowMs);
+    this.leasesGranted.push(id);
+    return id;
   }
 
   *#revoke(revoke: Revoke): Steps<Result> {
@@ -359,7 +395,7 @@ export class Applier {
     for (const { id, remainingMs } of checkpoint.leases) {
       const lease = this.#leases.get(id);
       if (lease === undefined || lease.grantedIndex > checkpoint.asOfIndex) continue;
-      this.#leases.checkpoint(lease, remainingMs);
+      this.#leases.checkpoint(lease, remainingMs, this.#elapsed.nowMs);
     }
     return this.#done();
   }
@@ -383,11 +419,12 @@ export class Applier {
    * cluster restored from a backup reports the old cluster's revisions as compacted, and issues higher
    * fencing tokens than the old cluster did.
    */
-  *#raise({ revision }: Raise): Steps<Result> {
+  *#raise({ revision, continues = [] }: Raise): Steps<Result> {
     if (revision < 0 || revision > RAISED_REVISION_MAX) {
       return reject("INVALID_ARGUMENT", `the revision must be from 0 to ${RAISED_REVISION_MAX}`);
     }
     if (revision > this.#mvcc.revision) yield* this.#mvcc.raiseTo(revision, this.#budget);
+    this.#predecessors.add(continues);
     return this.#done();
   }
 

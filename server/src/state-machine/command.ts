@@ -5,6 +5,14 @@ import type { LeaseId } from "./leases/lease-id.js";
 import type { Limits } from "./space/agreed-limits.js";
 import type { Quota } from "./space/quota.js";
 
+/** When the leader appended a log entry, in milliseconds. */
+export interface Stamp {
+  /** Unix time. It is only recorded with the changes: nothing is decided by it. */
+  readonly timeMs: number;
+  /** How long it had been the leader of its term, on its monotonic clock. */
+  readonly ledMs: number;
+}
+
 /** A mutation as it is stored in the log and applied by the state machine. */
 export interface Command {
   /** The session it belongs to, 0 for none. */
@@ -101,6 +109,8 @@ export interface Put {
    * native clients that ignore etcd clients' queue entries.
    */
   readonly unlessEtcdQueued?: true | undefined;
+  /** Attach the key to a new lease with this TTL, which ends with its keys. `lease` is then 0. */
+  readonly ttlMs?: number | undefined;
 }
 
 export interface DeleteRange extends KeyRange {
@@ -216,6 +226,8 @@ export interface RestoredLease {
   readonly remainingMs: number;
   /** The user it was granted to; "" for none. */
   readonly owner: string;
+  /** Whether a put with a TTL created it. */
+  readonly endsWithKeys?: true;
 }
 
 export interface Revoke {
@@ -317,6 +329,8 @@ export interface SetHistoryId {
 export interface Raise {
   readonly kind: "raise";
   readonly revision: number;
+  /** History IDs to record as predecessors of this history, the latest first. */
+  readonly continues?: readonly string[];
 }
 
 /**

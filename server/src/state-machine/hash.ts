@@ -142,6 +142,7 @@ export const QUOTA_TAG = 7;
 export const LIMITS_TAG = 8;
 export const USAGE_TAG = 9;
 export const HISTORY_ID_TAG = 10;
+export const PREDECESSORS_TAG = 11;
 
 const BYTE_DIGITS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 

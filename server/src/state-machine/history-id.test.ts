@@ -37,7 +37,7 @@ it("the history id is written in one delta, and restored from disk", () => {
   expect(other.machine.historyId).toBe("aa");
 });
 
-it("a state with a renewed history id equals one that always had that id", () => {
+it("a state with a renewed history id equals one that always had that id and continues the old one", () => {
   const [renewed, begun] = ["aa", "bb"].map((id) => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
@@ -46,6 +46,22 @@ it("a state with a renewed history id equals one that always had that id", () =>
     return t.machine;
   });
   renewed?.renewHistory("bb", 1);
+  expect(renewed?.hash).not.toBe(begun?.hash);
+  const body = { kind: "raise", revision: 0, continues: ["aa"] };
+  begun?.apply(3, 1, [{ sessionId: 0, sequence: 0, lowestPending: 0, body }]);
   expect(renewed?.hash).toBe(begun?.hash);
   expect(renewed?.takeDelta().historyId).toBe("bb");
+});
+
+it("remembers the latest histories that it continues, each once, across a restart", () => {
+  const t = new TestMachine();
+  t.run({ kind: "historyId", id: "cc" });
+  for (let retry = 0; retry < 2; retry++) t.run({ kind: "raise", revision: 0, continues: ["bb", "aa"] });
+  t.machine.renewHistory("dd", 1);
+  t.flush();
+  t.restart();
+  expect(t.machine.continuedHistories).toEqual(["cc", "bb", "aa"]);
+  for (let restore = 0; restore < 100; restore++) t.machine.renewHistory(String(restore), 1);
+  expect(t.machine.continuedHistories).toHaveLength(64);
+  expect(t.machine.continuedHistories[0]).toBe("98");
 });

@@ -9,6 +9,15 @@ export const SESSION_RESERVED_BYTES = 1_048_576;
 /** The recorded feature level from which sessions have that reserve. */
 export const SESSION_RESERVE_LEVEL = 15;
 
+/** The recorded feature level from which changes have a time, and puts may have a TTL. */
+export const TIMES_LEVEL = 16;
+
+/**
+ * The number of earlier histories that a cluster remembers. A client that sleeps through more restores than
+ * this must be restarted. Must be the same on every node.
+ */
+export const PREDECESSORS_MAX = 64;
+
 /**
  * Maximum bytes of one result that a session keeps: as many as fit in one response. Larger results are cut as
  * the response is, so a session exceeds its byte limit by at most this much.

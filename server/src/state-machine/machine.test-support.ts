@@ -9,6 +9,7 @@ import type {
   Put,
   Range,
   Relation,
+  Stamp,
   Txn,
   TxnOperation,
 } from "./command.js";
@@ -25,6 +26,7 @@ export class TestMachine {
   readonly disk: MemoryDisk;
   machine: StateMachine;
   term = 1;
+  stamp: Stamp | undefined;
   applied: Applied = { results: [], changes: [], leasesGranted: [], leasesEnded: [] };
   readonly #bounds: LeaseBounds;
 
@@ -41,7 +43,13 @@ export class TestMachine {
 
   /** Applies one command in its own log entry. */
   command(command: Command): Result {
-    this.applied = this.machine.apply(this.machine.appliedIndex + 1, this.term, [command]);
+    this.applied = this.machine.apply(
+      this.machine.appliedIndex + 1,
+      this.term,
+      [command],
+      undefined,
+      this.stamp,
+    );
     const result = this.applied.results[0];
     if (result === undefined) throw new Error("a command had no result");
     return result;

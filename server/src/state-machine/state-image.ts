@@ -21,6 +21,17 @@ export interface StateMeta {
   readonly configuration: Uint8Array;
   /** StateMachine.hash. */
   readonly hash: string;
+  /** Absent in a state that release 0.7.0 can read. */
+  readonly extension?: MetaExtension;
+}
+
+/** The scalar fields that feature level 16 added. */
+export interface MetaExtension {
+  /** See `ElapsedTime`. */
+  readonly elapsedMs: number;
+  readonly termStartMs: number;
+  /** See `Predecessors`. */
+  readonly continues: readonly string[];
 }
 
 /** A saved lease, with its retained results if it is a session. */
@@ -34,6 +45,8 @@ export interface LeaseImage {
    * none.
    */
   readonly remainingMs: number;
+  /** See `LeaseInfo`. */
+  readonly deadlineMs?: number | undefined;
   /** Name of the user who was granted it; "" for a call without credentials. */
   readonly owner: string;
   /** The hash of the session's secret; "" for none. */

@@ -21,6 +21,15 @@ import type { Steps } from "./steps.js";
 /** The number of keys that a range delete collects per batch. */
 const COLLECTED_KEYS = 512;
 
+/** The tables that a change of a key affects. */
+interface WrittenTables {
+  readonly mvcc: Mvcc;
+  readonly leases: LeaseTable;
+  readonly quotas: QuotaTable;
+  readonly auth: Auth;
+  readonly members: MemberTable;
+}
+
 /**
  * Writes and deletes keys, keeping leases, quotas and permissions in sync. All key changes go through this
  * class.
@@ -31,8 +40,11 @@ export class Writer {
   readonly #quotas: QuotaTable;
   readonly #auth: Auth;
   readonly #members: MemberTable;
+  readonly #grant: (ttlMs: number) => number;
 
-  constructor(mvcc: Mvcc, leases: LeaseTable, quotas: QuotaTable, auth: Auth, members: MemberTable) {
+  /** `grant` creates the lease of a put with a TTL, and returns its ID. */
+  constructor({ mvcc, leases, quotas, auth, members }: WrittenTables, grant: (ttlMs: number) => number) {
+    this.#grant = grant;
     this.#members = members;
     this.#auth = auth;
     this.#mvcc = mvcc;
@@ -70,7 +82,9 @@ export class Writer {
   put(put: Put): PutResult {
     const mvcc = this.#mvcc;
     const key = put.sequential ? sequentialKey(put.key, mvcc.writeRevision) : put.key;
-    let { value, lease } = put;
+    const granted = put.ttlMs === undefined ? undefined : this.#grant(put.ttlMs);
+    let { value } = put;
+    let lease = granted ?? put.lease;
     if (put.ignoreValue || put.ignoreLease) {
       const kept = mvcc.get(key);
       if (put.ignoreValue) value = kept?.value ?? value;
@@ -79,7 +93,11 @@ export class Writer {
     const previous = mvcc.put(key, value, lease);
     this.#written(key, value, lease, previous);
     if (previous !== undefined && previous.lease !== lease) this.#keepQueued(key, previous);
-    return { kind: "put", revision: mvcc.revision, key, previous: put.returnPrevious ? previous : undefined };
+    const { revision } = mvcc;
+    const returned = put.returnPrevious ? previous : undefined;
+    return granted === undefined
+      ? { kind: "put", revision, key, previous: returned }
+      : { kind: "put", revision, key, previous: returned, lease: granted };
   }
 
   /** Applies an imported change that has already been validated. */

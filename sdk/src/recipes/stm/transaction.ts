@@ -175,6 +175,7 @@ function unwritten(path: string, value: string | Uint8Array): Entry {
     leaseId: 0n,
     valueOmitted: false,
     user: "",
+    timeMs: 0n,
   });
 }
 

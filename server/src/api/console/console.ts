@@ -1,12 +1,12 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { JsonObject } from "@bufbuild/protobuf";
-import { revisionAtTime, timeOfRevision } from "@quorate/common/timeline";
 import { AuthService } from "@quorate/proto";
 import { type Caller, nobody } from "../../operations/auth/callers.js";
 import { type Call, local } from "../../operations/calls.js";
 import { outcomeOf, RequestError } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
+import { revisionAtTime } from "../../operations/revision-times.js";
 import { acquisitions } from "./acquisitions.js";
 import { auditRecords } from "./audit-records.js";
 import { children } from "./children.js";
@@ -95,8 +95,8 @@ export class Console {
     clients: (given, { caller }) => sessionClients(given, caller.user, this.#settings.operations.state),
     services: (given, { reader }) => services(given, reader),
     changes: (given, { reader }) => subtreeChanges(given, reader, this.#settings.operations),
-    "revision-at": async ({ timeMs }) =>
-      revisionAtTime(this.#settings.operations.times.marks, numberIn(timeMs, "timeMs")),
+    "revision-at": ({ timeMs }) =>
+      this.#settings.operations.state.afterApply((view) => revisionAtTime(view, numberIn(timeMs, "timeMs"))),
     publish: (given, { reader }) => publishConfig(given, reader),
     "configurations-of": async ({ paths }, { caller }) => {
       const given = Array.isArray(paths) ? paths.map((path) => textIn(path, "a path")) : [];
@@ -122,8 +122,11 @@ export class Console {
     },
     times: async ({ revisions }) => {
       const requested = Array.isArray(revisions) ? revisions.slice(0, TIMES_MAX) : [];
-      const { marks } = this.#settings.operations.times;
-      return { times: requested.map((revision) => timeOfRevision(marks, numberIn(revision)) ?? 0) };
+      const wanted = requested.map((revision) => numberIn(revision));
+      const { state } = this.#settings.operations;
+      return {
+        times: await state.afterApply((view) => wanted.map((revision) => view.timeOf(revision) ?? 0)),
+      };
     },
     survey: (_, { caller, reader }) => survey(this.#settings, reader, this.#isAdministrator(caller)),
     audit: async (given, { reader }) => {

@@ -1,7 +1,8 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { revisionAtTime, timeOfRevision } from "@quorate/common/timeline";
 import type { Operations } from "../../operations/operations.js";
 import { directoryKeyOf, pathOf } from "../../operations/path.js";
+import { revisionAtTime } from "../../operations/revision-times.js";
+import { timeOfChange } from "../../state-machine/index.js";
 import type { Reader } from "./console-client.js";
 import { numberIn, textIn } from "./json-request.js";
 
@@ -17,6 +18,8 @@ const KEYS_MAX = 20;
 interface Revision {
   readonly revision: number;
   readonly user: string;
+  /** 0 if it has none. */
+  readonly timeMs: number;
   readonly keys: JsonObject[];
   count: number;
 }
@@ -28,15 +31,17 @@ interface Revision {
 export async function subtreeChanges(
   request: JsonObject,
   reader: Reader,
-  operations: Pick<Operations, "state" | "replay" | "times">,
+  operations: Pick<Operations, "state" | "replay">,
 ): Promise<JsonObject> {
   const path = textIn(request.path, "path") || "/";
   // Checks the permission to read the whole subtree.
   const { revision: current } = await reader.list(path, { recursive: true, limit: 1 });
   const compacted = await operations.state.afterApply((view) => view.compactedRevision);
-  const { marks } = operations.times;
   const sinceMs = numberIn(request.sinceMs, "sinceMs");
-  const since = sinceMs === 0 ? { revision: 0, isExact: true } : revisionAtTime(marks, sinceMs);
+  const since =
+    sinceMs === 0
+      ? { revision: 0, isExact: true }
+      : await operations.state.afterApply((view) => revisionAtTime(view, sinceMs));
   const oldest = Math.max(since.revision, compacted) + 1;
   const to = Math.min(numberIn(request.to, "to") || current, current);
   const from = Math.max(oldest, to - SEARCHED_REVISIONS_MAX + 1);
@@ -49,11 +54,18 @@ export async function subtreeChanges(
       spec,
       from,
       (changes) => {
-        for (const { revision, key, entry, deletedBy } of changes) {
+        for (const change of changes) {
+          const { revision, key, entry, deletedBy } = change;
           if (revision > to) return;
           let last = found.at(-1);
           if (last?.revision !== revision) {
-            last = { revision, user: entry?.user ?? deletedBy ?? "", keys: [], count: 0 };
+            last = {
+              revision,
+              user: entry?.user ?? deletedBy ?? "",
+              timeMs: timeOfChange(change) ?? 0,
+              keys: [],
+              count: 0,
+            };
             if (found.push(last) > REVISIONS_MAX) older = found.shift()?.revision ?? older;
           }
           last.count += 1;
@@ -65,9 +77,7 @@ export async function subtreeChanges(
     );
   }
   return {
-    revisions: found
-      .reverse()
-      .map((each) => ({ ...each, timeMs: timeOfRevision(marks, each.revision) ?? 0 })),
+    revisions: found.reverse().map((each) => ({ ...each })),
     isExact: since.isExact,
     isCompacted: compacted > since.revision,
     ...(older >= oldest ? { older } : {}),

@@ -65,6 +65,7 @@ function responseOf(
       session: lease.isSession,
       keyCount: BigInt(lease.keyCount),
       user: lease.owner,
+      endsWithKeys: lease.deadlineMs !== undefined,
       shared: lease.isShared === true,
       ...clientToMessage(lease.client),
       address: sessions.addressOf(Number(lease.id)),

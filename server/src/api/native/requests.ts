@@ -14,6 +14,7 @@ import { bounds } from "../../bounds.js";
 import { withoutEtcdQueueChecks } from "../../codec/etcd-queue-checks.js";
 import { BYTE_KEYS } from "../../operations/byte-keys.js";
 import { RequestError } from "../../operations/errors.js";
+import { checkedPutTtl } from "../../operations/limits/mutation-bounds.js";
 import { directoryKeyOf, keyOf } from "../../operations/path.js";
 import { keyRange, listRange, storeRange } from "../../operations/ranges.js";
 import {
@@ -32,16 +33,18 @@ import {
 /** Converts a put request to a state machine command. */
 
 export function toPut(request: PutRequest): Put {
+  const ttlMs = request.ttlMs === 0n ? undefined : checkedPutTtl(Number(request.ttlMs));
   return {
     kind: "put",
     key: keyOf(request.path),
     value: request.value,
-    lease: leaseIdOf(request.leaseId),
+    lease: ttlMs === undefined ? leaseIdOf(request.leaseId) : 0,
     sequential: request.sequential,
     returnPrevious: request.returnPrevious,
     ignoreValue: false,
     ignoreLease: false,
-    unlessEtcdQueued: (request.sequential && request.leaseId !== 0n) || undefined,
+    unlessEtcdQueued: (request.sequential && (request.leaseId !== 0n || ttlMs !== undefined)) || undefined,
+    ttlMs,
   };
 }
 
@@ -177,6 +180,7 @@ export function toGrant(request: GrantRequest): Grant {
       restored: {
         remainingMs: safeInteger(request.restored.remainingMs, "the remaining time"),
         owner: request.restored.user,
+        ...(request.restored.endsWithKeys && { endsWithKeys: true }),
       },
     }),
   };

@@ -348,3 +348,25 @@ describe("checkpoints", () => {
     expect(run(clock, 300, 300)).toEqual([1]);
   });
 });
+
+describe("the lease of a put with a TTL", () => {
+  const expiring = timed(1, 60_000, { deadlineMs: 100_000 });
+
+  test("gets only its remaining time from a new leader, and no checkpoint", () => {
+    const clock = new LeaseTimers(500);
+    clock.start(stored(expiring), 0, 3, 95_000);
+    for (let now = 100; now < 5_000; now += 100) {
+      expect(clock.tick(now, HELD_MS_MAX)).toMatchObject({ expired: [], unrenewed: [] });
+    }
+    expect(run(clock, 5_000, 5_000)).toEqual([1]);
+  });
+
+  test("is renewed through the log each time", () => {
+    const clock = started([]);
+    clock.granted(expiring, 0, 40_000);
+    expect(clock.remaining(1, 0)).toBe(60_000);
+    clock.resetBegins([1]);
+    clock.resetEnded([1], clock.term, true);
+    expect(clock.checkpointed([1])).toEqual([1]);
+  });
+});

@@ -12,7 +12,7 @@ function watched() {
     collections: 0,
     collect: () => void heap.collections++,
   };
-  const machine = { spaceBytes: 1_000 };
+  const machine = { spaceBytes: 1_000, roughLeaseCount: 0, roughResultBytes: 0 };
   const memory = new MemorySpace({ heap, state: { machine }, logger });
   let nowMs = 0;
   const isLowAt = (share: number | undefined): boolean => {
@@ -52,4 +52,15 @@ it("requests one garbage collection when memory is low and the state has shrunk"
   machine.spaceBytes = 100;
   isLowAt(0.5);
   expect(heap.collections).toBe(2);
+});
+
+it("also requests a collection when the leases that filled the memory have ended", () => {
+  const { heap, machine, isLowAt } = watched();
+  machine.roughLeaseCount = 100_000;
+  isLowAt(0.9);
+  isLowAt(0.9);
+  expect(heap.collections).toBe(0);
+  machine.roughLeaseCount = 0;
+  isLowAt(0.9);
+  expect(heap.collections).toBe(1);
 });

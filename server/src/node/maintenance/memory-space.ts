@@ -14,11 +14,16 @@ const AMPLE_SHARE = 0.7;
 /** The fraction by which the state must shrink to make a garbage collection worthwhile. */
 const SHRUNK_SHARE = 0.1;
 
+/** The approximate memory of a lease, in bytes. */
+const LEASE_BYTES = 1_000;
+
 /** Dependencies of {@link MemorySpace}. */
 export interface MemorySpaceParts {
   /** Undefined when memory is not watched. */
   readonly heap: WatchedHeap | undefined;
-  readonly state: { readonly machine: Pick<StateMachine, "spaceBytes"> };
+  readonly state: {
+    readonly machine: Pick<StateMachine, "spaceBytes" | "roughLeaseCount" | "roughResultBytes">;
+  };
   readonly logger: Logger;
 }
 
@@ -70,12 +75,13 @@ export class MemorySpace implements Part {
     // requests.
     if (share === undefined && !this.#hasPolled) heap.collect();
     this.#hasPolled = true;
-    const { spaceBytes } = state.machine;
-    this.#peakBytes = Math.max(this.#peakBytes, spaceBytes);
+    const { spaceBytes, roughLeaseCount, roughResultBytes } = state.machine;
+    const stateBytes = spaceBytes + roughLeaseCount * LEASE_BYTES + roughResultBytes;
+    this.#peakBytes = Math.max(this.#peakBytes, stateBytes);
     if (share === undefined || share >= (this.#low ? AMPLE_SHARE : LOW_SHARE) === this.#low) {
       // While puts are rejected, little is allocated, so V8 would not collect deleted data on its own.
-      if (this.#low && spaceBytes < this.#peakBytes * (1 - SHRUNK_SHARE)) {
-        this.#peakBytes = spaceBytes;
+      if (this.#low && stateBytes < this.#peakBytes * (1 - SHRUNK_SHARE)) {
+        this.#peakBytes = stateBytes;
         heap.collect();
       }
       return;
@@ -83,6 +89,9 @@ export class MemorySpace implements Part {
     this.#low = !this.#low;
     if (this.warning === undefined) logger.info({ share }, "free memory is sufficient again");
     else
-      logger.warn({ share }, `${this.warning}: delete keys, or raise the limit before the node has to stop`);
+      logger.warn(
+        { share },
+        `${this.warning}: delete keys or revoke leases, or raise the limit before the node has to stop`,
+      );
   }
 }

@@ -8,14 +8,16 @@ import { MemberPublisher } from "./member-publisher.js";
 class FakeNode {
   readonly machine = new StateMachine({ change: () => undefined });
   peerAddress = "h:1";
+  readonly memberList = { level: 0 };
+  readonly raft = { leader: 1, isFirstLeader: false };
   readonly proposed: { body: CommandBody; done: Done }[] = [];
   readonly complaints: string[] = [];
 
   publisher(placement?: Placement): MemberPublisher {
     return new MemberPublisher({
       about: { ...about, placement },
-      memberList: { level: 0 },
-      raft: { leader: 1 },
+      memberList: this.memberList,
+      raft: this.raft,
       state: this,
       requests: { submitBody: (body, _fence, done) => this.proposed.push({ body, done }) },
       turns: { guard: (work) => expect(work).toThrow() },
@@ -119,4 +121,19 @@ it("stops at a snapshot whose feature level it lacks", () => {
   node.publisher().installed();
   node.apply({ kind: "member", ...about, memberId: 2, peerAddress: "h:2", format: 15, clusterLevel: 15 });
   expect(() => node.publisher().installed()).toThrow(/too old .* level 15/);
+});
+
+it("records its own level as soon as it is the first leader of a new cluster", () => {
+  const node = new FakeNode();
+  node.raft.isFirstLeader = true;
+  node.publisher().leaderChanged();
+  expect(node.proposed).toMatchObject([{ body: { clusterLevel: about.format } }]);
+});
+
+it("records the level as soon as its own record has completed an upgrade", () => {
+  const node = new FakeNode();
+  node.publisher().tick(0);
+  node.memberList.level = about.format;
+  node.apply(node.proposed[0].body);
+  expect(node.proposed).toMatchObject([{ body: { clusterLevel: about.format } }]);
 });

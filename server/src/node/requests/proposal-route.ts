@@ -1,6 +1,7 @@
 import type { PeerMessage, Propose } from "@quorate/proto";
-import { batchIdOf } from "../../codec/command-codec.js";
+import { batchIdOf, stamped } from "../../codec/command-codec.js";
 import type { Proposal, Raft } from "../../raft/index.js";
+import { reportedTimeMs } from "../advanced-time.js";
 import { type Failure, filesLost, handingOver, leaderOverloaded, noQuorum } from "../failure.js";
 import type { PeerOutbox } from "../peer-outbox.js";
 import { type TracedEntries, tracesOf } from "../traces/traced-entries.js";
@@ -39,6 +40,8 @@ export class ProposalRoute {
    * When this node's outgoing leadership transfer was first observed. Cleared once a leader is known again.
    */
   #handingOverSinceMs: number | undefined;
+  /** The last term in which this node led, and when it first noticed that. */
+  #led = { term: 0, sinceMs: 0 };
 
   constructor(parts: ProposalRouteParts) {
     this.#parts = parts;
@@ -48,6 +51,7 @@ export class ProposalRoute {
   /** Proposes the mutations that were collected in this turn. */
   propose(nowMs: number): void {
     const { raft, proposals } = this.#parts;
+    this.#noteTerm();
     if (this.#isHandingOver(nowMs) || !proposals.hasCollected) return;
     const batches = proposals.takeBatches(nowMs);
     // Treat a leader that does not receive this node's messages as absent.
@@ -56,7 +60,7 @@ export class ProposalRoute {
       for (const { id } of batches) proposals.fail(id, filesLost);
     } else if (leader === this.#parts.self) {
       for (const { id, bytes, hasLeaseCommands, traces } of batches) {
-        const proposal = raft.propose(bytes, hasLeaseCommands);
+        const proposal = raft.propose(this.#stamped(bytes), hasLeaseCommands);
         if (!proposal.accepted) proposals.fail(id, failureOf(proposal.reason));
         else if (traces !== undefined) {
           const commits = traces.map((trace) => trace.step("commit"));
@@ -73,6 +77,19 @@ export class ProposalRoute {
         this.#parts.outbox.queue(leader, { case: "propose", value: { batches: [bytes], ...beside } });
       }
     }
+  }
+
+  #noteTerm(): void {
+    const { isLeader, term } = this.#parts.raft;
+    if (isLeader && term !== this.#led.term) this.#led = { term, sinceMs: performance.now() };
+  }
+
+  /** Adds this leader's time to a batch. */
+  #stamped(batch: Uint8Array): Uint8Array {
+    this.#noteTerm();
+    const ledMs = Math.floor(performance.now() - this.#led.sinceMs);
+    // 0 means that a batch has no stamp.
+    return stamped(batch, { timeMs: Math.max(1, reportedTimeMs()), ledMs });
   }
 
   /**
@@ -105,7 +122,7 @@ export class ProposalRoute {
     for (const [at, bytes] of batches.entries()) {
       const proposal: Proposal = this.#parts.files.isLost
         ? { accepted: false, reason: "notLeader" }
-        : this.#parts.raft.propose(bytes);
+        : this.#parts.raft.propose(this.#stamped(bytes));
       if (proposal.accepted) {
         if (traces !== undefined && at === 0) this.#parts.tracing?.appendedFor(proposal.index, traces);
         continue;

@@ -80,6 +80,19 @@ export function checkedGrant(grant: Grant, limits: MutationLimits = operationBou
   return ttlMs < operationBounds.leaseTtlMinMs ? { ...grant, ttlMs: operationBounds.leaseTtlMinMs } : grant;
 }
 
+/**
+ * Returns the TTL of a put, raised to the minimum.
+ * @throws RequestError if it is negative or too long.
+ */
+export function checkedPutTtl(ttlMs: number): number {
+  const { leaseTtlMinMs, putTtlMaxMs } = operationBounds;
+  if (ttlMs > 0 && ttlMs <= putTtlMaxMs) return Math.max(ttlMs, leaseTtlMinMs);
+  throw new RequestError(
+    "INVALID_ARGUMENT",
+    `the TTL of a put must be between 1 and ${putTtlMaxMs} ms; got ${ttlMs}`,
+  );
+}
+
 function checkTxnLimits(txn: Txn, operationsMax: number, agreed: RequestLimits): void {
   const defect = checkTxn(txn, operationsMax);
   switch (defect?.kind) {

@@ -11,6 +11,8 @@ export interface Entry {
   readonly version: number;
   /** 0 for none. */
   readonly lease: LeaseId;
+  /** Unix time of this version in milliseconds. Undefined for an imported one, and below feature level 16. */
+  readonly timeMs?: number | undefined;
   /** Name of the user who made this version. Undefined if none was recorded, and in keys-only reads. */
   readonly user?: string;
   /** The value was omitted because the result exceeded its size limit. Never set in the store. */
@@ -23,8 +25,8 @@ export interface Entry {
 }
 
 /** The fields of an entry that a user with list permission but no read permission may see. */
-export function listed({ key, createRevision, modRevision, version, lease }: Entry): Entry {
-  return { key, value: "", createRevision, modRevision, version, lease };
+export function listed({ key, createRevision, modRevision, version, lease, timeMs }: Entry): Entry {
+  return { key, value: "", createRevision, modRevision, version, lease, timeMs };
 }
 
 /**
@@ -33,8 +35,8 @@ export function listed({ key, createRevision, modRevision, version, lease }: Ent
  */
 export function attributed(entry: Entry, user: string): Entry {
   if (user === "") return entry;
-  const { key, value, createRevision, modRevision, version, lease } = entry;
-  return { key, value, createRevision, modRevision, version, lease, user };
+  const { key, value, createRevision, modRevision, version, lease, timeMs } = entry;
+  return { key, value, createRevision, modRevision, version, lease, timeMs, user };
 }
 
 /** One change of one key: a row of the history. */
@@ -46,12 +48,19 @@ export interface Change {
   /** The entry as the change left it; undefined for a delete. */
   readonly entry: Entry | undefined;
   /** For a delete, the name of the user who deleted the key, if known. */
-  readonly deletedBy?: string;
+  readonly deletedBy?: string | undefined;
+  /** For a delete, its Unix time in milliseconds, if known. */
+  readonly deletedAtMs?: number | undefined;
   /**
    * The entry before the change; undefined when there was none, or when read back from disk. It may be a
    * `StoredEntry`.
    */
   readonly previous: Entry | undefined;
+}
+
+/** Returns the Unix time of a change in milliseconds, if it has one. */
+export function timeOfChange({ entry, deletedAtMs }: Change): number | undefined {
+  return entry === undefined ? deletedAtMs : entry.timeMs;
 }
 
 /** The metadata that the state machine keeps for a value that is not loaded into memory. */

@@ -19,7 +19,8 @@ const VERSION = 3;
 const LEASE = 4;
 const HASH_A = 5;
 const HASH_B = 6;
-const NUMBERS = 7;
+const TIME = 7;
+const NUMBERS = 8;
 
 /** A placeholder for a lease ID that is stored in `largeLeases`. */
 const LARGE_LEASE = -1;
@@ -53,8 +54,8 @@ export class KeyRecord {
    * which would cost each entry four more objects, and a quarter of what a put leaves for a full collection.
    */
   static readonly entryShapes: readonly object[] = [
-    { key: "", value: "", createRevision: "", modRevision: "", version: "", lease: "" },
-    { key: "", value: "", createRevision: "", modRevision: "", version: "", lease: "", user: "" },
+    { key: "", value: "", createRevision: "", modRevision: "", version: "", lease: "", timeMs: "" },
+    { key: "", value: "", createRevision: "", modRevision: "", version: "", lease: "", timeMs: "", user: "" },
   ];
 
   /** Number of the record; reused once the record is removed. */
@@ -91,6 +92,7 @@ export class KeyRecord {
       modRevision: this.revision,
       version: this.#number(VERSION),
       lease: this.lease,
+      timeMs: this.#number(TIME) || undefined,
     };
     const full = attributed(entry, this.#block.users[this.#row] ?? "");
     return typeof value === "number" ? new StoredEntry(full, this.seq, value, source) : full;
@@ -149,6 +151,7 @@ export class KeyRecord {
     if (typeof lease !== "number") largeLeases[this.#row] = lease;
     numbers[at + HASH_A] = hashA;
     numbers[at + HASH_B] = hashB;
+    numbers[at + TIME] = entry?.timeMs ?? 0;
     values[this.#row] = entry?.value;
     if (entry?.user !== undefined || this.#row < users.length) users[this.#row] = entry?.user;
   }

@@ -6,7 +6,7 @@ import type { ImageChange, StateMeta, ValueSummary } from "../state-image.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import type { ChangeLog } from "./change-log.js";
-import { attributed, type Change, type Entry, type HistoryReader } from "./entry.js";
+import { attributed, type Change, type Entry, type HistoryReader, timeOfChange } from "./entry.js";
 import { digestEntry } from "./entry-digest.js";
 import { EtcdContenders } from "./etcd-contenders.js";
 import type { Key } from "./key.js";
@@ -61,6 +61,8 @@ export class Mvcc {
   #changed = false;
   // The user to whom the current command's changes are attributed; "" for none.
   #user = "";
+  // The time of the current command's changes.
+  #timeMs: number | undefined;
   readonly #names = new UserNames();
   #forgotten: number[] = [];
   // Invariant: live bytes plus history bytes equal the sum of versionBytes over all retained changes, so a
@@ -112,6 +114,13 @@ export class Mvcc {
     return this.#revisions.firstSeqFrom(revision) ?? this.#lastSeq + 1;
   }
 
+  /** Returns the Unix time of a revision in milliseconds; undefined if it has none, or is not retained. */
+  timeOf(revision: number): number | undefined {
+    const seq = revision < this.#compactedRevision ? undefined : this.#revisions.firstSeqFrom(revision);
+    const change = seq === undefined || seq > this.#lastSeq ? undefined : this.versions.summarized(seq);
+    return change?.revision === revision ? timeOfChange(change) : undefined;
+  }
+
   /** Bytes of everything retained: current versions, older ones and deletes. */
   get spaceBytes(): number {
     return this.#liveBytes + this.#historyBytes;
@@ -139,9 +148,10 @@ export class Mvcc {
 
   /**
    * Begins a command: its first change raises the revision, the others share it. All are attributed to
-   * `user`, "" for none.
+   * `user`, "" for none, and have the time `timeMs`.
    */
-  beginCommand(user = ""): void {
+  beginCommand(user = "", timeMs?: number): void {
+    this.#timeMs = timeMs;
     this.#changed = false;
     this.#user = this.#names.shared(user);
   }
@@ -216,6 +226,7 @@ export class Mvcc {
       modRevision: revision,
       version: previous === undefined ? 1 : previous.version + 1,
       lease,
+      timeMs: this.#timeMs,
     };
     this.#change(known ?? this.#records.add(key), revision, attributed(entry, this.#user), previous);
     return previous;
@@ -439,9 +450,20 @@ export class Mvcc {
     this.#revisions.add(revision, seq);
     this.#setCurrent(record, seq, revision, entry);
     this.etcdContenders.changed(previous, entry);
-    const change = { seq, revision, key: record.key, entry, previous };
-    const isDelete = entry === undefined;
-    this.#changeLog.push(isDelete && this.#user !== "" ? { ...change, deletedBy: this.#user } : change);
+    const { key } = record;
+    this.#changeLog.push(
+      entry === undefined
+        ? {
+            seq,
+            revision,
+            key,
+            entry,
+            previous,
+            deletedBy: this.#user || undefined,
+            deletedAtMs: this.#timeMs,
+          }
+        : { seq, revision, key, entry, previous },
+    );
   }
 
   #setCurrent(

@@ -22,6 +22,7 @@ export class StoredEntry implements Entry {
   readonly modRevision: number;
   readonly version: number;
   readonly lease: LeaseId;
+  readonly timeMs: number | undefined;
   declare readonly user?: string;
   readonly seq: number;
   readonly valueLength: number;
@@ -33,6 +34,7 @@ export class StoredEntry implements Entry {
     this.modRevision = head.modRevision;
     this.version = head.version;
     this.lease = head.lease;
+    this.timeMs = head.timeMs;
     if (head.user !== undefined) this.user = head.user;
     this.seq = seq;
     this.valueLength = valueLength;
@@ -61,6 +63,6 @@ export function loaded(entry: Entry): Entry {
 
 /** Returns a plain copy of an entry with a different value. */
 export function withValue(entry: Entry, value: Value): Entry {
-  const { key, createRevision, modRevision, version, lease, user = "" } = entry;
-  return attributed({ key, value, createRevision, modRevision, version, lease }, user);
+  const { key, createRevision, modRevision, version, lease, timeMs, user = "" } = entry;
+  return attributed({ key, value, createRevision, modRevision, version, lease, timeMs }, user);
 }

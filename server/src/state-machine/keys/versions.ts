@@ -32,9 +32,14 @@ export class Versions implements ValueSource {
 
   /** Returns the entry written by a change. Large values are loaded lazily. */
   entry(seq: number): Entry | undefined {
-    if (this.#history.summarized === undefined || this.#changeLog.bySeq(seq)) return this.change(seq).entry;
-    const { entry, summary } = this.#counted(seq, this.#history.summarized(seq));
+    const { entry, summary } = this.summarized(seq);
     return entry && summary ? new StoredEntry(entry, seq, summary.length, this) : entry;
+  }
+
+  /** Like `change`, but a large value may have a summary in its place. */
+  summarized(seq: number): ImageChange {
+    if (this.#history.summarized === undefined || this.#changeLog.bySeq(seq)) return this.change(seq);
+    return this.#counted(seq, this.#history.summarized(seq));
   }
 
   #counted(seq: number, stored: ImageChange | undefined): ImageChange {

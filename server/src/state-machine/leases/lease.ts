@@ -28,6 +28,11 @@ export interface LeaseInfo {
    * none.
    */
   readonly remainingMs: number;
+  /**
+   * Only for the lease of a put with a TTL, which ends with its keys: the cluster's elapsed time at which it
+   * expires. It takes the place of `remainingMs`.
+   */
+  readonly deadlineMs: number | undefined;
   /** Whether it is a session. */
   readonly isSession: boolean;
   /** Name of the user who was granted it; "" for a call without credentials. */
@@ -64,6 +69,7 @@ export class Lease implements LeaseInfo {
   readonly isShared: true | undefined;
   readonly client: ClientInfo | undefined;
   remainingMs = 0;
+  deadlineMs: number | undefined;
   /** Created with the first key: most sessions have none. */
   attached: OrderedKeys | undefined = undefined;
   /** Whether it changed since the last delta. */
@@ -77,6 +83,7 @@ export class Lease implements LeaseInfo {
       id,
       ttlMs,
       grantedIndex,
+      deadlineMs,
       owner,
       secretHash,
       isShared,
@@ -84,6 +91,7 @@ export class Lease implements LeaseInfo {
     }: Omit<LeaseImage, "remainingMs" | "session">,
     session: Session | undefined,
   ) {
+    this.deadlineMs = deadlineMs;
     this.owner = owner;
     this.secretHash = secretHash;
     this.isShared = isShared;
@@ -114,6 +122,9 @@ export class Lease implements LeaseInfo {
  * Each cluster counts up from a random start among almost 2^52 IDs, so two clusters with n leases each share
  * an ID with a probability of about n / 2^51. Grants in older formats carry no random start, and count up
  * from 1.
+ *
+ * Invariant: between commands, the lease of a put with a TTL has a key, unless it is being restored. Those
+ * leases are therefore bounded by the limits on keys, and do not count towards the limits on leases.
  */
 export class LeaseTable {
   readonly #leases = new IdTable<Lease>();
@@ -125,6 +136,9 @@ export class LeaseTable {
   readonly #digest = new Digest();
   #nextId = 1;
   #sessionCount = 0;
+  #keyBoundCount = 0;
+  /** The leases that end with their keys, and have lost their last one in the current command. */
+  readonly #emptied: Lease[] = [];
   #dirty: Lease[] = [];
   #removed: LeaseId[] = [];
   // Invariant: the sum of the sessions' resultBytes.
@@ -143,6 +157,11 @@ export class LeaseTable {
     return this.#nextId;
   }
 
+  /** Whether the generated ids have a random start. */
+  get hasRandomIds(): boolean {
+    return this.#nextId >= FIRST_LEASE_ID_MIN;
+  }
+
   /** Generates ids from a new random start, for a new history. */
   renewIds(firstId: number): void {
     this.#nextId = firstId;
@@ -154,6 +173,11 @@ export class LeaseTable {
 
   get sessionCount(): number {
     return this.#sessionCount;
+  }
+
+  /** The number of leases that end with their keys. */
+  get keyBoundCount(): number {
+    return this.#keyBoundCount;
   }
 
   get(id: LeaseId): Lease | undefined {
@@ -197,7 +221,7 @@ export class LeaseTable {
    * Creates a lease. Fails with INVALID_ARGUMENT for a bad TTL or ID, LEASE_EXISTS if the ID is in use, and
    * LEASES_EXCEEDED at the lease limit.
    */
-  grant(command: Grant, index: number, user = ""): Lease | ErrorResult {
+  grant(command: Grant, index: number, user = "", elapsedMs = 0): Lease | ErrorResult {
     const { ttlMs, lease: wished, session, restored } = command;
     const owner = restored?.owner ?? user;
     if (!Number.isSafeInteger(ttlMs) || ttlMs < 1)
@@ -213,10 +237,10 @@ export class LeaseTable {
       // its client would be applied as new mutations.
       return reject("INVALID_ARGUMENT", "the id of a session cannot be chosen");
     }
-    const id = wished === 0 ? this.#generatedId(command) : wished;
+    const id = wished === 0 ? this.#generatedId(command.firstId) : wished;
     if (this.#leases.get(id) !== undefined) return reject("LEASE_EXISTS", `lease ${id} already exists`);
     const { countMax } = this.#bounds;
-    if (this.#leases.size >= countMax) {
+    if (restored?.endsWithKeys !== true && this.#leases.size - this.#keyBoundCount >= countMax) {
       return reject(
         "LEASES_EXCEEDED",
         `the cluster has reached its limit of ${countMax} leases and sessions: revoke unused ones, or wait until some expire`,
@@ -227,13 +251,34 @@ export class LeaseTable {
     const isShared = restored?.owner === "" || command.isShared;
     const granted = { id, ttlMs, grantedIndex: index, owner, secretHash, isShared, client };
     const lease = new Lease(granted, session ? new Session() : undefined);
-    if (restored !== undefined) lease.remainingMs = restored.remainingMs < ttlMs ? restored.remainingMs : 0;
+    if (restored?.endsWithKeys) lease.deadlineMs = elapsedMs + Math.min(restored.remainingMs || ttlMs, ttlMs);
+    else if (restored !== undefined)
+      lease.remainingMs = restored.remainingMs < ttlMs ? restored.remainingMs : 0;
     else if (isInRange && typeof id === "number") this.#nextId = Math.max(this.#nextId, id + 1);
     this.#add(lease);
-    this.#shares.add(owner, 1, 0);
     this.#addHash(lease);
     this.#touch(lease);
     return lease;
+  }
+
+  /** Creates the lease of a put with a TTL, and returns its ID. The caller must attach the key. */
+  grantToPut(ttlMs: number, index: number, owner: string, elapsedMs: number): number {
+    const id = this.#generatedId(undefined);
+    this.#nextId = id + 1;
+    const deadlineMs = elapsedMs + ttlMs;
+    const lease = new Lease({ id, ttlMs, grantedIndex: index, deadlineMs, owner, secretHash: "" }, undefined);
+    this.#add(lease);
+    this.#addHash(lease);
+    this.#touch(lease);
+    return id;
+  }
+
+  /** Returns a lease that ends with its keys and has lost them all. The caller must remove it. */
+  takeEmptied(): Lease | undefined {
+    for (;;) {
+      const lease = this.#emptied.pop();
+      if (lease === undefined || (lease.keyCount === 0 && this.#leases.get(lease.id) === lease)) return lease;
+    }
   }
 
   /** Returns an error unless all of these leases can be imported. */
@@ -247,7 +292,7 @@ export class LeaseTable {
       if (existing === undefined) added += 1;
     }
     const { countMax } = this.#bounds;
-    if (this.#leases.size + added <= countMax) return undefined;
+    if (this.#leases.size - this.#keyBoundCount + added <= countMax) return undefined;
     return reject("LEASES_EXCEEDED", `the cluster can have at most ${countMax} leases and sessions`);
   }
 
@@ -277,7 +322,8 @@ export class LeaseTable {
     this.#hash.remove(lease.hashA, lease.hashB);
     const resultBytes = lease.session?.resultBytes ?? 0;
     this.#resultBytes -= resultBytes;
-    this.#shares.add(lease.owner, -1, -resultBytes);
+    if (lease.deadlineMs === undefined) this.#shares.add(lease.owner, -1, -resultBytes);
+    else this.#keyBoundCount -= 1;
     if (lease.session !== undefined) {
       for (const [sequence, result] of lease.session.results) this.#removeResult(lease, sequence, result);
     }
@@ -287,7 +333,9 @@ export class LeaseTable {
   /** Moves a key from lease `from` to lease `to`. 0 means no lease. */
   move(key: Key, from: LeaseId, to: LeaseId): void {
     if (from === to) return;
-    if (from !== 0) this.#leases.get(from)?.attached?.delete(key);
+    const left = from === 0 ? undefined : this.#leases.get(from);
+    left?.attached?.delete(key);
+    if (left?.deadlineMs !== undefined && left.keyCount === 0) this.#emptied.push(left);
     if (to !== 0) this.attach(key, to);
   }
 
@@ -311,10 +359,11 @@ export class LeaseTable {
   }
 
   /** Sets the remaining time that the next leader gives a lease, 0 for its full TTL. */
-  checkpoint(lease: Lease, remainingMs: number): void {
+  checkpoint(lease: Lease, remainingMs: number, elapsedMs: number): void {
     const kept = remainingMs < lease.ttlMs ? remainingMs : 0;
-    if (kept === lease.remainingMs) return;
-    lease.remainingMs = kept;
+    if (lease.deadlineMs !== undefined) lease.deadlineMs = elapsedMs + (kept || lease.ttlMs);
+    else if (kept === lease.remainingMs) return;
+    else lease.remainingMs = kept;
     this.#hash.remove(lease.hashA, lease.hashB);
     this.#addHash(lease);
     this.#touch(lease);
@@ -366,7 +415,6 @@ export class LeaseTable {
       const lease = new Lease(image, session);
       lease.remainingMs = image.remainingMs;
       this.#add(lease);
-      this.#shares.add(lease.owner, 1, 0);
       if (session !== undefined && image.session !== undefined) {
         const results = image.session.results.map(([at, result]) => [at, entries.shared(result)] as const);
         session.restore(image.session.lowestPending, results);
@@ -381,8 +429,8 @@ export class LeaseTable {
     this.#nextId = nextId;
   }
 
-  #generatedId({ firstId }: Grant): number {
-    let id = this.#nextId < FIRST_LEASE_ID_MIN ? (firstId ?? this.#nextId) : this.#nextId;
+  #generatedId(firstId: number | undefined): number {
+    let id = this.hasRandomIds ? this.#nextId : (firstId ?? this.#nextId);
     // Skip IDs in use. Only a lease restored from another cluster, or one with a client-chosen ID, can
     // collide.
     while (this.#leases.get(id) !== undefined) id += 1;
@@ -394,6 +442,8 @@ export class LeaseTable {
     this.aliases.add(lease.id);
     this.#ids.add(idKey(lease.id));
     if (lease.isSession) this.#sessionCount += 1;
+    if (lease.deadlineMs === undefined) this.#shares.add(lease.owner, 1, 0);
+    else this.#keyBoundCount += 1;
   }
 
   #countResults(lease: Lease, bytes: number): void {
@@ -415,6 +465,7 @@ export class LeaseTable {
     digest.number(lease.grantedIndex);
     digest.number(lease.session === undefined ? 0 : lease.session.lowestPending);
     if (lease.remainingMs > 0) digest.number(lease.remainingMs);
+    if (lease.deadlineMs !== undefined) digest.number(-lease.deadlineMs);
     if (lease.owner !== "") digest.text(lease.owner);
     if (lease.secretHash !== "") digest.text(lease.secretHash);
     if (lease.isShared) digest.number(-1);
@@ -455,6 +506,7 @@ function takeDeltaOf(lease: Lease): LeaseImage {
     ttlMs: lease.ttlMs,
     grantedIndex: lease.grantedIndex,
     remainingMs: lease.remainingMs,
+    deadlineMs: lease.deadlineMs,
     owner: lease.owner,
     secretHash: lease.secretHash,
     isShared: lease.isShared,

@@ -4,7 +4,7 @@ import type { Result } from "./result.js";
 
 /**
  * Hashes a retained result, so that nodes that would respond differently to a retry have different hashes. An
- * entry's revisions stand in for its value, which they determine. Error messages are excluded, since their
+ * entry's revisions stand in for its value and time, which they determine. Error messages are excluded, since their
  * wording may differ between versions.
  */
 export function feedResult(digest: Digest, result: Result): void {
@@ -18,6 +18,7 @@ export function feedResult(digest: Digest, result: Result): void {
       digest.number(result.revision);
       digest.text(result.key);
       feedEntry(digest, result.previous);
+      if (result.lease !== undefined) digest.number(result.lease);
       return;
     case "delete":
       digest.number(result.revision);

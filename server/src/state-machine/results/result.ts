@@ -50,6 +50,8 @@ export interface PutResult {
   /** The key written. */
   readonly key: Key;
   readonly previous: Entry | undefined;
+  /** The lease that a put with a TTL created. */
+  readonly lease?: number;
 }
 
 export interface DeleteResult {

@@ -10,6 +10,11 @@ export function readsPast(txn: Txn): boolean {
   return has(txn, (operation) => operation.kind === "range" && operation.revision !== 0);
 }
 
+/** Whether a command is or contains a put with a TTL. */
+export function hasTtl(body: CommandBody | TxnOperation): boolean {
+  return body.kind === "txn" ? has(body, hasTtl) : body.kind === "put" && body.ttlMs !== undefined;
+}
+
 /**
  * An upper bound on the number of stored values that a command's compares and puts read, whatever the state.
  * Reads no larger than a value in the command itself are not counted.

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { put } from "../../state-machine/machine.test-support.js";
+import { del, put } from "../../state-machine/machine.test-support.js";
 import { connect } from "../sqlite.js";
 import {
   contentIn,
@@ -9,7 +9,7 @@ import {
   temporaryDirectory,
   withLargeValues,
 } from "../state/state.test-support.js";
-import { openStateDatabase, STATE_FORMAT } from "../state/state-tables.js";
+import { BASE_STATE_FORMAT, openStateDatabase, STATE_FORMAT } from "../state/state-tables.js";
 import { OLD_DELETING_FLAG } from "./state-migration.js";
 
 /** Returns the name, type and default of each column of each table. */
@@ -36,6 +36,7 @@ it.each([
   ],
   [10, ["ALTER TABLE change DROP COLUMN user"]],
   [10, ["DROP TABLE request_limits"]],
+  [10, ["DROP TABLE meta_extension"]],
   [10 | OLD_DELETING_FLAG, []],
 ])("gives a file of format %i the schema of a new one, after %j", (format, removals) => {
   const { stateFile: file } = temporaryDirectory();
@@ -48,10 +49,30 @@ it.each([
   openStateDatabase(file).close();
   expect(columnsOf(file)).toEqual(current);
   expect([sql(file, "PRAGMA user_version"), sql(file, "PRAGMA integrity_check")]).toEqual([
-    STATE_FORMAT,
+    BASE_STATE_FORMAT,
     "ok",
   ]);
   t.enableAuth("anna").by("anna", put("/after", "v".repeat(5_000)));
   save(t, file);
+  expect(contentIn(file)).toEqual(contentOf(t.machine));
+});
+
+it("raises the format only at feature level 16, and then stores times and deadlines", () => {
+  const { stateFile: file } = temporaryDirectory();
+  const t = withLargeValues(0);
+  t.stamp = { timeMs: 1_800_000_000_123, ledMs: 40 };
+  t.reachLevel(15);
+  t.run(put("/before", "kept"));
+  save(t, file);
+  expect(sql(file, "PRAGMA user_version")).toBe(BASE_STATE_FORMAT);
+
+  t.reachLevel(16);
+  t.on(t.session(), 1, put("/before", "v".repeat(5_000), { ttlMs: 9_000, returnPrevious: true }));
+  t.run(put("/small", "v"));
+  t.run(del("/small"));
+  t.run({ kind: "raise", revision: 0, continues: ["aa", "bb"] });
+  save(t, file);
+  openStateDatabase(file).close();
+  expect(sql(file, "PRAGMA user_version")).toBe(STATE_FORMAT);
   expect(contentIn(file)).toEqual(contentOf(t.machine));
 });

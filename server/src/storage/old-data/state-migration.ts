@@ -13,7 +13,7 @@ export function migrateState(db: Database, laterTables: string, format: number):
   const sql = db.prepare<[], string>("SELECT sql FROM sqlite_schema WHERE name = 'change'").pluck().get();
   const hasUsers = sql?.includes("user TEXT") === true;
   const isCurrent = db.pragma("user_version", { simple: true }) === format;
-  if (isCurrent && hasUsers && hasTable(db, "request_limits")) return;
+  if (isCurrent && hasUsers && hasTable(db, "request_limits") && hasTable(db, "meta_extension")) return;
   db.unsafeMode(true);
   try {
     db.transaction(() => {

@@ -5,7 +5,7 @@ import * as freeSpace from "../free-space.js";
 import { connect } from "../sqlite.js";
 import { contentIn, save, sql, temporaryDirectory, withLargeValues } from "../state/state.test-support.js";
 import * as stateCopy from "../state/state-copy.js";
-import { STATE_FORMAT } from "../state/state-tables.js";
+import { BASE_STATE_FORMAT } from "../state/state-tables.js";
 import { rebuildIfOld } from "./state-rebuild.js";
 
 let directory: DataDirectory;
@@ -34,7 +34,7 @@ function expectRebuilt(): void {
 it("rebuilds an older version's state file only once, without changing its format version", () => {
   expect(rebuild()).toContain("rewriting state.db");
   expectRebuilt();
-  expect(sql(file, "PRAGMA user_version")).toBe(STATE_FORMAT);
+  expect(sql(file, "PRAGMA user_version")).toBe(BASE_STATE_FORMAT);
   expect(statSync(file).mode & 0o077).toBe(0);
   expect(rebuild()).toBe("");
 });

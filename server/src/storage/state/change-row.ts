@@ -9,10 +9,21 @@ import { CorruptData } from "../errors.js";
 /** The bytes of a missing value or user. */
 export const noBytes = new Uint8Array(0);
 
-/** The values of the column `put`. The row of a `LARGE_PUT` has a reference in place of the value. */
+/** The kinds of change. The row of a `LARGE_PUT` has a reference in place of the value. */
 export const DELETE = 0;
 export const PUT = 1;
 export const LARGE_PUT = 2;
+
+/**
+ * The column `put` holds the kind of change plus this multiple of its time. Release 0.7.0 inserts rows by
+ * position, so a further column would prevent a rollback before the cluster has reached feature level 16.
+ */
+export const TIME_FACTOR = 4;
+
+/** Returns the value of the column `put`. */
+export function putColumnOf({ put, timeMs = 0 }: RowContent): number {
+  return put + TIME_FACTOR * timeMs;
+}
 
 /** The stored form of a change. */
 export interface RowContent {
@@ -20,6 +31,8 @@ export interface RowContent {
   readonly revision: number;
   readonly key: Uint8Array;
   readonly put: number;
+  /** Unix time in milliseconds; 0 for none. */
+  readonly timeMs?: number;
   readonly value: Uint8Array | null;
   readonly createRevision: number;
   readonly version: number;
@@ -53,8 +66,16 @@ export function damagedChange(seq: number, file: string): CorruptData {
 }
 
 export function rowChecksum(row: RowContent): number {
-  const { seq, revision, key, put, createRevision, version, lease, user = "" } = row;
-  const numbers: ChangeNumbers = [seq, revision, put, createRevision, version, lease, key.length];
+  const { seq, revision, key, createRevision, version, lease, user = "" } = row;
+  const numbers: ChangeNumbers = [
+    seq,
+    revision,
+    putColumnOf(row),
+    createRevision,
+    version,
+    lease,
+    key.length,
+  ];
   return checksumOf(numbers, key, row.value ?? noBytes, user === "" ? noBytes : Buffer.from(user));
 }
 
@@ -65,14 +86,28 @@ export function rowChecksum(row: RowContent): number {
 export function toChange(row: RowContent, names: UserNames, largeValue: Uint8Array | undefined): Change {
   const { seq, revision, put, createRevision, version, lease, user = "" } = row;
   const key = keyFromBytes(row.key);
-  if (put === DELETE) return deletion(seq, revision, key, user, names);
+  const timeMs = row.timeMs || undefined;
+  if (put === DELETE) return deletion(seq, revision, key, names.shared(user), timeMs);
   const value = largeValue ?? valueFromBytes(row.value ?? noBytes);
-  const entry = { key, value, createRevision, modRevision: revision, version, lease };
+  const entry = { key, value, createRevision, modRevision: revision, version, lease, timeMs };
   return { seq, revision, key, entry: attributed(entry, names.shared(user)), previous: undefined };
 }
 
 /** Builds the change for a delete. `user` is "" if none was recorded. */
-export function deletion(seq: number, revision: number, key: Key, user: string, names: UserNames): Change {
-  const change = { seq, revision, key, entry: undefined, previous: undefined };
-  return user === "" ? change : { ...change, deletedBy: names.shared(user) };
+export function deletion(
+  seq: number,
+  revision: number,
+  key: Key,
+  user: string,
+  deletedAtMs: number | undefined,
+): Change {
+  return {
+    seq,
+    revision,
+    key,
+    entry: undefined,
+    previous: undefined,
+    deletedBy: user || undefined,
+    deletedAtMs,
+  };
 }

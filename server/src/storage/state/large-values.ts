@@ -59,7 +59,8 @@ export class LargeValues {
   store(row: RowContent): RowContent {
     const { seq, revision: modRevision, createRevision, version, lease, user = "" } = row;
     const value = row.value ?? noBytes;
-    const entry = { key: keyFromBytes(row.key), value, createRevision, modRevision, version, lease };
+    const timeMs = row.timeMs || undefined;
+    const entry = { key: keyFromBytes(row.key), value, createRevision, modRevision, version, lease, timeMs };
     digestEntry(this.#digest, attributed(entry, user));
     const reference = Buffer.allocUnsafe(REFERENCE_BYTES);
     reference.writeUInt32LE(value.length, LENGTH_AT);

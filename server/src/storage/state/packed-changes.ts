@@ -1,4 +1,4 @@
-import type { Change } from "../../state-machine/keys/entry.js";
+import { type Change, timeOfChange } from "../../state-machine/keys/entry.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import { DELETE, PUT, type RowContent } from "./change-row.js";
 
@@ -12,8 +12,8 @@ export interface PackedChanges {
   readonly largeLeases: readonly (LeaseId | undefined)[];
 }
 
-/** Seq, revision, create revision, version, lease, bytes of the key, and bytes of the value or -1. */
-const NUMBERS = 7;
+/** Seq, revision, create revision, version, lease, time, bytes of the key, and bytes of the value or -1. */
+const NUMBERS = 8;
 
 export function packChanges(changes: readonly Change[]): PackedChanges {
   const count = changes.length;
@@ -23,7 +23,8 @@ export function packChanges(changes: readonly Change[]): PackedChanges {
   const numbers = new Float64Array(bytes.buffer, 0, count * NUMBERS);
   const users: string[] = [];
   const largeLeases: LeaseId[] = [];
-  changes.forEach(({ seq, revision, key, entry, deletedBy }, row) => {
+  changes.forEach((change, row) => {
+    const { seq, revision, key, entry, deletedBy } = change;
     const lease = entry?.lease ?? 0;
     let at = row * NUMBERS;
     numbers[at++] = seq;
@@ -31,6 +32,7 @@ export function packChanges(changes: readonly Change[]): PackedChanges {
     numbers[at++] = entry?.createRevision ?? 0;
     numbers[at++] = entry?.version ?? 0;
     numbers[at++] = typeof lease === "number" ? lease : 0;
+    numbers[at++] = timeOfChange(change) ?? 0;
     numbers[at++] = key.length;
     numbers[at] = entry?.value.length ?? -1;
     if (typeof lease !== "number") largeLeases[row] = lease;
@@ -61,6 +63,7 @@ export function* unpackChanges({ count, buffer, users, largeLeases }: PackedChan
     const createRevision = number();
     const version = number();
     const lease = number();
+    const timeMs = number();
     const key = bytes(number());
     const valueBytes = number();
     yield {
@@ -68,6 +71,7 @@ export function* unpackChanges({ count, buffer, users, largeLeases }: PackedChan
       revision,
       key,
       put: valueBytes < 0 ? DELETE : PUT,
+      timeMs,
       value: valueBytes < 0 ? null : bytes(valueBytes),
       createRevision,
       version,

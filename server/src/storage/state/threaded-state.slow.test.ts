@@ -15,7 +15,7 @@ import {
   temporaryDirectory,
   withLargeValues,
 } from "./state.test-support.js";
-import { connectWriter, STATE_FORMAT } from "./state-tables.js";
+import { BASE_STATE_FORMAT, connectWriter } from "./state-tables.js";
 import { ThreadedState } from "./threaded-state.js";
 
 const Database = sqliteDriver();
@@ -128,7 +128,7 @@ it("a copy made during writes is consistent, and has the large values", async ()
   await write(t);
   const meta = await copying;
   expect(contentIn(copy)).toEqual(meta?.revision === 20 ? before : contentOf(t.machine));
-  expect(sql(copy, "PRAGMA user_version")).toBe(STATE_FORMAT);
+  expect(sql(copy, "PRAGMA user_version")).toBe(BASE_STATE_FORMAT);
   expect(sql(copy, "SELECT count(*) FROM large_value WHERE length(bytes) = 10000")).toBe(20);
 });
 

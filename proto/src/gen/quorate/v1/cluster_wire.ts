@@ -215,6 +215,9 @@ export function readStatusRequest(r: WireReader, end: number): StatusRequest {
 
 export function writeStatusResponse(w: WireWriter, m: Written<StatusResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.continues.length - 1; i >= 0; i--) {
+    w.string(m.continues[i]!, 218);
+  }
   if (m.filesLost !== undefined) {
     w.bool(m.filesLost, 208);
   }
@@ -323,6 +326,7 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
     stalled: false,
     unreadyReason: "",
     conflicting: false,
+    continues: [],
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -403,6 +407,9 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
         break;
       case 208:
         m.filesLost = r.bool();
+        break;
+      case 218:
+        m.continues.push(r.string(end));
         break;
       default:
         r.leave();
@@ -876,6 +883,9 @@ export function readTransferLeadershipResponse(r: WireReader, end: number): Tran
 
 export function writeRaiseRevisionRequest(w: WireWriter, m: Written<RaiseRevisionRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.continues.length - 1; i >= 0; i--) {
+    w.string(m.continues[i]!, 18);
+  }
   if (m.revision != 0) {
     w.int64(m.revision, 8);
   }
@@ -885,11 +895,15 @@ export function readRaiseRevisionRequest(r: WireReader, end: number): RaiseRevis
   const m: RaiseRevisionRequest = {
     $typeName: "quorate.v1.RaiseRevisionRequest",
     revision: 0n,
+    continues: [],
   };
   while (r.at < end) {
     switch (r.tag()) {
       case 8:
         m.revision = r.int64();
+        break;
+      case 18:
+        m.continues.push(r.string(end));
         break;
       default:
         r.leave();

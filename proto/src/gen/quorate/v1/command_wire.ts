@@ -13,6 +13,12 @@ import { readImportedLease, readImportedPut, writeImportedLease, writeImportedPu
 
 export function writeCommandBatch(w: WireWriter, m: Written<CommandBatch>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.ledMs != 0) {
+    w.int64(m.ledMs, 48);
+  }
+  if (m.timeMs != 0) {
+    w.int64(m.timeMs, 40);
+  }
   for (let i = m.commands.length - 1; i >= 0; i--) {
     const end = w.length;
     writeCommand(w, m.commands[i]!);
@@ -36,6 +42,8 @@ export function readCommandBatch(r: WireReader, end: number): CommandBatch {
     origin: 0n,
     batchId: 0n,
     commands: [],
+    timeMs: 0n,
+    ledMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -50,6 +58,12 @@ export function readCommandBatch(r: WireReader, end: number): CommandBatch {
         break;
       case 34:
         m.commands.push(readCommand(r, r.end(end)));
+        break;
+      case 40:
+        m.timeMs = r.int64();
+        break;
+      case 48:
+        m.ledMs = r.int64();
         break;
       default:
         r.leave();
@@ -334,6 +348,9 @@ export function readFenceCommand(r: WireReader, end: number): FenceCommand {
 
 export function writePutCommand(w: WireWriter, m: Written<PutCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.ttlMs != 0) {
+    w.int64(m.ttlMs, 72);
+  }
   if (m.unlessEtcdQueued !== false) {
     w.bool(m.unlessEtcdQueued, 64);
   }
@@ -371,6 +388,7 @@ export function readPutCommand(r: WireReader, end: number): PutCommand {
     ignoreValue: false,
     ignoreLease: false,
     unlessEtcdQueued: false,
+    ttlMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -397,6 +415,9 @@ export function readPutCommand(r: WireReader, end: number): PutCommand {
         break;
       case 64:
         m.unlessEtcdQueued = r.bool();
+        break;
+      case 72:
+        m.ttlMs = r.int64();
         break;
       default:
         r.leave();
@@ -809,6 +830,9 @@ export function readGrantCommand(r: WireReader, end: number): GrantCommand {
 
 export function writeRestoredState(w: WireWriter, m: Written<RestoredState>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.endsWithKeys !== false) {
+    w.bool(m.endsWithKeys, 24);
+  }
   if (m.user !== "") {
     w.string(m.user, 18);
   }
@@ -822,6 +846,7 @@ export function readRestoredState(r: WireReader, end: number): RestoredState {
     $typeName: "quorate.v1.RestoredState",
     remainingMs: 0n,
     user: "",
+    endsWithKeys: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -830,6 +855,9 @@ export function readRestoredState(r: WireReader, end: number): RestoredState {
         break;
       case 18:
         m.user = r.string(end);
+        break;
+      case 24:
+        m.endsWithKeys = r.bool();
         break;
       default:
         r.leave();
@@ -1238,6 +1266,9 @@ export function readHistoryIdCommand(r: WireReader, end: number): HistoryIdComma
 
 export function writeRaiseCommand(w: WireWriter, m: Written<RaiseCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.continues.length - 1; i >= 0; i--) {
+    w.string(m.continues[i]!, 18);
+  }
   if (m.revision != 0) {
     w.int64(m.revision, 8);
   }
@@ -1247,11 +1278,15 @@ export function readRaiseCommand(r: WireReader, end: number): RaiseCommand {
   const m: RaiseCommand = {
     $typeName: "quorate.v1.RaiseCommand",
     revision: 0n,
+    continues: [],
   };
   while (r.at < end) {
     switch (r.tag()) {
       case 8:
         m.revision = r.int64();
+        break;
+      case 18:
+        m.continues.push(r.string(end));
         break;
       default:
         r.leave();
@@ -1347,6 +1382,9 @@ export function readImportCommandChange(r: WireReader, end: number): ImportComma
 
 export function writeLeaseRecord(w: WireWriter, m: Written<LeaseRecord>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.deadlineMs != 0) {
+    w.int64(m.deadlineMs, 88);
+  }
   if (m.client !== undefined) {
     const end = w.length;
     writeClientInfo(w, m.client);
@@ -1395,6 +1433,7 @@ export function readLeaseRecord(r: WireReader, end: number): LeaseRecord {
     owner: "",
     secretHash: "",
     shared: false,
+    deadlineMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1428,6 +1467,9 @@ export function readLeaseRecord(r: WireReader, end: number): LeaseRecord {
       case 82:
         if (m.client !== undefined) r.leave();
         m.client = readClientInfo(r, r.end(end));
+        break;
+      case 88:
+        m.deadlineMs = r.int64();
         break;
       default:
         r.leave();
@@ -1594,6 +1636,9 @@ export function readCommandError(r: WireReader, end: number): CommandError {
 
 export function writeStoredEntry(w: WireWriter, m: Written<StoredEntry>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.timeMs != 0) {
+    w.int64(m.timeMs, 80);
+  }
   if (m.user !== "") {
     w.string(m.user, 74);
   }
@@ -1635,6 +1680,7 @@ export function readStoredEntry(r: WireReader, end: number): StoredEntry {
     childCount: 0n,
     valueOmitted: false,
     user: "",
+    timeMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1665,6 +1711,9 @@ export function readStoredEntry(r: WireReader, end: number): StoredEntry {
       case 74:
         m.user = r.string(end);
         break;
+      case 80:
+        m.timeMs = r.int64();
+        break;
       default:
         r.leave();
     }
@@ -1675,6 +1724,9 @@ export function readStoredEntry(r: WireReader, end: number): StoredEntry {
 
 export function writePutResult(w: WireWriter, m: Written<PutResult>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.leaseId != 0) {
+    w.int64(m.leaseId, 32);
+  }
   if (m.previous !== undefined) {
     const end = w.length;
     writeStoredEntry(w, m.previous);
@@ -1693,6 +1745,7 @@ export function readPutResult(r: WireReader, end: number): PutResult {
     $typeName: "quorate.v1.PutResult",
     revision: 0n,
     key: r.nothing,
+    leaseId: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1705,6 +1758,9 @@ export function readPutResult(r: WireReader, end: number): PutResult {
       case 26:
         if (m.previous !== undefined) r.leave();
         m.previous = readStoredEntry(r, r.end(end));
+        break;
+      case 32:
+        m.leaseId = r.int64();
         break;
       default:
         r.leave();

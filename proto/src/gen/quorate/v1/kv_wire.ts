@@ -253,6 +253,9 @@ export function readNode(r: WireReader, end: number): Node {
 
 export function writePutRequest(w: WireWriter, m: Written<PutRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.ttlMs != 0) {
+    w.int64(m.ttlMs, 64);
+  }
   if (m.exactlyOnce !== undefined) {
     const end = w.length;
     writeExactlyOnce(w, m.exactlyOnce);
@@ -288,6 +291,7 @@ export function readPutRequest(r: WireReader, end: number): PutRequest {
     leaseId: 0n,
     sequential: false,
     returnPrevious: false,
+    ttlMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -314,6 +318,9 @@ export function readPutRequest(r: WireReader, end: number): PutRequest {
         if (m.exactlyOnce !== undefined) r.leave();
         m.exactlyOnce = readExactlyOnce(r, r.end(end));
         break;
+      case 64:
+        m.ttlMs = r.int64();
+        break;
       default:
         r.leave();
     }
@@ -324,6 +331,9 @@ export function readPutRequest(r: WireReader, end: number): PutRequest {
 
 export function writePutResponse(w: WireWriter, m: Written<PutResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.leaseId != 0) {
+    w.int64(m.leaseId, 32);
+  }
   if (m.previous !== undefined) {
     const end = w.length;
     writeEntry(w, m.previous);
@@ -342,6 +352,7 @@ export function readPutResponse(r: WireReader, end: number): PutResponse {
     $typeName: "quorate.v1.PutResponse",
     revision: 0n,
     path: "",
+    leaseId: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -354,6 +365,9 @@ export function readPutResponse(r: WireReader, end: number): PutResponse {
       case 26:
         if (m.previous !== undefined) r.leave();
         m.previous = readEntry(r, r.end(end));
+        break;
+      case 32:
+        m.leaseId = r.int64();
         break;
       default:
         r.leave();

@@ -69,6 +69,9 @@ export function readGrantRequest(r: WireReader, end: number): GrantRequest {
 
 export function writeRestoredLease(w: WireWriter, m: Written<RestoredLease>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.endsWithKeys !== false) {
+    w.bool(m.endsWithKeys, 24);
+  }
   if (m.user !== "") {
     w.string(m.user, 18);
   }
@@ -82,6 +85,7 @@ export function readRestoredLease(r: WireReader, end: number): RestoredLease {
     $typeName: "quorate.v1.RestoredLease",
     remainingMs: 0n,
     user: "",
+    endsWithKeys: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -90,6 +94,9 @@ export function readRestoredLease(r: WireReader, end: number): RestoredLease {
         break;
       case 18:
         m.user = r.string(end);
+        break;
+      case 24:
+        m.endsWithKeys = r.bool();
         break;
       default:
         r.leave();
@@ -301,6 +308,9 @@ export function readTimeToLiveRequest(r: WireReader, end: number): TimeToLiveReq
 
 export function writeTimeToLiveResponse(w: WireWriter, m: Written<TimeToLiveResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.endsWithKeys !== false) {
+    w.bool(m.endsWithKeys, 80);
+  }
   if (m.leaseAlias !== undefined) {
     w.int64(m.leaseAlias, 72);
   }
@@ -341,6 +351,7 @@ export function readTimeToLiveResponse(r: WireReader, end: number): TimeToLiveRe
     more: false,
     session: false,
     keyCount: 0n,
+    endsWithKeys: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -371,6 +382,9 @@ export function readTimeToLiveResponse(r: WireReader, end: number): TimeToLiveRe
         break;
       case 72:
         m.leaseAlias = r.int64();
+        break;
+      case 80:
+        m.endsWithKeys = r.bool();
         break;
       default:
         r.leave();
@@ -455,6 +469,9 @@ export function readLeasesResponse(r: WireReader, end: number): LeasesResponse {
 
 export function writeLeaseInfo(w: WireWriter, m: Written<LeaseInfo>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.endsWithKeys !== false) {
+    w.bool(m.endsWithKeys, 88);
+  }
   if (m.leaseAlias !== undefined) {
     w.int64(m.leaseAlias, 80);
   }
@@ -500,6 +517,7 @@ export function readLeaseInfo(r: WireReader, end: number): LeaseInfo {
     address: "",
     remainingMs: 0n,
     shared: false,
+    endsWithKeys: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -533,6 +551,9 @@ export function readLeaseInfo(r: WireReader, end: number): LeaseInfo {
         break;
       case 80:
         m.leaseAlias = r.int64();
+        break;
+      case 88:
+        m.endsWithKeys = r.bool();
         break;
       default:
         r.leave();

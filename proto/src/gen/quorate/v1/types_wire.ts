@@ -18,6 +18,9 @@ import type { WireReader } from "../../../wire/reader.js";
 
 export function writeEntry(w: WireWriter, m: Written<Entry>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.timeMs != 0) {
+    w.int64(m.timeMs, 88);
+  }
   if (m.queued !== undefined) {
     w.bool(m.queued, 80);
   }
@@ -61,6 +64,7 @@ export function readEntry(r: WireReader, end: number): Entry {
     leaseId: 0n,
     valueOmitted: false,
     user: "",
+    timeMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -93,6 +97,9 @@ export function readEntry(r: WireReader, end: number): Entry {
         break;
       case 80:
         m.queued = r.bool();
+        break;
+      case 88:
+        m.timeMs = r.int64();
         break;
       default:
         r.leave();

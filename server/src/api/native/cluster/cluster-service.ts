@@ -14,10 +14,11 @@ import {
   TimelineResponseSchema,
 } from "@quorate/proto";
 import type { PhysicalBackups } from "../../../backup/physical-backups.js";
-import { clockAheadMs } from "../../../operations/advanced-time.js";
+import { reportedTimeMs } from "../../../node/advanced-time.js";
 import type { Callers } from "../../../operations/auth/callers.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
 import type { Operations } from "../../../operations/operations.js";
+import { timelineOf } from "../../../operations/revision-times.js";
 import type { StateView } from "../../../operations/state-reader.js";
 import type { ServiceServer } from "../../grpc/guarded-server.js";
 import { allBound, boundToHistory } from "../history-binding.js";
@@ -59,7 +60,7 @@ const MEMBERS_QUORUM_WAIT_MS = 500;
 export function addClusterService(
   server: ServiceServer,
   node: NodeInfo,
-  { state, cluster, times, quorum }: Pick<Operations, "state" | "cluster" | "times" | "quorum">,
+  { state, cluster, quorum }: Pick<Operations, "state" | "cluster" | "quorum">,
   identity: ClusterIdentity,
   callers: Callers,
   backups: Pick<PhysicalBackups, "send">,
@@ -98,13 +99,17 @@ export function addClusterService(
 
   const timeline: Method<typeof ClusterService.method.timeline> = async () =>
     create(TimelineResponseSchema, {
-      marks: times.marks.map(({ revision, timeMs, afterGap }) => {
+      marks: (await state.afterApply(timelineOf)).map(({ revision, timeMs, afterGap }) => {
         return { revision: BigInt(revision), timeMs: BigInt(timeMs), afterGap };
       }),
     });
 
   const raiseRevision: Method<typeof ClusterService.method.raiseRevision> = async (call) => {
-    const raised = await cluster.raiseRevision(call.caller.user, revision(call.request.revision));
+    const raised = await cluster.raiseRevision(
+      call.caller.user,
+      revision(call.request.revision),
+      call.request.continues,
+    );
     return create(RaiseRevisionResponseSchema, { revision: BigInt(raised) });
   };
 
@@ -180,9 +185,10 @@ export function statusOf(
     logFirstIndex: BigInt(raft.firstIndex),
     watchCount: BigInt(node.watches.count),
     historyId: view.historyId,
+    continues: [...view.continuedHistories],
     diskLow: node.disk.isLow,
     memoryLow: node.memory.isLow,
-    timeMs: BigInt(Date.now() + Math.ceil(clockAheadMs())),
+    timeMs: BigInt(reportedTimeMs()),
   });
 }
 

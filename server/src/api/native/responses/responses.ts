@@ -67,6 +67,7 @@ function toWireEntry(entry: Entry, value: Value, valueOmitted: boolean): Written
     leaseId: leaseIdField(entry.lease),
     valueOmitted,
     user: entry.user ?? "",
+    timeMs: entry.timeMs ?? 0,
     leaseAlias: typeof entry.lease === "string" ? leaseAliasOf(entry.lease) : undefined,
     queued: entry.queued,
   };
@@ -114,6 +115,7 @@ function toPutResponse(result: PutResult, budget: ResponseBudget): Written<PutRe
     $typeName: "quorate.v1.PutResponse",
     revision: result.revision,
     path: pathOf(result.key),
+    leaseId: result.lease ?? 0,
   };
   if (result.previous !== undefined) response.previous = toEntryWithin(budget, result.previous);
   return response;
@@ -200,6 +202,7 @@ export function toTimeToLiveResponse({
     more,
     session: lease?.isSession ?? false,
     keyCount: BigInt(lease?.keyCount ?? 0),
+    endsWithKeys: lease?.deadlineMs !== undefined,
     ...clientToMessage(lease?.client),
     ...(typeof lease?.id === "string" && { leaseId: BigInt(lease.id), leaseAlias: leaseAliasOf(lease.id) }),
   };

@@ -62,6 +62,7 @@ export function toEvent(change: Change, previous: boolean): Written<Event> {
             leaseId: 0,
             valueOmitted: false,
             user: change.deletedBy ?? "",
+            timeMs: change.deletedAtMs ?? 0,
           },
         }
       : { $typeName: "quorate.v1.Event", kind: EventKind.PUT, entry: toEntry(entry) };

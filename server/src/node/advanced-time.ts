@@ -5,7 +5,7 @@ export function advanceReportedTime(ms: number): void {
   aheadMs += ms;
 }
 
-/** The milliseconds by which the reported time was advanced. Always 0 in a real node. */
-export function clockAheadMs(): number {
-  return aheadMs;
+/** The Unix time in milliseconds that this node reports. In a real node it is the system's. */
+export function reportedTimeMs(): number {
+  return Date.now() + Math.ceil(aheadMs);
 }

@@ -1,0 +1,32 @@
+import { expect, it } from "vitest";
+import { put, txn } from "../state-machine/machine.test-support.js";
+import { checkFeatureLevel } from "./feature-level.js";
+
+const nodeAt = (clusterLevel, older, ready = true) => ({
+  machine: { clusterLevel },
+  memberList: { othersBelow: () => older },
+  readiness: { ready },
+});
+const expiring = put("/a", "", { ttlMs: 1_000 });
+
+it.each([
+  expiring,
+  txn([], [], [txn([], [expiring])]),
+  { kind: "grant", restored: { endsWithKeys: true } },
+  { kind: "raise", revision: 0, continues: ["0123456789abcdef"] },
+])("rejects a $kind of level 16 until the upgrade is finished", (body) => {
+  expect(checkFeatureLevel(nodeAt(15, ["n2", "n3"]), body)).toMatchObject({
+    code: "INVALID_ARGUMENT",
+    message: expect.stringMatching(/finish the upgrade.* n2, n3$/),
+  });
+  expect(checkFeatureLevel(nodeAt(16, []), body)).toBeUndefined();
+});
+
+it("accepts other commands below level 16", () => {
+  expect(checkFeatureLevel(nodeAt(15, ["n2"]), txn([], [put("/a")]))).toBeUndefined();
+});
+
+it("asks for a retry while the level may be about to rise", () => {
+  const nodes = [nodeAt(15, []), nodeAt(0, ["n2"]), nodeAt(15, ["n2"], false)];
+  expect(nodes.map((node) => checkFeatureLevel(node, expiring).code)).toEqual(Array(3).fill("OVERLOADED"));
+});
