@@ -160,6 +160,7 @@ const nodeFloor: readonly string[] = [
   ],
   ...[
     "turn-shares",
+    "advanced-time",
     "tokens",
     "traces",
     "commit-notices",
