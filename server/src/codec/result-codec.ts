@@ -172,6 +172,7 @@ function entryToRecord(entry: Entry, childCount = 0): StoredEntry {
     valueOmitted: entry.valueOmitted === true,
     user: entry.user ?? "",
     timeMs: BigInt(entry.timeMs ?? 0),
+    ttlMs: BigInt(entry.ttlMs ?? 0),
   };
 }
 
@@ -184,6 +185,7 @@ function entryFromRecord(record: StoredEntry): Entry {
     version: Number(record.version),
     lease: leaseIdOf(record.leaseId),
     timeMs: Number(record.timeMs) || undefined,
+    ttlMs: Number(record.ttlMs) || undefined,
   };
   const entry = attributed(unattributed, record.user);
   return record.valueOmitted ? { ...entry, valueOmitted: true } : entry;

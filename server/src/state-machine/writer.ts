@@ -7,6 +7,7 @@ import { type Key, sequentialKey, shownKey, subtreeEnd, subtreeStart } from "./k
 import type { Mvcc } from "./keys/mvcc.js";
 import { valueLength } from "./keys/stored-entry.js";
 import type { Value } from "./keys/value.js";
+import type { ElapsedTime } from "./leases/elapsed-time.js";
 import type { LeaseTable } from "./leases/lease.js";
 import type { LeaseId } from "./leases/lease-id.js";
 import type { MemberTable } from "./members.js";
@@ -28,6 +29,7 @@ interface WrittenTables {
   readonly quotas: QuotaTable;
   readonly auth: Auth;
   readonly members: MemberTable;
+  readonly elapsed: ElapsedTime;
 }
 
 /**
@@ -40,11 +42,16 @@ export class Writer {
   readonly #quotas: QuotaTable;
   readonly #auth: Auth;
   readonly #members: MemberTable;
+  readonly #elapsed: ElapsedTime;
   readonly #grant: (ttlMs: number) => number;
 
   /** `grant` creates the lease of a put with a TTL, and returns its ID. */
-  constructor({ mvcc, leases, quotas, auth, members }: WrittenTables, grant: (ttlMs: number) => number) {
+  constructor(
+    { mvcc, leases, quotas, auth, members, elapsed }: WrittenTables,
+    grant: (ttlMs: number) => number,
+  ) {
     this.#grant = grant;
+    this.#elapsed = elapsed;
     this.#members = members;
     this.#auth = auth;
     this.#mvcc = mvcc;
@@ -90,7 +97,7 @@ export class Writer {
       if (put.ignoreValue) value = kept?.value ?? value;
       if (put.ignoreLease) lease = kept?.lease ?? 0;
     }
-    const previous = mvcc.put(key, value, lease);
+    const previous = mvcc.put(key, value, lease, this.#remainingMs(lease));
     this.#written(key, value, lease, previous);
     if (previous !== undefined && previous.lease !== lease) this.#keepQueued(key, previous);
     const { revision } = mvcc;
@@ -98,6 +105,12 @@ export class Writer {
     return granted === undefined
       ? { kind: "put", revision, key, previous: returned }
       : { kind: "put", revision, key, previous: returned, lease: granted };
+  }
+
+  /** The remaining time of a lease that ends with its keys; otherwise undefined. */
+  #remainingMs(lease: LeaseId): number | undefined {
+    const deadlineMs = lease === 0 ? undefined : this.#leases.get(lease)?.deadlineMs;
+    return deadlineMs === undefined ? undefined : Math.max(1, deadlineMs - this.#elapsed.nowMs);
   }
 
   /** Applies an imported change that has already been validated. */

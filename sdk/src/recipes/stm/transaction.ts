@@ -176,6 +176,7 @@ function unwritten(path: string, value: string | Uint8Array): Entry {
     valueOmitted: false,
     user: "",
     timeMs: 0n,
+    ttlMs: 0n,
   });
 }
 

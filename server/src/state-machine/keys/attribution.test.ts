@@ -56,7 +56,7 @@ describe("a version of a key", () => {
     t.by("anna", put("/b"));
     t.enableAuth("anna");
     withoutName(t, put("/c"));
-    const fields = ["key", "value", "createRevision", "modRevision", "version", "lease", "timeMs"];
+    const fields = ["key", "value", "createRevision", "modRevision", "version", "lease", "timeMs", "ttlMs"];
     for (const key of ["/a", "/b", "/c"]) {
       expect(Object.keys(t.range(key).entries[0]?.entry ?? {})).toEqual(fields);
     }

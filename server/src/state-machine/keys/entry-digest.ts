@@ -11,6 +11,7 @@ export function digestEntry(digest: Digest, entry: Entry): void {
   digest.number(entry.version);
   digest.leaseId(entry.lease);
   if (entry.timeMs !== undefined) digest.number(entry.timeMs);
+  if (entry.ttlMs !== undefined) digest.number(entry.ttlMs);
   if (entry.user !== undefined) digest.text(entry.user);
   digest.finish();
 }

@@ -13,6 +13,11 @@ export interface Entry {
   readonly lease: LeaseId;
   /** Unix time of this version in milliseconds. Undefined for an imported one, and below feature level 16. */
   readonly timeMs?: number | undefined;
+  /**
+   * If `lease` ends with its keys: the milliseconds that this version had to live when it was written. That
+   * lease is gone once the version is history.
+   */
+  readonly ttlMs?: number | undefined;
   /** Name of the user who made this version. Undefined if none was recorded, and in keys-only reads. */
   readonly user?: string;
   /** The value was omitted because the result exceeded its size limit. Never set in the store. */
@@ -25,8 +30,8 @@ export interface Entry {
 }
 
 /** The fields of an entry that a user with list permission but no read permission may see. */
-export function listed({ key, createRevision, modRevision, version, lease, timeMs }: Entry): Entry {
-  return { key, value: "", createRevision, modRevision, version, lease, timeMs };
+export function listed({ key, createRevision, modRevision, version, lease, timeMs, ttlMs }: Entry): Entry {
+  return { key, value: "", createRevision, modRevision, version, lease, timeMs, ttlMs };
 }
 
 /**
@@ -35,8 +40,8 @@ export function listed({ key, createRevision, modRevision, version, lease, timeM
  */
 export function attributed(entry: Entry, user: string): Entry {
   if (user === "") return entry;
-  const { key, value, createRevision, modRevision, version, lease, timeMs } = entry;
-  return { key, value, createRevision, modRevision, version, lease, timeMs, user };
+  const { key, value, createRevision, modRevision, version, lease, timeMs, ttlMs } = entry;
+  return { key, value, createRevision, modRevision, version, lease, timeMs, ttlMs, user };
 }
 
 /** One change of one key: a row of the history. */

@@ -41,6 +41,7 @@ export class RecordBlock {
   /** The lease IDs that are held as strings, because they are negative or too large for a number. */
   readonly largeLeases: (LeaseId | undefined)[] = [];
   readonly users: (string | undefined)[] = [];
+  readonly ttlsMs: (number | undefined)[] = [];
   readonly older: (OlderVersions | undefined)[] = [];
 }
 
@@ -54,8 +55,27 @@ export class KeyRecord {
    * which would cost each entry four more objects, and a quarter of what a put leaves for a full collection.
    */
   static readonly entryShapes: readonly object[] = [
-    { key: "", value: "", createRevision: "", modRevision: "", version: "", lease: "", timeMs: "" },
-    { key: "", value: "", createRevision: "", modRevision: "", version: "", lease: "", timeMs: "", user: "" },
+    {
+      key: "",
+      value: "",
+      createRevision: "",
+      modRevision: "",
+      version: "",
+      lease: "",
+      timeMs: "",
+      ttlMs: "",
+    },
+    {
+      key: "",
+      value: "",
+      createRevision: "",
+      modRevision: "",
+      version: "",
+      lease: "",
+      timeMs: "",
+      ttlMs: "",
+      user: "",
+    },
   ];
 
   /** Number of the record; reused once the record is removed. */
@@ -93,6 +113,7 @@ export class KeyRecord {
       version: this.#number(VERSION),
       lease: this.lease,
       timeMs: this.#number(TIME) || undefined,
+      ttlMs: this.#block.ttlsMs[this.#row],
     };
     const full = attributed(entry, this.#block.users[this.#row] ?? "");
     return typeof value === "number" ? new StoredEntry(full, this.seq, value, source) : full;
@@ -140,7 +161,7 @@ export class KeyRecord {
 
   /** Applies the key's next change and stores the new version's digest. `entry` is undefined for a delete. */
   change(seq: number, revision: number, entry: Entry | undefined, hashA: number, hashB: number): void {
-    const { numbers, values, users, largeLeases } = this.#block;
+    const { numbers, values, users, ttlsMs, largeLeases } = this.#block;
     const at = this.#row * NUMBERS;
     numbers[at + SEQ] = seq;
     numbers[at + REVISION] = revision;
@@ -154,6 +175,7 @@ export class KeyRecord {
     numbers[at + TIME] = entry?.timeMs ?? 0;
     values[this.#row] = entry?.value;
     if (entry?.user !== undefined || this.#row < users.length) users[this.#row] = entry?.user;
+    if (entry?.ttlMs !== undefined || this.#row < ttlsMs.length) ttlsMs[this.#row] = entry?.ttlMs;
   }
 
   /** Moves the key's latest change to its older versions, before a new change replaces it. */

@@ -214,7 +214,7 @@ export class Mvcc {
   }
 
   /** Writes a key and returns its previous entry. A command may change each key at most once. */
-  put(key: Key, value: Value, lease: LeaseId): Entry | undefined {
+  put(key: Key, value: Value, lease: LeaseId, ttlMs?: number): Entry | undefined {
     const revision = this.#raise();
     const known = this.#records.get(key);
     const previous = known?.current(this.versions);
@@ -227,6 +227,7 @@ export class Mvcc {
       version: previous === undefined ? 1 : previous.version + 1,
       lease,
       timeMs: this.#timeMs,
+      ttlMs,
     };
     this.#change(known ?? this.#records.add(key), revision, attributed(entry, this.#user), previous);
     return previous;

@@ -23,6 +23,7 @@ export class StoredEntry implements Entry {
   readonly version: number;
   readonly lease: LeaseId;
   readonly timeMs: number | undefined;
+  readonly ttlMs: number | undefined;
   declare readonly user?: string;
   readonly seq: number;
   readonly valueLength: number;
@@ -35,6 +36,7 @@ export class StoredEntry implements Entry {
     this.version = head.version;
     this.lease = head.lease;
     this.timeMs = head.timeMs;
+    this.ttlMs = head.ttlMs;
     if (head.user !== undefined) this.user = head.user;
     this.seq = seq;
     this.valueLength = valueLength;
@@ -63,6 +65,6 @@ export function loaded(entry: Entry): Entry {
 
 /** Returns a plain copy of an entry with a different value. */
 export function withValue(entry: Entry, value: Value): Entry {
-  const { key, createRevision, modRevision, version, lease, timeMs, user = "" } = entry;
-  return attributed({ key, value, createRevision, modRevision, version, lease, timeMs }, user);
+  const { key, createRevision, modRevision, version, lease, timeMs, ttlMs, user = "" } = entry;
+  return attributed({ key, value, createRevision, modRevision, version, lease, timeMs, ttlMs }, user);
 }

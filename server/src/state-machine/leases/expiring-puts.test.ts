@@ -105,3 +105,15 @@ it("restores such a lease with its remaining time", () => {
   t.run(put("/a"));
   expect(t.machine.leaseCount).toBe(0);
 });
+
+it("records with each version how long it had to live, also after the lease has ended", () => {
+  const t = atLevel16();
+  const { lease } = t.run(expiring("/a"));
+  t.stamp = { timeMs: 2_000, ledMs: 1_000 };
+  t.run(put("/a", "edited", { lease }));
+  t.run(put("/a", "permanent"));
+  t.flush();
+  t.restart();
+  const ttlsMs = [1, 2, 3].map((revision) => t.range("/a", { revision }).entries[0].entry.ttlMs);
+  expect(ttlsMs).toEqual([5_000, 4_000, undefined]);
+});

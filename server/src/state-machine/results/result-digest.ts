@@ -4,7 +4,7 @@ import type { Result } from "./result.js";
 
 /**
  * Hashes a retained result, so that nodes that would respond differently to a retry have different hashes. An
- * entry's revisions stand in for its value and time, which they determine. Error messages are excluded, since their
+ * entry's revisions stand in for its value, time and TTL, which they determine. Error messages are excluded, since their
  * wording may differ between versions.
  */
 export function feedResult(digest: Digest, result: Result): void {

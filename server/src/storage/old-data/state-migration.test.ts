@@ -69,6 +69,7 @@ it("raises the format only at feature level 16, and then stores times and deadli
   t.reachLevel(16);
   t.on(t.session(), 1, put("/before", "v".repeat(5_000), { ttlMs: 9_000, returnPrevious: true }));
   t.run(put("/small", "v"));
+  t.enableAuth("7 up").by("7 up", put("/expiring", "v", { ttlMs: 7_000 }));
   t.run(del("/small"));
   t.run({ kind: "raise", revision: 0, continues: ["aa", "bb"] });
   save(t, file);

@@ -2,37 +2,21 @@ import { keyFromBytes, valueFromBytes } from "../../codec/bytes.js";
 import { attributed, type Change } from "../../state-machine/keys/entry.js";
 import type { Key } from "../../state-machine/keys/key.js";
 import type { UserNames } from "../../state-machine/keys/user-names.js";
+import type { Value } from "../../state-machine/keys/value.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import { checksumOf } from "../checksum.js";
 import { CorruptData } from "../errors.js";
+import { DELETE, kindIn, timeIn, ttlIn, userIn } from "./packed-columns.js";
 
 /** The bytes of a missing value or user. */
 export const noBytes = new Uint8Array(0);
 
-/** The kinds of change. The row of a `LARGE_PUT` has a reference in place of the value. */
-export const DELETE = 0;
-export const PUT = 1;
-export const LARGE_PUT = 2;
-
-/**
- * The column `put` holds the kind of change plus this multiple of its time. Release 0.7.0 inserts rows by
- * position, so a further column would prevent a rollback before the cluster has reached feature level 16.
- */
-export const TIME_FACTOR = 4;
-
-/** Returns the value of the column `put`. */
-export function putColumnOf({ put, timeMs = 0 }: RowContent): number {
-  return put + TIME_FACTOR * timeMs;
-}
-
-/** The stored form of a change. */
+/** The stored form of a change. See `packed-columns.ts` for `put` and `user`. */
 export interface RowContent {
   readonly seq: number;
   readonly revision: number;
   readonly key: Uint8Array;
   readonly put: number;
-  /** Unix time in milliseconds; 0 for none. */
-  readonly timeMs?: number;
   readonly value: Uint8Array | null;
   readonly createRevision: number;
   readonly version: number;
@@ -66,16 +50,8 @@ export function damagedChange(seq: number, file: string): CorruptData {
 }
 
 export function rowChecksum(row: RowContent): number {
-  const { seq, revision, key, createRevision, version, lease, user = "" } = row;
-  const numbers: ChangeNumbers = [
-    seq,
-    revision,
-    putColumnOf(row),
-    createRevision,
-    version,
-    lease,
-    key.length,
-  ];
+  const { seq, revision, key, put, createRevision, version, lease, user = "" } = row;
+  const numbers: ChangeNumbers = [seq, revision, put, createRevision, version, lease, key.length];
   return checksumOf(numbers, key, row.value ?? noBytes, user === "" ? noBytes : Buffer.from(user));
 }
 
@@ -85,29 +61,27 @@ export function rowChecksum(row: RowContent): number {
  */
 export function toChange(row: RowContent, names: UserNames, largeValue: Uint8Array | undefined): Change {
   const { seq, revision, put, createRevision, version, lease, user = "" } = row;
-  const key = keyFromBytes(row.key);
-  const timeMs = row.timeMs || undefined;
-  if (put === DELETE) return deletion(seq, revision, key, names.shared(user), timeMs);
+  const numbers: ChangeNumbers = [seq, revision, put, createRevision, version, lease, row.key.length];
   const value = largeValue ?? valueFromBytes(row.value ?? noBytes);
-  const entry = { key, value, createRevision, modRevision: revision, version, lease, timeMs };
-  return { seq, revision, key, entry: attributed(entry, names.shared(user)), previous: undefined };
+  return changeOf(numbers, keyFromBytes(row.key), value, user, names);
 }
 
-/** Builds the change for a delete. `user` is "" if none was recorded. */
-export function deletion(
-  seq: number,
-  revision: number,
+/** Builds a change from the columns of its row. A delete ignores `value`. */
+export function changeOf(
+  numbers: ChangeNumbers,
   key: Key,
+  value: Value,
   user: string,
-  deletedAtMs: number | undefined,
+  names: UserNames,
 ): Change {
-  return {
-    seq,
-    revision,
-    key,
-    entry: undefined,
-    previous: undefined,
-    deletedBy: user || undefined,
-    deletedAtMs,
-  };
+  const [seq, revision, put, createRevision, version, lease] = numbers;
+  const timeMs = timeIn(put);
+  const name = names.shared(userIn(put, user));
+  if (kindIn(put) === DELETE) {
+    const deletedBy = name || undefined;
+    return { seq, revision, key, entry: undefined, previous: undefined, deletedBy, deletedAtMs: timeMs };
+  }
+  const ttlMs = ttlIn(put, user);
+  const entry = { key, value, createRevision, modRevision: revision, version, lease, timeMs, ttlMs };
+  return { seq, revision, key, entry: attributed(entry, name), previous: undefined };
 }

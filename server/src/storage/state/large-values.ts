@@ -3,12 +3,13 @@ import type { Database, Statement } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
 import { asBuffer, keyFromBytes } from "../../codec/bytes.js";
 import { Digest } from "../../state-machine/hash.js";
-import { attributed } from "../../state-machine/keys/entry.js";
 import { digestEntry } from "../../state-machine/keys/entry-digest.js";
 import { staysInStorage } from "../../state-machine/keys/stored-entry.js";
+import { UserNames } from "../../state-machine/keys/user-names.js";
 import type { ValueSummary } from "../../state-machine/state-image.js";
 import { CorruptData } from "../errors.js";
-import { LARGE_PUT, noBytes, PUT, type RowContent } from "./change-row.js";
+import { noBytes, type RowContent, toChange } from "./change-row.js";
+import { kindIn, LARGE_PUT, PUT } from "./packed-columns.js";
 
 // A reference takes the place of a large value in the row of its change: four little-endian 32-bit numbers.
 const LENGTH_AT = 0;
@@ -30,7 +31,7 @@ export function summaryAt(bytes: Buffer, at: number): ValueSummary {
 export function hasLargeValue({ put, key, value }: RowContent): boolean {
   const { inlineValueBytesMax } = bounds;
   // Check the length first, which rules out most rows without decoding the key.
-  if (put !== PUT || value === null || value.length <= inlineValueBytesMax) return false;
+  if (value === null || value.length <= inlineValueBytesMax || kindIn(put) !== PUT) return false;
   return staysInStorage(keyFromBytes(key), value.length, inlineValueBytesMax);
 }
 
@@ -41,6 +42,7 @@ export function hasLargeValue({ put, key, value }: RowContent): boolean {
 export class LargeValues {
   readonly #file: string;
   readonly #digest = new Digest();
+  readonly #names = new UserNames();
   readonly #select: Statement<[number], Buffer>;
   readonly #insert: Statement<[number, Uint8Array]>;
   readonly #delete: Statement<[number, number]>;
@@ -57,18 +59,18 @@ export class LargeValues {
 
   /** Stores the value of a row, and returns the row with a reference in its place. */
   store(row: RowContent): RowContent {
-    const { seq, revision: modRevision, createRevision, version, lease, user = "" } = row;
+    const { seq } = row;
     const value = row.value ?? noBytes;
-    const timeMs = row.timeMs || undefined;
-    const entry = { key: keyFromBytes(row.key), value, createRevision, modRevision, version, lease, timeMs };
-    digestEntry(this.#digest, attributed(entry, user));
+    const { entry } = toChange(row, this.#names, value);
+    if (entry === undefined) throw new Error(`change ${seq} is a delete, and has no value to store`);
+    digestEntry(this.#digest, entry);
     const reference = Buffer.allocUnsafe(REFERENCE_BYTES);
     reference.writeUInt32LE(value.length, LENGTH_AT);
     reference.writeInt32LE(this.#digest.a, DIGEST_A_AT);
     reference.writeInt32LE(this.#digest.b, DIGEST_B_AT);
     reference.writeUInt32LE(crc32(value), CRC_AT);
     this.#insert.run(seq, value);
-    return { ...row, put: LARGE_PUT, value: reference };
+    return { ...row, put: row.put - PUT + LARGE_PUT, value: reference };
   }
 
   /**

@@ -1,6 +1,7 @@
 import { type Change, timeOfChange } from "../../state-machine/keys/entry.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
-import { DELETE, PUT, type RowContent } from "./change-row.js";
+import type { RowContent } from "./change-row.js";
+import { DELETE, PUT, putColumn, userColumn } from "./packed-columns.js";
 
 /** Changes in one buffer, which moves to another thread without a copy. */
 export interface PackedChanges {
@@ -12,7 +13,7 @@ export interface PackedChanges {
   readonly largeLeases: readonly (LeaseId | undefined)[];
 }
 
-/** Seq, revision, create revision, version, lease, time, bytes of the key, and bytes of the value or -1. */
+/** Seq, revision, create revision, version, lease, the column `put`, bytes of the key, and bytes of the value or -1. */
 const NUMBERS = 8;
 
 export function packChanges(changes: readonly Change[]): PackedChanges {
@@ -32,12 +33,12 @@ export function packChanges(changes: readonly Change[]): PackedChanges {
     numbers[at++] = entry?.createRevision ?? 0;
     numbers[at++] = entry?.version ?? 0;
     numbers[at++] = typeof lease === "number" ? lease : 0;
-    numbers[at++] = timeOfChange(change) ?? 0;
+    numbers[at++] = putColumn(entry === undefined ? DELETE : PUT, timeOfChange(change), entry?.ttlMs);
     numbers[at++] = key.length;
     numbers[at] = entry?.value.length ?? -1;
     if (typeof lease !== "number") largeLeases[row] = lease;
-    const user = entry === undefined ? deletedBy : entry.user;
-    if (user !== undefined) users[row] = user;
+    const user = userColumn(entry?.user ?? deletedBy ?? "", entry?.ttlMs);
+    if (user !== "") users[row] = user;
     end += bytes.write(key, end, "latin1");
     const value = entry?.value ?? "";
     if (typeof value === "string") bytes.write(value, end, "latin1");
@@ -63,15 +64,14 @@ export function* unpackChanges({ count, buffer, users, largeLeases }: PackedChan
     const createRevision = number();
     const version = number();
     const lease = number();
-    const timeMs = number();
+    const put = number();
     const key = bytes(number());
     const valueBytes = number();
     yield {
       seq,
       revision,
       key,
-      put: valueBytes < 0 ? DELETE : PUT,
-      timeMs,
+      put,
       value: valueBytes < 0 ? null : bytes(valueBytes),
       createRevision,
       version,

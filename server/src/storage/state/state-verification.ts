@@ -4,12 +4,13 @@ import { storageBounds } from "../bounds.js";
 import { CorruptData, NotEnoughSpace } from "../errors.js";
 import { findOsError } from "../os-error.js";
 import { damageOf } from "../sqlite.js";
-import { LARGE_PUT, type RowContent } from "./change-row.js";
+import type { RowContent } from "./change-row.js";
 import { ChangeTable } from "./change-table.js";
 import { readInventory } from "./inventory-table.js";
 import { hasLargeValue } from "./large-values.js";
 import { LOWEST_LEASE_ID, readLeaseRows } from "./lease-rows.js";
 import { MetaTable } from "./meta-table.js";
+import { kindIn, LARGE_PUT } from "./packed-columns.js";
 import { PendingDeletions } from "./pending-deletions.js";
 import { readSettings } from "./settings-tables.js";
 
@@ -84,7 +85,7 @@ export class StateVerification {
       this.indexBytes += ROW_NUMBERS_BYTES + row.key.length + (isLarge ? 0 : (row.value?.length ?? 0));
       this.#countedChanges += 1;
       this.#nextSeq = row.seq + 1;
-      bytes += ROW_COST_BYTES + ((row.put === LARGE_PUT ? load(row) : row.value)?.length ?? 0);
+      bytes += ROW_COST_BYTES + ((kindIn(row.put) === LARGE_PUT ? load(row) : row.value)?.length ?? 0);
       if (bytes >= storageBounds.scrubRoundBytes) return large;
     }
     this.#nextSeq = undefined;

@@ -1636,6 +1636,9 @@ export function readCommandError(r: WireReader, end: number): CommandError {
 
 export function writeStoredEntry(w: WireWriter, m: Written<StoredEntry>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.ttlMs != 0) {
+    w.int64(m.ttlMs, 88);
+  }
   if (m.timeMs != 0) {
     w.int64(m.timeMs, 80);
   }
@@ -1681,6 +1684,7 @@ export function readStoredEntry(r: WireReader, end: number): StoredEntry {
     valueOmitted: false,
     user: "",
     timeMs: 0n,
+    ttlMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1713,6 +1717,9 @@ export function readStoredEntry(r: WireReader, end: number): StoredEntry {
         break;
       case 80:
         m.timeMs = r.int64();
+        break;
+      case 88:
+        m.ttlMs = r.int64();
         break;
       default:
         r.leave();

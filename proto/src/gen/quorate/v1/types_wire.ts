@@ -18,6 +18,9 @@ import type { WireReader } from "../../../wire/reader.js";
 
 export function writeEntry(w: WireWriter, m: Written<Entry>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.ttlMs != 0) {
+    w.int64(m.ttlMs, 96);
+  }
   if (m.timeMs != 0) {
     w.int64(m.timeMs, 88);
   }
@@ -65,6 +68,7 @@ export function readEntry(r: WireReader, end: number): Entry {
     valueOmitted: false,
     user: "",
     timeMs: 0n,
+    ttlMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -100,6 +104,9 @@ export function readEntry(r: WireReader, end: number): Entry {
         break;
       case 88:
         m.timeMs = r.int64();
+        break;
+      case 96:
+        m.ttlMs = r.int64();
         break;
       default:
         r.leave();

@@ -68,6 +68,7 @@ function toWireEntry(entry: Entry, value: Value, valueOmitted: boolean): Written
     valueOmitted,
     user: entry.user ?? "",
     timeMs: entry.timeMs ?? 0,
+    ttlMs: entry.ttlMs ?? 0,
     leaseAlias: typeof entry.lease === "string" ? leaseAliasOf(entry.lease) : undefined,
     queued: entry.queued,
   };

@@ -63,6 +63,7 @@ export function toEvent(change: Change, previous: boolean): Written<Event> {
             valueOmitted: false,
             user: change.deletedBy ?? "",
             timeMs: change.deletedAtMs ?? 0,
+            ttlMs: 0,
           },
         }
       : { $typeName: "quorate.v1.Event", kind: EventKind.PUT, entry: toEntry(entry) };

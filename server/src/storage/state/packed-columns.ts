@@ -1,0 +1,43 @@
+/**
+ * The time and the TTL of a change share the columns `put` and `user` of its row. Release 0.7.0 inserts rows
+ * by position, so further columns would prevent a rollback before the cluster has reached feature level 16.
+ *
+ * `put` is the kind of change, plus `HAS_TTL`, plus the time multiplied by `TIME_FACTOR`. With `HAS_TTL`,
+ * `user` begins with the TTL and a space.
+ */
+
+/** The kinds of change. The row of a `LARGE_PUT` has a reference in place of the value. */
+export const DELETE = 0;
+export const PUT = 1;
+export const LARGE_PUT = 2;
+
+const HAS_TTL = 4;
+const TIME_FACTOR = 8;
+
+export function putColumn(kind: number, timeMs: number | undefined, ttlMs: number | undefined): number {
+  return kind + (ttlMs === undefined ? 0 : HAS_TTL) + TIME_FACTOR * (timeMs ?? 0);
+}
+
+export function userColumn(user: string, ttlMs: number | undefined): string {
+  return ttlMs === undefined ? user : `${ttlMs} ${user}`;
+}
+
+export function kindIn(put: number): number {
+  return put % HAS_TTL;
+}
+
+export function timeIn(put: number): number | undefined {
+  return Math.floor(put / TIME_FACTOR) || undefined;
+}
+
+export function ttlIn(put: number, user: string): number | undefined {
+  return hasTtl(put) ? Number.parseInt(user, 10) : undefined;
+}
+
+export function userIn(put: number, user: string): string {
+  return hasTtl(put) ? user.slice(user.indexOf(" ") + 1) : user;
+}
+
+function hasTtl(put: number): boolean {
+  return put % TIME_FACTOR >= HAS_TTL;
+}
