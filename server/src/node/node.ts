@@ -354,16 +354,20 @@ export class Node {
     return this.#parts.state.openWriter();
   }
 
-  /** Stops participating in Raft, fails pending requests, and writes the state to disk. */
+  /**
+   * Stops participating in Raft, fails pending requests, and writes the state to disk.
+   * @throws CorruptData if a lost segment of the log will prevent the next start.
+   */
   async stop(): Promise<void> {
     if (!this.#turns.end()) return;
     this.#parts.events.stop();
     for (const listener of this.#stopListeners) listener();
     this.#parts.outbox.close();
     await this.#parts.log.committing;
-    this.#parts.repairs.finish();
+    const failure = this.#parts.repairs.finish();
     await this.#parts.state.close();
     this.#parts.log.close();
+    if (failure !== undefined) throw failure;
   }
 
   /** Registers a listener that runs when the node stops. Returns a function that removes it. */

@@ -34,6 +34,11 @@ const values = {
    * frees space promptly and a new node uses little disk.
    */
   logSegmentBytes: 16_777_216,
+  /**
+   * The size of the segments in which a log continues after a lost one. Deleted files keep their space until
+   * then, so these must fit on a nearly full disk.
+   */
+  logRepairSegmentBytes: 1_048_576,
 };
 
 /** The fixed limits on the log and the state on disk. */

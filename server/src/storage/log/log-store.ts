@@ -199,7 +199,7 @@ export class LogStore implements LogStorage {
 
   *#writeChange(change: LogChange): DiskWork {
     if (change.leavesLostSegment === true) {
-      yield* this.#writer.leaveLostSegment("background");
+      yield* this.#writer.leaveLostSegment();
       if (change.hardState === undefined && change.cut === undefined && change.entries.length === 0) return;
     }
     yield* this.#writer.write(change);
@@ -214,13 +214,31 @@ export class LogStore implements LogStorage {
     return this.#writer.loss();
   }
 
-  /** Before closing: continues in a new segment if the current one is lost, and if that is possible. */
-  leaveLostSegment(): void {
-    try {
-      this.#change(this.#writer.leaveLostSegment("blocking"));
-    } catch {
-      // The next start reports the lost segment.
+  /**
+   * Before closing: makes the log independent of its lost segments. The entries up to `durableIndex`, which the
+   * state has, are dropped, and later ones are written again.
+   *
+   * Returns the last entry that a truncation has destroyed, which the next start must find in the state; or 0.
+   * @throws Error if the log cannot continue in a new segment.
+   */
+  rescue(durableIndex: number): number {
+    // Closes deleted segments, which frees their space.
+    this.cutTo(Math.min(durableIndex, this.loss()?.lastIndex ?? this.lastIndex()));
+    this.#change(this.#writer.leaveLostSegment());
+    const loss = this.loss();
+    if (loss === undefined) return 0;
+    if (loss.lastIndex === undefined) throw new Error("there is no folder or no space for a new segment");
+    const newestFirst: LogEntry[] = [];
+    let index = this.lastIndex();
+    for (; index > this.start().index; index -= 1) {
+      const survivors = this.survivingEntries(index, index, 0);
+      if (survivors === undefined) break;
+      newestFirst.push(...survivors);
     }
+    // One group: it replaces all entries from its first one on, so a crash must not leave a part of it.
+    this.write(undefined, newestFirst.reverse());
+    this.#writer.drop();
+    return index > this.start().index ? index : 0;
   }
 
   /** Total data size of all entries in the log, in bytes. */

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { storageBounds } from "../bounds.js";
 import { statusOf } from "../file-presence.js";
 import { freeBytesOf } from "../free-space.js";
 import type { DiskWork } from "./disk-work.js";
@@ -62,17 +63,32 @@ export class SegmentSupply {
   }
 
   /**
-   * Tries to get a segment ready for `take`, and returns whether it is. Unlike `take`, this does not
-   * fail, and leaves the last space of a disk to other files. It must run in the background.
+   * Tries to make a small segment durably, and returns its size. Unlike `take`, this leaves the last space of a
+   * disk to other files, and does not fail in the background.
    */
-  *tryPrepare(number: number): DiskWork<boolean> {
-    yield* this.#waitFor(number);
-    if (this.#isReady(number)) return true;
-    if ((freeBytesOf(this.#folder.path) ?? 0) < 2 * this.#segmentBytes) return false;
+  *tryTakeSmall(number: number): DiskWork<number | undefined> {
+    const folder = this.#folder;
+    const bytes = Math.min(this.#segmentBytes, storageBounds.logRepairSegmentBytes);
+    if ((freeBytesOf(folder.path) ?? 0) < 2 * bytes) return undefined;
     this.stop();
-    this.prepare(number);
-    yield* this.#waitFor(number);
-    return this.#isReady(number);
+    let made: number | undefined;
+    yield {
+      block: () => {
+        folder.make(number, bytes, unique());
+        made = bytes;
+      },
+      start: (done) =>
+        void folder
+          .makeLater(number, bytes, unique(), () => "now")
+          .then(
+            () => {
+              made = bytes;
+              done(null);
+            },
+            () => done(null),
+          ),
+    };
+    return made;
   }
 
   *#waitFor(number: number): DiskWork {

@@ -175,11 +175,12 @@ export class SegmentWriter {
    * It passes through the next segment, because the lost files may be put back later. The empty next one would
    * then replace the log's end, and a copy of the current one would not lead to its successor.
    */
-  *leaveLostSegment(mode: "background" | "blocking"): DiskWork {
+  *leaveLostSegment(): DiskWork {
     if (this.#file.presence.check() === "intact") return;
     for (const number of [this.#file.number + 1, this.#file.number + 2]) {
-      if (mode === "background" && !(yield* this.#supply.tryPrepare(number))) return;
-      yield* this.#switchSegment(0, this.image.checkpoint, false);
+      const bytes = yield* this.#supply.tryTakeSmall(number);
+      if (bytes === undefined) return;
+      yield* this.#enterNextSegment(bytes, this.image.checkpoint, false);
       this.drop();
     }
   }
@@ -198,10 +199,13 @@ export class SegmentWriter {
 
   /** Ends this segment, and begins the next one, with room for a group of `extent` bytes. */
   *#switchSegment(extent: number, checkpoint: Checkpoint, isReset: boolean): DiskWork {
-    const number = this.#file.number + 1;
-    const nextBytes = yield* this.#supply.take(number, CHECKPOINT_BYTES + extent + END_BYTES);
+    const bytes = yield* this.#supply.take(this.#file.number + 1, CHECKPOINT_BYTES + extent + END_BYTES);
+    yield* this.#enterNextSegment(bytes, checkpoint, isReset);
+  }
+
+  *#enterNextSegment(nextBytes: number, checkpoint: Checkpoint, isReset: boolean): DiskWork {
     // Opened first: a record that points to a missing file would make the log unreadable.
-    const next = new SegmentFile(this.#folder, number, "r+");
+    const next = new SegmentFile(this.#folder, this.#file.number + 1, "r+");
     this.segments.add(next);
     // The record could give a truncated segment its full length again, and so hide the loss.
     if (this.#file.presence.check() !== "truncated") yield* this.#putRecord({ kind: "end", nextBytes });
