@@ -231,6 +231,7 @@ describe("deltas", () => {
   it("a delta lists a revoked and regranted lease as both removed and changed", () => {
     const t = new TestMachine();
     t.lease({ lease: 5 });
+    t.flush();
     t.run({ kind: "revoke", lease: 5 });
     t.lease({ lease: 5, ttlMs: 77 });
     const delta = t.machine.takeDelta();

@@ -5,7 +5,7 @@ import { type Key, sequentialKey } from "./key.js";
 import { OrderedKeys } from "./ordered-keys.js";
 
 const markers = keyOfCluster("queued/");
-/** Matches a key whose last segment can be a lease ID. Testing it costs far less than formatting an ID. */
+/** Matches a key whose last segment can be a lease ID. */
 const LEASE_NAME = /\/-?[1-9a-f][0-9a-f]{0,15}$/;
 
 /**
@@ -56,7 +56,10 @@ export class EtcdContenders {
 
 /** Whether the last segment of a key is the id of its lease, as etcd clients write it. */
 export function isNamedAfterLease({ key, lease }: Pick<Entry, "key" | "lease">): boolean {
-  return lease !== 0 && LEASE_NAME.test(key) && key.endsWith(`/${leaseIdHex(lease)}`);
+  if (lease === 0 || !LEASE_NAME.test(key)) return false;
+  const name = key.slice(key.lastIndexOf("/") + 1);
+  // Formatting a large number is slow.
+  return typeof lease === "number" ? Number.parseInt(name, 16) === lease : name === leaseIdHex(lease);
 }
 
 /** Returns the key of an entry's marker, or undefined if the entry's name cannot be a lease ID. */

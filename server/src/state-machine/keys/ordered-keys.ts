@@ -24,8 +24,8 @@ const FILLED_CHUNK_KEYS = (ORDERED_CHUNK_KEYS_MAX * 3) / 4;
  */
 export class OrderedKeys {
   // Invariant: no chunk is empty, and #firsts[i] is the first key of #chunks[i].
-  readonly #chunks: Key[][] = [];
-  readonly #firsts: Key[] = [];
+  #chunks: Key[][] = [];
+  #firsts: Key[] = [];
   #size = 0;
   // The chunk found by the last search. It is tried first, since consecutive lookups are often close
   // together.
@@ -40,8 +40,9 @@ export class OrderedKeys {
     const at = this.#chunkOf(key);
     const chunk = this.#chunks[at];
     if (chunk === undefined) {
-      this.#chunks.push([key]);
-      this.#firsts.push(key);
+      // `push` would reserve room for more, but the sets of most leases keep one key.
+      this.#chunks = [[key]];
+      this.#firsts = [key];
       this.#size = 1;
       return true;
     }

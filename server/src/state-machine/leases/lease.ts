@@ -9,15 +9,13 @@ import type { ErrorResult, Result } from "../results/result.js";
 import { feedResult } from "../results/result-digest.js";
 import type { LeaseImage } from "../state-image.js";
 import type { StepBudget } from "../step-budget.js";
+import { IdIndex } from "./id-index.js";
 import { IdTable } from "./id-table.js";
 import { LeaseAliases } from "./lease-aliases.js";
-import { type LeaseId, leaseIdOf } from "./lease-id.js";
+import type { LeaseId } from "./lease-id.js";
 import { OwnerShares } from "./owner-shares.js";
 import { Session } from "./session.js";
 import type { SharedEntries } from "./shared-entries.js";
-
-/** Digits of the largest unsigned 64-bit integer. */
-const ID_DIGITS = 20;
 
 /** A lease as the rest of the server sees it. */
 export interface LeaseInfo {
@@ -74,6 +72,8 @@ export class Lease implements LeaseInfo {
   attached: OrderedKeys | undefined = undefined;
   /** Whether it changed since the last delta. */
   dirty = false;
+  /** Whether the storage has it, or gets it with a delta that was already taken. */
+  isStored = false;
   /** The lease's contribution to the state hash, excluding retained session results. */
   hashA = 0;
   hashB = 0;
@@ -129,8 +129,7 @@ export class Lease implements LeaseInfo {
 export class LeaseTable {
   readonly #leases = new IdTable<Lease>();
   readonly aliases = new LeaseAliases((id) => this.#leases.get(id) !== undefined);
-  /** The lease IDs in order, for paginated listing. See {@link idKey}. */
-  readonly #ids = new OrderedKeys();
+  readonly #ids = new IdIndex();
   readonly #hash: StateHash;
   readonly #bounds: LeaseBounds;
   readonly #digest = new Digest();
@@ -192,10 +191,10 @@ export class LeaseTable {
   /** Returns up to `max` leases after `id`, in ID order. Negative IDs sort last. */
   after(id: LeaseId, max: number): Lease[] {
     const found: Lease[] = [];
-    for (const key of this.#ids.from(`${idKey(id)}\0`)) {
+    for (const next of this.#ids.after(id)) {
       if (found.length === max) break;
-      const lease = this.#leases.get(leaseIdOf(BigInt.asIntN(64, BigInt(key))));
-      invariant(lease !== undefined, () => `lease ${key} is missing`);
+      const lease = this.#leases.get(next);
+      invariant(lease !== undefined, () => `lease ${next} is missing`);
       found.push(lease);
     }
     return found;
@@ -317,7 +316,7 @@ export class LeaseTable {
   remove(lease: Lease): void {
     this.#leases.delete(lease.id);
     this.aliases.delete(lease.id);
-    this.#ids.delete(idKey(lease.id));
+    this.#ids.delete(lease.id);
     if (lease.isSession) this.#sessionCount -= 1;
     this.#hash.remove(lease.hashA, lease.hashB);
     const resultBytes = lease.session?.resultBytes ?? 0;
@@ -327,7 +326,8 @@ export class LeaseTable {
     if (lease.session !== undefined) {
       for (const [sequence, result] of lease.session.results) this.#removeResult(lease, sequence, result);
     }
-    this.#removed.push(lease.id);
+    lease.dirty = false;
+    if (lease.isStored) this.#removed.push(lease.id);
   }
 
   /** Moves a key from lease `from` to lease `to`. 0 means no lease. */
@@ -389,8 +389,11 @@ export class LeaseTable {
   takeDelta(): { changed: LeaseImage[]; removed: LeaseId[] } {
     const changed: LeaseImage[] = [];
     for (const lease of this.#dirty) {
+      // It has been removed since.
+      if (!lease.dirty) continue;
       lease.dirty = false;
-      if (this.#leases.get(lease.id) === lease) changed.push(takeDeltaOf(lease));
+      lease.isStored = true;
+      changed.push(takeDeltaOf(lease));
     }
     const removed = this.#removed;
     this.#dirty = [];
@@ -414,6 +417,7 @@ export class LeaseTable {
       const session = image.session === undefined ? undefined : new Session();
       const lease = new Lease(image, session);
       lease.remainingMs = image.remainingMs;
+      lease.isStored = true;
       this.#add(lease);
       if (session !== undefined && image.session !== undefined) {
         const results = image.session.results.map(([at, result]) => [at, entries.shared(result)] as const);
@@ -440,7 +444,7 @@ export class LeaseTable {
   #add(lease: Lease): void {
     this.#leases.set(lease.id, lease);
     this.aliases.add(lease.id);
-    this.#ids.add(idKey(lease.id));
+    this.#ids.add(lease.id);
     if (lease.isSession) this.#sessionCount += 1;
     if (lease.deadlineMs === undefined) this.#shares.add(lease.owner, 1, 0);
     else this.#keyBoundCount += 1;
@@ -493,11 +497,6 @@ export class LeaseTable {
     feedResult(digest, result);
     digest.finish();
   }
-}
-
-/** Converts a lease ID to a key that sorts in unsigned numeric order. */
-function idKey(id: LeaseId): Key {
-  return String(typeof id === "number" ? id : BigInt.asUintN(64, BigInt(id))).padStart(ID_DIGITS, "0");
 }
 
 function takeDeltaOf(lease: Lease): LeaseImage {

@@ -16,16 +16,16 @@ export function encodeLease(lease: LeaseImage): Uint8Array {
   const { session } = lease;
   return leases.encode({
     $typeName: "quorate.v1.LeaseRecord",
-    ttlMs: BigInt(lease.ttlMs),
-    grantedIndex: BigInt(lease.grantedIndex),
-    remainingMs: BigInt(lease.remainingMs),
+    ttlMs: lease.ttlMs,
+    grantedIndex: lease.grantedIndex,
+    remainingMs: lease.remainingMs,
     deadlineMs: lease.deadlineMs ?? 0,
     owner: lease.owner,
     secretHash: lease.secretHash,
     shared: lease.isShared === true,
     ...clientToMessage(lease.client),
     session: session !== undefined,
-    lowestPending: BigInt(session === undefined ? 0 : session.lowestPending),
+    lowestPending: session?.lowestPending ?? 0,
     results: (session?.results ?? []).map(([sequence, result]) => ({
       $typeName: "quorate.v1.SessionResultRecord",
       sequence: BigInt(sequence),
