@@ -183,7 +183,16 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       `1.5 election timeouts (2 s) to ${years(server.etcdLeaseTtlMaxMs)}`,
       "a shorter TTL is raised; a longer one is rejected",
     ],
-    ["Leases and sessions together", count(leaseBounds.countMax), "`LEASES_EXCEEDED` until some expire"],
+    [
+      "TTL of a put",
+      `${time(operationBounds.leaseTtlMinMs)} to ${operationBounds.putTtlMaxMs / 86_400_000} days`,
+      "a shorter TTL is raised; `INVALID_ARGUMENT` for a longer one",
+    ],
+    [
+      "Leases and sessions together, without those of puts with a TTL",
+      count(leaseBounds.countMax),
+      "`LEASES_EXCEEDED` until some expire",
+    ],
     ["Leases in one keepalive call", count(operationBounds.keepAliveLeasesMax), TOO_LARGE],
     [
       "Host name and application name of a session",

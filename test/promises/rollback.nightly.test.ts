@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { SERVER } from "../cluster/server-run.js";
-import { eventually, sleep } from "../eventually.js";
-import { checkoutOf, serverOf } from "./checkout.js";
+import { eventually, eventuallyPasses, sleep } from "../eventually.js";
+import { checkoutOf, sdkOf, serverOf } from "./checkout.js";
 import { previousRelease } from "./released.js";
 
 const BUILD_MAX_MS = 900_000;
@@ -37,8 +37,12 @@ async function restart(cluster: LocalCluster, nodes: readonly number[], program:
 }
 
 /** Runs `steps` under continuous writes, and checks that every node keeps its directory and those writes. */
-async function losesNothing(nodes: number, steps: (cluster: LocalCluster) => Promise<void>): Promise<void> {
-  await using cluster = await LocalCluster.start({ nodes, defaultTimeouts: true });
+async function losesNothing(
+  program: string,
+  nodes: number,
+  steps: (cluster: LocalCluster) => Promise<void>,
+): Promise<void> {
+  await using cluster = await LocalCluster.start({ program, nodes, defaultTimeouts: true });
   await using writer = await cluster.connect({ session: false, requestTimeoutMs: 1_000 });
   const identities = () => everyNode(cluster).map((index) => identityOf(cluster.node(index).dataDir));
   const before = identities();
@@ -70,28 +74,53 @@ async function losesNothing(nodes: number, steps: (cluster: LocalCluster) => Pro
   expect([...lost]).toEqual([]);
 }
 
-describe("a rollback to the previous release, and a second upgrade", () => {
+describe("an upgrade from the previous release", () => {
+  let checkout = "";
   let old = "";
   beforeAll(() => {
-    const checkout = checkoutOf(previousRelease().version);
+    checkout = checkoutOf(previousRelease().version);
     old = serverOf(checkout);
     return () => rmSync(checkout, { recursive: true });
   }, BUILD_MAX_MS);
 
-  it("serves on each node in turn, while a client keeps its lock", () =>
-    losesNothing(3, async (cluster) => {
-      await using client = await cluster.connect({ sessionTtlMs: 30_000 });
-      const lock = await client.lock("/lock");
-      for (const program of [old, SERVER]) await restart(cluster, [0], program);
-      for (const program of [old, SERVER]) {
-        for (const index of everyNode(cluster)) await restart(cluster, [index], program);
+  const expiring = { ttlMs: 3_600_000 };
+
+  it("can be rolled back until the last node, while an old client keeps its lock and its expiring key", () =>
+    losesNothing(old, 3, async (cluster) => {
+      const oldSdk = await sdkOf(checkout);
+      await using oldClient = await oldSdk.connect(cluster.endpoints, { sessionTtlMs: 30_000 });
+      const lock = await oldClient.lock("/lock");
+      const { lease } = await oldClient.put("/old", "", expiring);
+      for (const program of [SERVER, old, SERVER]) {
+        for (const index of [0, 1]) await restart(cluster, [index], program);
       }
+      for (const index of everyNode(cluster)) {
+        await using client = await cluster.connectTo(index);
+        await expect(client.put("/new", "", expiring)).rejects.toThrow(/finish the upgrade/);
+        expect(await client.get("/new")).toBeUndefined();
+      }
+
+      await restart(cluster, [2], SERVER);
+      await using client = await cluster.connectTo(2);
+      await client.put("/new", "", expiring);
+      await oldClient.put("/old-again", "", expiring);
+      expect((await client.get("/old"))?.lease).toBe(lease);
       expect(lock.signal.aborted).toBe(false);
     }));
 
-  it.each([1, 3])("serves on all of %i nodes at once", (nodes) =>
-    losesNothing(nodes, async (cluster) => {
-      for (const program of [old, SERVER]) await restart(cluster, everyNode(cluster), program);
+  it.each([1, 3])("of %i nodes cannot be rolled back once the level has risen, and says why", (nodes) =>
+    losesNothing(old, nodes, async (cluster) => {
+      await restart(cluster, everyNode(cluster), SERVER);
+      await using client = await cluster.connectTo(0, { session: false });
+      await eventuallyPasses(() => client.put("/new", "", expiring));
+      await cluster.shutDown(0);
+      cluster.program = old;
+      cluster.launch(0);
+      expect(await cluster.waitForEnd(0)).not.toBe(0);
+      expect(cluster.log(0)).toMatch(/has state format 11, .* use the version that wrote it/);
+      cluster.program = SERVER;
+      cluster.launch(0);
+      await eventually(() => readiness(cluster, 0), "node 0 to be ready");
     }),
   );
 });
