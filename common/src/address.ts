@@ -40,6 +40,11 @@ export function portOf(address: string): number {
   return splitAddress(address)?.port ?? Number.NaN;
 }
 
+/** Whether a host stands for all interfaces. A node can listen on it, but nobody can dial it. */
+export function isWildcardHost(host: string): boolean {
+  return /^(?:0\.0\.0\.0|[0:]+)$/.test(host);
+}
+
 /** Formats `host:port`, with brackets around an IPv6 address. */
 export function formatAddress({ host, port }: HostAndPort): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;

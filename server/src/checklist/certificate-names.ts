@@ -1,5 +1,5 @@
 import type { PeerCertificate } from "node:tls";
-import { hostOf } from "@quorate/common/address";
+import { hostOf, isWildcardHost } from "@quorate/common/address";
 import { shellWord } from "@quorate/common/shell-word";
 import { expectedServer } from "@quorate/proto";
 import type { ServerOptions } from "../options/server-options.js";
@@ -26,8 +26,7 @@ export function certificateNameWarnings(
   return advertised.flatMap(([port, what, address]) => {
     const certificate = presented.certificateOf(port);
     const host = hostOf(address);
-    // Nobody dials a wildcard.
-    if (certificate === undefined || ["", "0.0.0.0", "::"].includes(host)) return [];
+    if (certificate === undefined || host === "" || isWildcardHost(host)) return [];
     if (expectedServer(host).verify.checkServerIdentity(host, certificate) === undefined) return [];
     const problem = `the certificate in --${port}-tls-cert is not valid for ${host}, so connections to the advertised ${what} ${address} fail verification`;
     const advice = `issue one with that name, and copy it to the node: \`quorate init --update\` for a cluster from \`quorate init\`, otherwise \`quorate cert node ${options.name} --host ${shellWord(host)} --force\``;

@@ -1,5 +1,5 @@
 import { resolve, sep } from "node:path";
-import { formatAddress, type HostAndPort } from "@quorate/common/address";
+import { formatAddress, type HostAndPort, hostOf, isWildcardHost } from "@quorate/common/address";
 import { exposesKeys } from "../api/console/exposure.js";
 import { isReachable, portThatNeedsAuthentication } from "../options/open-ports.js";
 import type { ServerOptions } from "../options/server-options.js";
@@ -60,7 +60,7 @@ function onlyOwnMachine(options: ServerOptions): ConfigurationWarning[] {
 }
 
 function advertisedEndpoint({ clientAdvertise }: ServerOptions): ConfigurationWarning[] {
-  if (!/^(?:0\.0\.0\.0|\[?::\]?):/.test(clientAdvertise)) return [];
+  if (!isWildcardHost(hostOf(clientAdvertise))) return [];
   const problem = `the advertised endpoint ${clientAdvertise} is not reachable from other machines`;
   return [{ check: "advertised endpoint", problem, advice: "set --client-advertise" }];
 }

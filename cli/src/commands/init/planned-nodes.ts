@@ -1,4 +1,4 @@
-import { hostOf, PORT_MAX, portOf } from "@quorate/common/address";
+import { hostOf, isWildcardHost, PORT_MAX, portOf } from "@quorate/common/address";
 import { MEMBERS_MAX } from "@quorate/common/member-limit";
 import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
 import { parseEndpoints } from "../../arguments/endpoints.js";
@@ -48,7 +48,7 @@ function parseNode(text: string): PlannedNode {
       `${address} is not a host name or an IP address, with an optional port; write an IPv6 address in brackets`,
     );
   }
-  if (/^(?:0\.0\.0\.0|[0:]+)$/.test(hostOf(peerAddress))) {
+  if (isWildcardHost(hostOf(peerAddress))) {
     throw invalid("give the address at which clients and the other nodes reach it, not a wildcard");
   }
   if ([1, PORT_MAX].includes(portOf(peerAddress))) {

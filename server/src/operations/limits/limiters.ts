@@ -1,3 +1,4 @@
+import { hostAndPort } from "@quorate/common/address";
 import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
@@ -82,9 +83,9 @@ export class Limiters {
   }
 }
 
-/** Returns the host part of host:port. */
+/** Returns the host of a client's host:port, or "" if its address is unknown. */
 export function addressOf(peer: string): string {
-  return peer.slice(0, Math.max(0, peer.lastIndexOf(":")));
+  return hostAndPort(peer)?.host ?? "";
 }
 
 /**

@@ -1,7 +1,5 @@
-import { formatAddress, hostAndPort, hostOf } from "@quorate/common/address";
+import { formatAddress, hostAndPort, hostOf, isWildcardHost } from "@quorate/common/address";
 import { isLoopbackHost } from "@quorate/common/loopback";
-
-const wildcard = /^(?:0\.0\.0\.0|[0:]+)$/;
 
 /**
  * Returns a URL at which clients can reach a member, or undefined if there is none. A wildcard host is
@@ -12,8 +10,8 @@ export function dialableUrl(url: string, addresses: readonly string[]): string |
   const [scheme, address = ""] = url.split("://");
   const { host, port } = hostAndPort(address) ?? {};
   if (host === undefined || !port) return undefined;
-  if (!wildcard.test(host)) return url;
-  const hosts = addresses.map(hostOf).filter((each) => each !== "" && !wildcard.test(each));
+  if (!isWildcardHost(host)) return url;
+  const hosts = addresses.map(hostOf).filter((each) => each !== "" && !isWildcardHost(each));
   const chosen = hosts.find((each) => !isLoopbackHost(each)) ?? hosts[0];
   return chosen === undefined ? undefined : `${scheme}://${formatAddress({ host: chosen, port })}`;
 }
