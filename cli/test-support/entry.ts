@@ -11,6 +11,7 @@ export function entry(path: string, value: string | Uint8Array, user = ""): Entr
     version: 2,
     lease: 0,
     user,
+    timeMs: undefined,
     valueOmitted: false,
     text: () => new TextDecoder().decode(bytes),
     json: () => JSON.parse(new TextDecoder().decode(bytes)),

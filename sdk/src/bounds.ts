@@ -241,6 +241,8 @@ const values = {
   durationMinMs: 1,
   /** Upper bound of timeouts and TTLs given by the application: a day. */
   durationMaxMs: 24 * 60 * 60 * 1000,
+  /** Upper bound of the TTL of a put, as the servers have it: a leap year. */
+  keyTtlMaxMs: 366 * 24 * 60 * 60 * 1000,
 };
 
 /** The client's fixed limits and timeouts. */

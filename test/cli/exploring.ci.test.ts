@@ -47,7 +47,6 @@ it("accepts a trailing slash for a directory, but not for a key", async () => {
     ["get", "--recursive"],
     ["history", "-r", "--to", "1000", "-o", "json"],
   ]) {
-    await timeAfterAllChanges(quorate);
     expect(await output(...command, "/slash/")).toBe(await output(...command, "/slash"));
   }
   await output("cp", "/slash/", "/copy/");
@@ -62,6 +61,17 @@ it("puts a key with a TTL, and leaves no lease if the put fails", async () => {
   expect((await run("put", "/expiring", "y", "--ttl", "16m", "--if-mod-revision", "0")).code).not.toBe(0);
   expect(await output("lease", "ls")).not.toContain("16m");
   expect((await run("put", "/expiring", "y", "--ttl", "1m", "--lease", "1")).code).toBe(2);
+});
+
+it("puts a key with a TTL of a year, also in a transaction", async () => {
+  await output("put", "/year/put", "x", "--ttl", "366d");
+  await output("txn", "--then", "put --ttl 366d /year/txn two words");
+  for (const key of ["/year/put", "/year/txn"]) {
+    const { lease } = await quorate.get(key);
+    expect(await quorate.leaseStatus(lease)).toMatchObject({ ttlMs: 366 * 86_400_000 });
+  }
+  expect((await quorate.get("/year/txn")).text()).toBe("two words");
+  expect((await run("put", "/year/put", "x", "--ttl", "367d")).stderr).toContain("366d");
 });
 
 it("lists all locks and sessions with their client processes", async () => {

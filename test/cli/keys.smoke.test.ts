@@ -43,6 +43,7 @@ describe("get, put and del", () => {
       modRevision: expect.any(Number),
       version: 1,
       lease: 0,
+      time: expect.stringMatching(/^\d{4}-.*Z$/),
       history,
     });
     const put = await json(["put", "/app/db", "postgres://db2"]);

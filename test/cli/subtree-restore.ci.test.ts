@@ -118,3 +118,32 @@ it("--prune deletes the data that the file lacks, and leaves the state of recipe
   expect(await quorate("import", "--prune", "/apple")).toMatchObject({ code: 2 });
   expect(await textOf("/apple")).toBe("b");
 });
+
+it.each(["export", "bare", "backup"])("a deleted key keeps its remaining TTL through: %s", async (source) => {
+  await client.put("/ttl/blocked", "fraud", { ttlMs: 3_600_000 });
+  const backup = join(dir, "ttl.quorate");
+  if (source === "backup") await quorate("backup", "create", backup);
+  const commands = {
+    export: ["export", "/ttl"],
+    bare: ["export", "/ttl", "--bare"],
+    backup: ["backup", "export", backup, "/ttl"],
+  };
+  const file = await saved(commands[source]);
+  await client.delete("/ttl", { recursive: true });
+  expect(await quorate("import", file)).toMatchObject({ code: 0, stderr: "" });
+  const { ttlMs } = await client.get("/ttl/blocked");
+  expect(ttlMs).toBeGreaterThan(3_000_000);
+  expect(ttlMs).toBeLessThan(3_600_000);
+  expect((await quorate("import", file, "--changed")).stdout).toBe("imported 0 keys of 1, 0 of them new\n");
+});
+
+it("a key with a TTL returns from a revision before its deletion, which ended its lease", async () => {
+  const { revision } = await client.put("/undelete/blocked", "fraud", { ttlMs: 3_600_000 });
+  await client.delete("/undelete/blocked");
+  await quorate("import", await saved(["export", "/undelete", "--revision", String(revision)]));
+  expect((await client.get("/undelete/blocked")).ttlMs).toBeGreaterThan(3_000_000);
+
+  await client.delete("/undelete/blocked");
+  expect(await quorate("rollback", "/undelete/blocked")).toMatchObject({ code: 0 });
+  expect((await client.get("/undelete/blocked")).ttlMs).toBeLessThan(3_600_000);
+});

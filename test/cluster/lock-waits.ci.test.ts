@@ -15,8 +15,6 @@ beforeAll(async () => {
   cluster = await startCluster();
   holder = await connect(cluster.endpoints, { ...patient, applicationName: "billing" });
   other = await connect(cluster.endpoints, patient);
-  // The node knows the times of revisions only from its first sample on.
-  await eventually(async () => (await other.timeline()).length > 0);
 });
 afterAll(async () => {
   await Promise.all([holder.close(), other.close()]);

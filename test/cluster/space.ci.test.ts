@@ -127,7 +127,12 @@ it("any node returns a key's history, page by page", async () => {
   const revisions = versions.map((version) => version.revision);
   expect(revisions.at(-1)).toBe(last.revision);
   expect(revisions).toEqual(revisions.map((_, at) => revision + at));
-  expect(versions.at(-2)).toEqual({ kind: "delete", revision: last.revision - 1, user: "" });
+  expect(versions.at(-2)).toEqual({
+    kind: "delete",
+    revision: last.revision - 1,
+    user: "",
+    timeMs: expect.any(Number),
+  });
   expect(versions.at(-3)).toMatchObject({ kind: "put", entry: { version: 1_100 } });
 });
 

@@ -1,14 +1,9 @@
 import type { Quorate } from "@quorate/sdk";
 import { eventually } from "../eventually.js";
 
-/** Returns an ISO 8601 time that a single node's timeline maps to a revision after all changes so far. */
+/** Returns an ISO 8601 time that is not before any change so far, and is before every later one. */
 export async function timeAfterAllChanges(quorate: Quorate): Promise<string> {
-  const { revision } = await quorate.status();
-  let timeMs = 0;
-  await eventually(async () => {
-    const last = (await quorate.timeline()).at(-1);
-    timeMs = last?.timeMs ?? 0;
-    return last?.revision === revision;
-  }, "the node to sample its revision");
+  const timeMs = (await quorate.timeline()).at(-1)?.timeMs ?? 0;
+  await eventually(() => Date.now() > timeMs, "the clock to pass the last change");
   return new Date(timeMs).toISOString();
 }

@@ -55,7 +55,8 @@ describe.runIf(program !== undefined)("configurations in the console", () => {
   it("keeps the versions of a configuration that is renamed, deleted and restored", async () => {
     const versionsAt = async (path: string) => {
       await using config = await site.quorate.config(path, { limits: v.any(), flags: v.any() });
-      return config.versions();
+      // A copy of a version has the time of the copy.
+      return config.versions().map(({ timeMs: _, ...version }) => version);
     };
     for (const path of ["/old", "/lost"]) {
       await using config = await configAt(path);

@@ -1,9 +1,9 @@
+import { op } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
 import { scenario } from "../simulator/scripts/scenario.js";
 
-// These tests check the invariants that sdk/src/client/expiring-put.ts states.
-
 const TTL_MS = 10_000;
+const YEAR_MS = 366 * 86_400_000;
 /** How late a leader may delete an expired key. */
 const LATE_MS = 1_000;
 
@@ -24,20 +24,6 @@ async function expectLifetime({ connect, advance }, path: string, atLeastMs: num
   await advance(atMostMs - atLeastMs);
   expect(await reader.get(path)).toBeUndefined();
   expect(await leasesOf(reader)).toEqual([]);
-}
-
-/** Starts a put of `/key`, and calls `fault` between the grant of its lease and the write. */
-function putWithFault(client, options, fault: () => void) {
-  return client.run((quorate) => {
-    const grantLease = quorate.grantLease;
-    quorate.grantLease = async (...args) => {
-      quorate.grantLease = grantLease;
-      const lease = await quorate.grantLease(...args);
-      fault();
-      return lease;
-    };
-    return quorate.put("/key", "1", options);
-  });
 }
 
 describe.each([true, false])("with session: %s", (session) => {
@@ -66,30 +52,13 @@ describe.each([true, false])("with session: %s", (session) => {
       expect(await leasesOf(client)).toEqual([(await client.get("/key")).lease]);
     }));
 
-  it("a grant without a response is a definite failure, and its lease expires", () =>
-    scenario(async ({ cluster, connect, advance }) => {
-      const { leader, followers } = cluster;
-      const client = await connect({ session, at: leader, sessionTtlMs: 60_000 });
-      await client.get("/key");
-      const heal = cluster.freeze(followers);
-      const error = await client.put("/key", "", { ttlMs: TTL_MS, timeoutMs: 300 }).catch((error) => error);
-      expect(error).toMatchObject({ code: "DEADLINE_EXCEEDED", outcome: "did-not-happen" });
-      heal();
-      await advance(1_000);
-      expect(await leasesOf(client)).toHaveLength(1);
-      expect(await client.get("/key")).toBeUndefined();
-      await advance(TTL_MS);
-      expect(await leasesOf(client)).toEqual([]);
-    }));
-
-  it("a put with an unknown outcome keeps its lease", () =>
+  it("a put with an unknown outcome expires if it was applied", () =>
     scenario(async (scene) => {
       const { leader, followers } = scene.cluster;
       const client = await scene.connect({ session, at: leader, sessionTtlMs: 60_000 });
-      let heal: () => void;
-      const put = putWithFault(client, { ttlMs: TTL_MS, timeoutMs: 300 }, () => {
-        heal = scene.cluster.cut(followers, [leader]);
-      });
+      await client.get("/key");
+      const heal = scene.cluster.cut(followers, [leader]);
+      const put = client.put("/key", "1", { ttlMs: TTL_MS, timeoutMs: 300 });
       const error = await put.catch((error) => error);
       expect(error.code).toBe("OUTCOME_UNKNOWN");
       heal();
@@ -106,72 +75,6 @@ it("a key expires although its client is cut off", () =>
     await scene.advance(5_000);
     heal();
     await expectLifetime(scene, "/key", TTL_MS - 5_200, TTL_MS - 5_000 + LATE_MS);
-  }));
-
-it("a key gets its TTL if the leader is killed between the grant and the put", () =>
-  scenario(async (scene) => {
-    const client = await scene.connect();
-    await putWithFault(client, { ttlMs: TTL_MS }, () => scene.cluster.kill(scene.cluster.leader));
-    await expectLifetime(scene, "/key", 0.9 * TTL_MS, TTL_MS + 3 * LATE_MS);
-  }));
-
-it.each([
-  ["is nearly used up", 0.7 * TTL_MS],
-  ["expires", 1.5 * TTL_MS],
-])("a key gets its TTL, and is written once, if its lease %s before the put arrives", (_, outageMs) =>
-  scenario(async (scene) => {
-    const client = await scene.connect({ sessionTtlMs: 60_000 });
-    let heal: () => void;
-    const put = putWithFault(client, { ttlMs: TTL_MS, timeoutMs: 60_000 }, () => {
-      heal = scene.cluster.cut("clients", scene.cluster.names);
-    });
-    await scene.advance(outageMs);
-    heal();
-    const { lease } = await put;
-    expect(await client.get("/key")).toMatchObject({ version: 1, lease });
-    await expectLifetime(scene, "/key", TTL_MS - 200, TTL_MS + LATE_MS);
-  }),
-);
-
-it("the grant and the put share one timeout", () =>
-  scenario(
-    async ({ connect }) => {
-      const client = await connect();
-      // One write takes two round trips, to the leader and from there to a follower: 400 ms.
-      await client.put("/key", "", { timeoutMs: 650 });
-      await expect(client.put("/key", "", { ttlMs: TTL_MS, timeoutMs: 650 })).rejects.toThrow("gave up");
-    },
-    { latencyMs: 100 },
-  ));
-
-it("a put is not sent if its lease arrives after the timeout", () =>
-  scenario(async ({ connect, advance }) => {
-    const client = await connect();
-    const late = client.put("/key", "", { ttlMs: TTL_MS, timeoutMs: 1 });
-    await expect(late).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED", outcome: "did-not-happen" });
-    await advance(100);
-    expect(await client.get("/key")).toBeUndefined();
-    expect(await leasesOf(client)).toEqual([]);
-  }));
-
-it("an aborted put is cancelled, and writes nothing", () =>
-  scenario(async ({ connect, advance }) => {
-    const client = await connect();
-    const abortAt = (controller) => ({ ttlMs: TTL_MS, signal: controller.signal });
-    const between = new AbortController();
-    const put = putWithFault(client, abortAt(between), () => between.abort());
-    await expect(put).rejects.toMatchObject({ code: "CANCELLED" });
-    await advance(100);
-    expect(await leasesOf(client)).toEqual([]);
-
-    const duringGrant = client.run(async (quorate, sleep) => {
-      const controller = new AbortController();
-      void sleep(1).then(() => controller.abort());
-      await quorate.put("/key", "", abortAt(controller));
-    });
-    await expect(duringGrant).rejects.toMatchObject({ code: "CANCELLED", outcome: "did-not-happen" });
-    await advance(100);
-    expect(await client.get("/key")).toBeUndefined();
   }));
 
 it("a fenced put is applied only while the lock is held", () =>
@@ -220,21 +123,41 @@ it("a later put replaces the TTL, or removes it", () =>
     expect(await leasesOf(client)).toEqual([]);
   }));
 
-it("follows earlier writes, and does not hold back later ones", () =>
+it("keeps its place in the order of writes", () =>
   scenario(async ({ connect }) => {
     const client = await connect();
     const [earlier, expiring, later] = await client.run((quorate) =>
       Promise.all([quorate.put("/a", ""), quorate.put("/b", "", { ttlMs: TTL_MS }), quorate.put("/c", "")]),
     );
-    expect(earlier.revision).toBeLessThan(later.revision);
-    expect(later.revision).toBeLessThan(expiring.revision);
+    expect(earlier.revision).toBeLessThan(expiring.revision);
+    expect(expiring.revision).toBeLessThan(later.revision);
+  }));
+
+it.each([
+  ["txn", (quorate) => quorate.txn({ then: [op.put("/key", "", { ttlMs: TTL_MS })] })],
+  ["a nested txn", (quorate) => quorate.txn({ then: [op.txn({ then: [op.put("/key", "", { ttlMs: TTL_MS })] })] })],
+  ["transact", (quorate) => quorate.transact((tx) => tx.put("/key", "", { ttlMs: TTL_MS }))],
+])("a key that is put in %s expires", (_, write) =>
+  scenario(async (scene) => {
+    await (await scene.connect()).run(write);
+    await expectLifetime(scene, "/key", TTL_MS - 200, TTL_MS + LATE_MS);
+  }),
+);
+
+it("a put with the key's own lease keeps the remaining time", () =>
+  scenario(async (scene) => {
+    const client = await scene.connect();
+    const { lease } = await client.put("/key", "1", { ttlMs: TTL_MS, ifModRevision: 0 });
+    await scene.advance(TTL_MS / 2);
+    await client.put("/key", "2", { lease });
+    await expectLifetime(scene, "/key", TTL_MS / 2 - 400, TTL_MS / 2 + LATE_MS);
   }));
 
 it("rounds a TTL up, and rejects invalid options without leaving a lease", () =>
   scenario(async ({ connect }) => {
     const client = await connect();
     const invalid = [
-      ...[0, -1, Number.NaN, Infinity, 86_400_001, "5", null].map((ttlMs) => ({ ttlMs })),
+      ...[0, -1, Number.NaN, Infinity, YEAR_MS + 1, "5", null].map((ttlMs) => ({ ttlMs })),
       { ttlMs: TTL_MS, lease: "session" },
       { ttlMs: TTL_MS, lease: 1 },
       { ttlMs: TTL_MS, sequential: true, ifModRevision: 0 },
@@ -247,7 +170,7 @@ it("rounds a TTL up, and rejects invalid options without leaving a lease", () =>
     for (const [ttlMs, grantedMs] of [
       [1, 1_000],
       [1_500.2, 1_501],
-      [86_400_000, 86_400_000],
+      [YEAR_MS, YEAR_MS],
     ]) {
       const { lease } = await client.put("/key", "", { ttlMs });
       expect((await client.leaseStatus(lease)).ttlMs).toBe(grantedMs);

@@ -9,6 +9,9 @@ import { argumentName } from "./argument-name.js";
  */
 export const DURATION_MS_MAX = 24 * 60 * 60 * 1_000;
 
+/** The longest TTL of a key, in milliseconds: a leap year. */
+export const KEY_TTL_MS_MAX = 366 * DURATION_MS_MAX;
+
 /** A larger bare number is rejected: it was probably meant as milliseconds, which the SDK uses. */
 const BARE_SECONDS_MAX = 999;
 
@@ -30,8 +33,9 @@ export function parseDurationMs(name: string, text: string, maxMs = DURATION_MS_
 }
 
 function badDuration(name: string, text: string, maxMs: number): CommandFailure {
+  const longest = maxMs > DURATION_MS_MAX ? `${maxMs / DURATION_MS_MAX}d` : `${maxMs / 3_600_000}h`;
   return new CommandFailure(
     exitCode.usage,
-    `${argumentName(name)}: "${text}" is not a duration between 1ms and ${maxMs / 3_600_000}h; use a value such as 500ms, 5s or 1m`,
+    `${argumentName(name)}: "${text}" is not a duration between 1ms and ${longest}; use a value such as 500ms, 5s or 1m`,
   );
 }

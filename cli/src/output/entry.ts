@@ -5,10 +5,11 @@ import {
   exportRecord,
   exportValue,
 } from "@quorate/common/backup/exported-key";
+import { isoTime } from "@quorate/common/iso-time";
 import { decodeValue } from "@quorate/common/text-encoding";
 import type { Entry } from "@quorate/sdk";
 import { escapeLine, printable } from "./control-characters.js";
-import { count } from "./quantity.js";
+import { count, span } from "./quantity.js";
 import { fieldLines } from "./table.js";
 
 /** Converts an entry to its JSON representation. */
@@ -21,9 +22,13 @@ export function keyJson(entry: Entry, withValue: boolean): object {
   return withValue ? entryJson(entry) : { key: entry.path, ...exportMetadata(entry) };
 }
 
-/** Returns the JSON field for the author of a change, or an empty object if the author is unknown. */
-export function userJson(user: string): { readonly user?: string } {
-  return user === "" ? {} : { user };
+/** Returns the JSON fields for the author and the time of a change, as far as they are known. */
+export function changeJson({
+  user,
+  timeMs,
+}: Pick<Entry, "user" | "timeMs">): Pick<ExportRecord, "user" | "time"> {
+  const time = isoTime(timeMs);
+  return { ...(user !== "" && { user }), ...(time !== null && { time }) };
 }
 
 /** Converts a value to its JSON representation. */
@@ -50,13 +55,16 @@ export function valueOnScreen(value: Uint8Array): string | undefined {
 /** Formats an entry and its metadata, one field per line. */
 export function entryFields(entry: Entry): string {
   const { path, createRevision, modRevision, version, lease, user, value } = entry;
+  const time = isoTime(entry.timeMs);
   return fieldLines([
     ["key", path],
     ["value", valueLine(value)],
     ["size", count(value.byteLength, "byte")],
     ["created", `revision ${createRevision}`],
     ["modified", `revision ${modRevision}, version ${version}`],
+    ...(time === null ? [] : [["at", time] as const]),
     ...(user === "" ? [] : [["by", user] as const]),
+    ...(entry.ttlMs === undefined ? [] : [["ttl", span(entry.ttlMs)] as const]),
     ["lease", lease === 0 ? "none" : String(entry.exactLease ?? lease)],
   ]);
 }

@@ -1,4 +1,5 @@
 // One key as a line of JSON, in exports and in backups.
+import { isoTime } from "../iso-time.js";
 import { decodeValue } from "../text-encoding.js";
 
 /** A value in JSON: text if it is valid UTF-8, otherwise base64. */
@@ -16,8 +17,18 @@ export interface ExportedMetadata {
   readonly lease: number | `${bigint}`;
   /** The user who wrote this version; absent if unknown. */
   readonly user?: string;
+  /** When it was written, in ISO 8601; absent if unknown. */
+  readonly time?: string;
+  /** For a key that was put with a TTL, the milliseconds that it had to live at that time. */
+  readonly ttlMs?: number | undefined;
   /** Set on a lock queue entry whose current lease differs from the lease ID in its key. */
   readonly queued?: true;
+}
+
+/** The metadata of a key, as an entry has it. */
+interface EntryMetadata extends Omit<ExportedMetadata, "time"> {
+  readonly exactLease?: `${bigint}`;
+  readonly timeMs?: number | undefined;
 }
 
 /** One line of an export. */
@@ -32,23 +43,37 @@ export function exportValue(bytes: Uint8Array, toBase64: (bytes: Uint8Array) => 
 }
 
 /** Selects the metadata fields of an entry. */
-export function exportMetadata(
-  entry: ExportedMetadata & { readonly exactLease?: `${bigint}` },
-): ExportedMetadata {
+export function exportMetadata(entry: EntryMetadata): ExportedMetadata {
   const { createRevision, modRevision, version, lease, user = "" } = entry;
+  const time = isoTime(entry.timeMs);
   return {
     createRevision,
     modRevision,
     version,
     lease: entry.exactLease ?? lease,
     ...(user === "" ? {} : { user }),
+    ...(time !== null && { time }),
+    ...(entry.ttlMs !== undefined && { ttlMs: entry.ttlMs }),
     ...(entry.queued && { queued: true }),
   };
 }
 
 /** Builds a key's export record, with the fields in the standard order. */
-export function exportRecord(key: string, value: ExportedValue, metadata: ExportedMetadata): ExportRecord {
+export function exportRecord(key: string, value: ExportedValue, metadata: EntryMetadata): ExportRecord {
   return { key, ...value, ...exportMetadata(metadata) };
+}
+
+/**
+ * The field that an export or a backup adds for a key with a TTL: the time that it has left at `nowMs`. The
+ * key's lease knows that better, but it has ended if the key was deleted or overwritten.
+ */
+export function remainingField(
+  { ttlMs, timeMs }: Pick<EntryMetadata, "ttlMs" | "timeMs">,
+  nowMs: number,
+): { readonly remainingMs?: number } {
+  if (ttlMs === undefined) return {};
+  const ageMs = Math.max(0, nowMs - (timeMs ?? nowMs));
+  return { remainingMs: Math.max(0, ttlMs - ageMs) };
 }
 
 /** Where a key was exported from. */
@@ -64,7 +89,7 @@ export interface ImportRecord extends ExportedValue {
   readonly leased: boolean;
   /** Absent if the record has no revisions, like one that was written by hand. */
   readonly origin?: KeyOrigin;
-  /** For a key that was put with a TTL, the time that it had left. */
+  /** For a key that was put with a TTL, the time that it had left; 0 if it had expired. */
   readonly remainingMs?: number;
 }
 
@@ -89,11 +114,20 @@ function isLeaseId(lease: unknown): lease is ExportedMetadata["lease"] {
 export function parseExportRecord(record: unknown): ImportRecord | { readonly problem: string } {
   if (typeof record !== "object" || record === null) return { problem: "is not an object" };
   const fields: Readonly<Record<string, unknown>> = { ...record };
-  const { key, value, encoding, lease = 0 } = fields;
+  const { key, value, encoding, lease = 0, remainingMs } = fields;
   if (typeof key === "string" && (typeof value === "number" || typeof value === "boolean"))
     return { problem: `has the value ${value}, which is not a string: write it in quotes` };
   if (typeof key !== "string" || typeof value !== "string") return { problem: "has no key and value" };
-  const parsed = { key, value, leased: lease !== 0 && lease !== "0", ...originOf(fields) };
+  if (remainingMs !== undefined && !(typeof remainingMs === "number" && remainingMs >= 0))
+    return { problem: "has a remainingMs that is not a number of milliseconds" };
+  const leased = (lease !== 0 && lease !== "0") || remainingMs !== undefined;
+  const parsed = {
+    key,
+    value,
+    leased,
+    ...originOf(fields),
+    ...(remainingMs !== undefined && { remainingMs }),
+  };
   if (encoding === undefined) return parsed;
   if (encoding !== "base64") return { problem: "has an unknown encoding" };
   try {

@@ -5,6 +5,8 @@ import { type ConfigPaths, documentNamePattern } from "./configurations.js";
 export interface ConfigEntry {
   readonly path: string;
   readonly modRevision: number;
+  readonly timeMs?: number | undefined;
+  readonly user?: string | undefined;
   text(): string;
   /** Throws if the value is not JSON. */
   json(): unknown;
@@ -15,6 +17,10 @@ export interface ConfigVersion {
   readonly revision: number;
   /** The note given when it was published. */
   readonly note: string | undefined;
+  /** When it was published, or else restored or imported; see `Entry.timeMs`. */
+  readonly timeMs: number | undefined;
+  /** Who did so; empty if unknown. */
+  readonly user: string;
   readonly documents: Readonly<Record<string, unknown>>;
 }
 
@@ -29,6 +35,8 @@ export interface StoredDocument {
 export interface StoredState {
   /** The revision of its last change. */
   readonly revision: number;
+  /** The time and the author of that change. */
+  readonly lastChange: Pick<ConfigVersion, "timeMs" | "user">;
   /**
    * The number in the key of the next version: `revision`, unless versions that were copied from another
    * cluster have higher numbers. The keys are therefore always in the order of publication.
@@ -86,7 +94,9 @@ export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly 
   const textKeys = issues.flatMap(({ document }) =>
     document in (versions[0]?.documents ?? {}) ? [] : document,
   );
-  return { revision, nextNumber, documents, issues, textKeys, versions, versionPaths, schema };
+  const { timeMs, user = "" } = entries.find(({ modRevision }) => modRevision === revision) ?? {};
+  const lastChange = { timeMs, user };
+  return { revision, lastChange, nextNumber, documents, issues, textKeys, versions, versionPaths, schema };
 }
 
 function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): unknown {
@@ -105,14 +115,15 @@ function versionOf(entry: ConfigEntry, revision: number | undefined): ConfigVers
     const stored = entry.json();
     if (!isStoredVersion(stored)) return undefined;
     const documents = Object.entries(stored.documents).filter(([name]) => documentNamePattern.test(name));
-    return { revision, note: stored.note, documents: Object.fromEntries(documents) };
+    const { timeMs, user = "" } = entry;
+    return { revision, note: stored.note, timeMs, user, documents: Object.fromEntries(documents) };
   } catch {
     // Ignore a malformed version, which was written manually and cannot be used for a rollback.
     return undefined;
   }
 }
 
-function isStoredVersion(value: unknown): value is Omit<ConfigVersion, "revision"> {
+function isStoredVersion(value: unknown): value is Pick<ConfigVersion, "note" | "documents"> {
   if (typeof value !== "object" || value === null || !("documents" in value)) return false;
   const { documents } = value;
   return typeof documents === "object" && documents !== null && !Array.isArray(documents);

@@ -1,9 +1,9 @@
 // What a queue entry does not say about a contender: its process, and its times.
 
-import { type TimelineMark, timeOfRevision } from "../timeline.js";
+import { isoTime } from "../iso-time.js";
 import { eachLimited } from "./each-limited.js";
 import { type Contender, minRevisionFor, type QueueLister, type QueueRead } from "./lock-contenders.js";
-import { acquisitionRevision, detachedRemainingMs, type LeaseFacts, type ListQueue } from "./lock-holders.js";
+import { acquisitionOf, detachedRemainingMs, type KeyChange, type LeaseFacts, type ListQueue } from "./lock-holders.js";
 import type { QueuedEntry } from "./lock-queues.js";
 
 /** Up to this many sessions are looked up one by one. For more, listing all sessions is cheaper. */
@@ -62,29 +62,38 @@ export async function clientsOf<Client>(
   return found;
 }
 
-/** Adds the times to contenders that were read at `revision`, as far as the responding node knows them. */
+/** The SDK's `history`. */
+interface HistoryReader {
+  history(
+    path: string,
+    options: { readonly fromRevision: number; readonly toRevision: number },
+  ): AsyncIterable<{ readonly timeMs: number | undefined }>;
+}
+
+/** Adds the times to contenders that were read at `revision`, as far as their entries and the history tell. */
 export async function withTimes<Each extends Contender>(
-  reader: QueueLister<QueuedEntry> & { timeline(): Promise<readonly TimelineMark[]> },
+  reader: QueueLister<QueuedEntry> & HistoryReader,
   contenders: readonly Each[],
   revision: number,
   options: QueueRead,
 ): Promise<(Each & ContenderTimes)[]> {
-  // The contenders are worth reporting even without their times.
-  const marks = contenders.length === 0 ? [] : await reader.timeline().catch(() => []);
-  const timeOf = (at: number): string | null => {
-    if (at === 0) return null;
-    // A revision after the last mark was applied since the node's last sample, a moment ago.
-    const timeMs = at > (marks.at(-1)?.revision ?? at) ? Date.now() : timeOfRevision(marks, at);
-    return timeMs === undefined ? null : new Date(timeMs).toISOString();
-  };
   const list: ListQueue = (queue, page) =>
     reader.list(queue, { ...options, ...minRevisionFor(options, revision), ...page, keysOnly: true });
+  const readTimeMs = async ({ path, revision: at }: KeyChange): Promise<number | undefined> => {
+    // Reading the history needs a quorum.
+    if (options.consistency === "serializable") return undefined;
+    for await (const { timeMs } of reader.history(path, { fromRevision: at, toRevision: at })) return timeMs;
+    return undefined;
+  };
+  // The contenders are worth reporting even without their times.
+  const timeMsOf = (change: KeyChange) => readTimeMs(change).catch(() => undefined);
   return eachLimited(contenders, async (each) => {
-    const isKnowable = each.state === "holds" && marks.length > 0;
-    const acquired = isKnowable
-      ? await acquisitionRevision(each.entry.path, revision, list).catch(unless("COMPACTED"))
-      : 0;
-    return { ...each, queuedAt: timeOf(each.token), acquiredAt: timeOf(acquired ?? 0) };
+    const { path, createRevision, version, timeMs } = each.entry;
+    const queuedMs = version === 1 ? timeMs : await timeMsOf({ path, revision: createRevision });
+    const acquisition =
+      each.state === "holds" ? await acquisitionOf(path, revision, list).catch(unless("COMPACTED")) : undefined;
+    const acquiredMs = acquisition && (acquisition.path === path ? queuedMs : await timeMsOf(acquisition));
+    return { ...each, queuedAt: isoTime(queuedMs), acquiredAt: isoTime(acquiredMs) };
   });
 }
 

@@ -10,6 +10,7 @@ const PAGE_NODES = 1_000;
 export interface ContenderEntry extends QueuedEntry {
   readonly lease: number;
   readonly version: number;
+  readonly timeMs?: number | undefined;
   text(): string;
 }
 

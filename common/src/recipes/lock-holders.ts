@@ -21,38 +21,46 @@ export type ListQueue = (
   readonly more: boolean;
 }>;
 
+/** The change of one key at one revision. */
+export interface KeyChange {
+  readonly path: string;
+  readonly revision: number;
+}
+
 /**
- * Returns the revision at which a queue entry acquired its lock or election: its create revision, or the one
- * at which its last predecessor left. 0 means unknown. It takes one read for a holder that did not wait, and
- * up to about thirty for one that did. Rejects like `list` if the entry's revision was compacted.
+ * Returns the change by which a queue entry acquired its lock or election: its own creation, or the deletion
+ * of its last predecessor. Undefined means unknown. It takes one read for a holder that did not wait, and up
+ * to about thirty for one that did. Rejects like `list` if the entry's revision was compacted.
  */
-export async function acquisitionRevision(path: string, newest: number, list: ListQueue): Promise<number> {
+export async function acquisitionOf(path: string, newest: number, list: ListQueue): Promise<KeyChange | undefined> {
   const entry = parseSequentialPath(path);
-  if (entry === undefined) return 0;
+  if (entry === undefined) return undefined;
   const { directory: queue, revision: created } = entry;
   const { kind } = queueAt(queue);
   // A semaphore permit is held from the creation of its entry. For a read-write lock the revision is reported
   // as unknown, because it depends on two queues.
-  if (kind === "held") return created;
-  if (kind === "read" || kind === "write") return 0;
+  if (kind === "held") return { path, revision: created };
+  if (kind === "read" || kind === "write") return undefined;
   const after = queueStart(queue);
   const atFirst = { revision: created, limit: QUEUE_KEYS_MAX };
   const front = await list(queue, { ...atFirst, after });
   const rest = front.more ? (await list(queue, { ...atFirst, after: etcdStart(queue) })).nodes : [];
   // The search below relies on entry names being in queue order, which is not true of etcd clients' entries.
-  if ([...front.nodes, ...rest].some((node) => node.entry && isEtcdContender(queue, node.entry))) return 0;
-  if (front.nodes[0]?.path === path) return created;
-  const isFirst = async (revision: number): Promise<boolean> =>
-    (await list(queue, { revision, after, limit: 1 })).nodes[0]?.path === path;
-  if (!(await isFirst(newest))) return 0;
+  if ([...front.nodes, ...rest].some((node) => node.entry && isEtcdContender(queue, node.entry))) return undefined;
+  if (front.nodes[0]?.path === path) return { path, revision: created };
+  const firstAt = async (revision: number): Promise<string | undefined> =>
+    (await list(queue, { revision, after, limit: 1 })).nodes[0]?.path;
+  if ((await firstAt(newest)) !== path) return undefined;
   // Binary search works because an entry that reaches the front stays there.
   let [waited, held] = [created, newest];
+  let predecessor = front.nodes[0]?.path;
   while (held - waited > 1) {
     const middle = Math.floor((waited + held) / 2);
-    if (await isFirst(middle)) held = middle;
-    else waited = middle;
+    const first = await firstAt(middle);
+    if (first === path) held = middle;
+    else [waited, predecessor] = [middle, first];
   }
-  return held;
+  return predecessor === undefined ? undefined : { path: predecessor, revision: held };
 }
 
 /** A transaction that changes one holder. The types of revisions and leases depend on the caller's API. */

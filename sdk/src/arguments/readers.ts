@@ -145,14 +145,18 @@ export function timeout(value: unknown): number | undefined {
   return value > 0 ? value : bounds.durationMinMs;
 }
 
-/** Validates that a duration is within the range allowed for settings. */
-export function duration(value: unknown): number {
-  if (typeof value !== "number" || !(value >= bounds.durationMinMs && value <= bounds.durationMaxMs)) {
-    const range = `${bounds.durationMinMs} to ${bounds.durationMaxMs}`;
-    throw unexpected(`a number of milliseconds from ${range}`, value);
-  }
-  return value;
+/** Validates a duration of at most `maxMs`. */
+export function durationUpTo(maxMs: number): Reader<number> {
+  return (value) => {
+    if (typeof value !== "number" || !(value >= bounds.durationMinMs && value <= maxMs)) {
+      throw unexpected(`a number of milliseconds from ${bounds.durationMinMs} to ${maxMs}`, value);
+    }
+    return value;
+  };
 }
+
+/** Validates that a duration is within the range allowed for settings. */
+export const duration: Reader<number> = durationUpTo(bounds.durationMaxMs);
 
 /** Like {@link duration}, but also accepts Infinity. */
 export function durationOrInfinity(value: unknown): number {

@@ -2,7 +2,7 @@ import type { ErrorBoundary } from "../errors/error-boundary.js";
 import { gaveUp } from "../errors/give-up.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 import { KvClient } from "../kv/kv-client.js";
-import type { ListOptions, MutationOptions, SinglePutOptions } from "../kv/options.js";
+import type { ListOptions, MutationOptions, PutOptions } from "../kv/options.js";
 import type { Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
 import type { RecipeTxn } from "../kv/txn.js";
 import type { ConnectionState } from "../options/options.js";
@@ -45,7 +45,7 @@ export class BoundClient implements SessionClient {
     return this.kv.list(path, options);
   }
 
-  put(path: string, value: string | Uint8Array, options: SinglePutOptions = {}): Promise<PutOutcome> {
+  put(path: string, value: string | Uint8Array, options: PutOptions = {}): Promise<PutOutcome> {
     return this.kv.put(path, value, options);
   }
 

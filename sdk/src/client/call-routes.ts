@@ -4,6 +4,7 @@ import type { ClusterClient } from "../cluster/cluster-client.js";
 import type { HistoryBinding } from "../endpoints/history-binding.js";
 import { callName } from "../errors/call-name.js";
 import { InvalidArgument, type QuorateError } from "../errors/quorate-error.js";
+import { readHistory } from "../kv/history.js";
 import { KvClient } from "../kv/kv-client.js";
 import type { ListOptions, MutationOptions, ReadOptions } from "../kv/options.js";
 import type { GetOutcome, Listing, TxnOutcome } from "../kv/outcome.js";
@@ -183,7 +184,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     list: (path, options) => this.acrossSessions.list(path, options),
     leaseStatus: (id, options = {}) => leaseStatus(this.runner, id, options),
     leases: (options = {}) => allLeases(this.#parts.unary, options),
-    timeline: (options) => this.#parts.cluster.timeline(undefined, options),
+    history: (path, options) => readHistory(this.#parts.unary, path, options),
   };
 
   // Leases and other calls

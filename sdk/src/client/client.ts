@@ -67,7 +67,6 @@ import { checkWatchOptions } from "../watch/watch-options.js";
 import { clientCalls } from "./arguments.js";
 import type { CallRoutes } from "./call-routes.js";
 import type { ClientParts } from "./client-parts.js";
-import { putWithTtl } from "./expiring-put.js";
 import type { Quorate } from "./quorate.js";
 
 /**
@@ -152,10 +151,6 @@ export class QuorateClient extends Handle implements Quorate {
   put(...args: Parameters<Quorate["put"]>): Promise<PutOutcome> {
     return attempt(() => {
       const [key, value, options] = clientCalls.put(...args);
-      if (options.ttlMs !== undefined) {
-        const { ttlMs, ...others } = options;
-        return putWithTtl(this, key, value, ttlMs, others);
-      }
       return this.#routes.routeWrite("put", options, (kv, remaining) => kv.put(key, value, remaining));
     });
   }

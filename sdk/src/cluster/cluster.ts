@@ -32,9 +32,8 @@ export interface Cluster {
    */
   logLevel(level?: LogLevel, endpoint?: string, options?: CallOptions): Promise<LogLevel>;
   /**
-   * Returns (revision, time) marks, in ascending order, that the node at `endpoint` or any reachable node has
-   * recorded since it started. A revision was applied no later than the time of the first mark at or above
-   * it. Works without a quorum.
+   * Returns the times of a sample of the revisions that have not been compacted, in ascending order, from the
+   * node at `endpoint` or any reachable node. Works without a quorum. Each entry and event has its own `timeMs`.
    */
   timeline(endpoint?: string, options?: CallOptions): Promise<TimelineMark[]>;
   /**
@@ -103,15 +102,12 @@ export interface SnapshotPiece {
   readonly totalBytes: number;
 }
 
-/** A revision and the time by which a node had applied it. */
+/** A revision and its time. */
 export interface TimelineMark {
   /** The revision. */
   readonly revision: number;
-  /** Unix time in milliseconds, according to the node's clock. */
+  /** See `Entry.timeMs`. */
   readonly timeMs: number;
-  /**
-   * Whether the node was down or lagging before this mark. If so, the times of the revisions since the
-   * previous mark are unknown.
-   */
+  /** Whether the revisions since the previous mark may be much older than this one. */
   readonly afterGap: boolean;
 }

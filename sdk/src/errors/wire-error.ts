@@ -21,6 +21,7 @@ import {
   QuorateError,
   Unavailable,
 } from "./quorate-error.js";
+import { ttlUnsupportedError } from "./ttl-unsupported.js";
 
 const errorTrailer = metadataNames.error;
 const revisionTrailer = metadataNames.revision;
@@ -42,7 +43,8 @@ export function errorOfCode(
 ): QuorateError {
   if (code === "COMPACTED") return new Compacted(message, revision, options);
   if (code === "FUTURE_REVISION") return new FutureRevision(message, revision, options);
-  return new classes[errorName(code)](message, options);
+  const explained = code === "LEASE_NOT_FOUND" ? ttlUnsupportedError(message, options) : undefined;
+  return explained ?? new classes[errorName(code)](message, options);
 }
 
 /** Converts a protobuf Error message to a typed SDK error. */

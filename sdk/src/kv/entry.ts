@@ -44,6 +44,13 @@ export class Entry {
    */
   readonly user: string;
   /**
+   * When this version was written: Unix time in milliseconds, by the clock of the leader. A later change can
+   * have an earlier time. Undefined for changes from before feature level 16, and for keys imported from etcd.
+   */
+  readonly timeMs: number | undefined;
+  /** For a key that was put with `ttlMs`: the milliseconds that this version had to live when it was written. */
+  declare readonly ttlMs?: number;
+  /**
    * The value was omitted because the transaction's response reached its limit of about 4 MiB. Use `get` to
    * read the value.
    */
@@ -60,6 +67,8 @@ export class Entry {
     const exactLease = wire.leaseId === 0n ? undefined : exactLeaseId(wire.leaseId);
     if (exactLease !== undefined) this.exactLease = exactLease;
     this.user = wire.user;
+    this.timeMs = timeOf(wire);
+    if (wire.ttlMs !== 0n) this.ttlMs = Number(wire.ttlMs);
     this.valueOmitted = wire.valueOmitted;
     if (wire.valueOmitted) {
       const message = `the value of ${wire.path} was omitted because the transaction's response was too large; read it with get`;
@@ -79,6 +88,11 @@ export class Entry {
   json(): unknown {
     return parseJson(this.text());
   }
+}
+
+/** The time of a change; see `Entry.timeMs`. */
+export function timeOf({ timeMs }: WireEntry): number | undefined {
+  return timeMs === 0n ? undefined : Number(timeMs);
 }
 
 /** Converts an optional entry from its wire form. */

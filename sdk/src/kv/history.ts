@@ -5,7 +5,7 @@ import { traffic } from "../connection/traffic.js";
 import { Compacted, Internal } from "../errors/quorate-error.js";
 import type { CallOptions } from "../process/call-options.js";
 import { interruptible } from "../process/interruptible-generator.js";
-import { Entry } from "./entry.js";
+import { Entry, timeOf } from "./entry.js";
 import { int64, wirePath } from "./request.js";
 
 const service = grpcServiceDefinition(KVService);
@@ -23,10 +23,12 @@ export interface HistoryOptions extends CallOptions {
   readonly history?: string | undefined;
 }
 
-/** One change of a key. `user` is the name of the user who made it, or empty if unknown; see Entry. */
-export type Version =
-  | { readonly kind: "put"; readonly revision: number; readonly user: string; readonly entry: Entry }
-  | { readonly kind: "delete"; readonly revision: number; readonly user: string };
+/** One change of a key. See Entry for its `user` and `timeMs`. */
+export type Version = {
+  readonly revision: number;
+  readonly user: string;
+  readonly timeMs: number | undefined;
+} & ({ readonly kind: "put"; readonly entry: Entry } | { readonly kind: "delete" });
 
 /** Reads the changes of a key, oldest first, fetching each page only when it is needed. */
 export function readHistory(
@@ -92,9 +94,8 @@ async function readPage(
 
 function versionOf({ kind, entry }: HistoryResponse["events"][number]): Version {
   if (entry === undefined) throw new Internal("a version in the server's response has no entry");
-  const { user } = entry;
-  const revision = Number(entry.modRevision);
+  const change = { revision: Number(entry.modRevision), user: entry.user, timeMs: timeOf(entry) };
   return kind === EventKind.DELETE
-    ? { kind: "delete", revision, user }
-    : { kind: "put", revision, user, entry: new Entry(entry) };
+    ? { kind: "delete", ...change }
+    : { kind: "put", ...change, entry: new Entry(entry) };
 }

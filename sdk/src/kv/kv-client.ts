@@ -4,7 +4,7 @@ import { compare } from "./compare.js";
 import { CompareFailed } from "./compare-failed.js";
 import { type Entry, entryOf } from "./entry.js";
 import { op } from "./op.js";
-import type { DeleteOptions, GetOptions, ListOptions, MutationOptions, SinglePutOptions } from "./options.js";
+import type { DeleteOptions, GetOptions, ListOptions, MutationOptions, PutOptions } from "./options.js";
 import {
   type DeleteOutcome,
   deleteOutcome,
@@ -44,7 +44,7 @@ export class KvClient {
     return this.#runner.run({ case: "list", value: listRequest(path, options) }, toListing, options);
   }
 
-  put(path: string, value: string | Uint8Array, options: SinglePutOptions): Promise<PutOutcome> {
+  put(path: string, value: string | Uint8Array, options: PutOptions): Promise<PutOutcome> {
     if (options.ifModRevision !== undefined) return this.#putIf(path, value, options, options.ifModRevision);
     const request = putRequest(path, value, options, options.fence, this.#runner.sessionId);
     return this.#runner.run({ case: "put", value: request }, toPutOutcome, options);
@@ -53,18 +53,19 @@ export class KvClient {
   async #putIf(
     path: string,
     value: string | Uint8Array,
-    options: SinglePutOptions,
+    options: PutOptions,
     ifModRevision: number,
   ): Promise<PutOutcome> {
     if (options.sequential === true) {
       throw new InvalidArgument("put: `sequential` creates a new key, which has no mod revision to compare");
     }
-    const { lease, returnPrevious } = options;
-    const change = putOperation(path, value, { lease, returnPrevious });
+    const { lease, ttlMs, returnPrevious } = options;
+    const change = putOperation(path, value, { lease, ttlMs, returnPrevious });
     const outcome = await this.#txnIf(path, ifModRevision, options, change);
     const result = outcome.results[0];
     if (outcome.succeeded && result?.kind === "put") {
-      return { revision: result.revision, path: result.path, previous: result.previous };
+      const { kind: _, ...written } = result;
+      return written;
     }
     throw compareFailed("put", path, ifModRevision, outcome);
   }
@@ -89,7 +90,7 @@ export class KvClient {
   #txnIf(
     path: string,
     ifModRevision: number,
-    { fence, timeoutMs, signal }: SinglePutOptions | DeleteOptions,
+    { fence, timeoutMs, signal }: PutOptions | DeleteOptions,
     change: TxnOp,
   ): Promise<TxnOutcome> {
     const compares = [compare.modRevision(path).equals(ifModRevision)];

@@ -1,8 +1,8 @@
 import { BadArgument, unexpected } from "../arguments/bad-argument.js";
-import { condition, consistent, fieldsOf, type Misplaced, optionsOf } from "../arguments/option-reader.js";
+import { condition, consistent, fieldsOf, type Misplaced, type OptionReader, optionsOf } from "../arguments/option-reader.js";
 import { callOptions } from "../arguments/parameters.js";
 import {
-  duration,
+  durationUpTo,
   flag,
   historyId,
   oneOf,
@@ -13,6 +13,7 @@ import {
   text,
   wholeNumber,
 } from "../arguments/readers.js";
+import { bounds } from "../bounds.js";
 import type { HistoryOptions } from "./history.js";
 import { isLeaseIdText, type LeaseId } from "./lease-id.js";
 import { noFence } from "./missing-lock.js";
@@ -95,23 +96,24 @@ const ifModRevision = condition(
 export const notInTxn: Misplaced = new Map([
   ["fence", "pass it to the outermost `txn` or `transact`"],
   ["ifModRevision", "add `compare.modRevision(path).equals(revision)` to the `compares` of `txn`"],
-  ["ttlMs", "a transaction cannot grant a lease: call `grantLease(ttlMs)` first, and pass its ID as `lease`"],
 ]);
 
-const putting = { lease: leaseChoice, sequential: flag, returnPrevious: flag };
-export const putFields = optionsOf<PutFields>(putting, notInTxn);
-export const putOptions = consistent(
-  optionsOf<PutOptions>({
-    ...mutationOptions.readers,
-    ...putting,
-    ifModRevision,
-    ttlMs: duration,
-  }),
-  ({ ttlMs, lease }) => {
+/** Validates the options that decide when a key ends. `withOneLease` checks their combination. */
+export const lifetime = { lease: leaseChoice, ttlMs: durationUpTo(bounds.keyTtlMaxMs) };
+
+/** Makes a reader of a put's options reject `ttlMs` together with `lease`. */
+export function withOneLease<Options extends PutFields>(reader: OptionReader<Options>): OptionReader<Options> {
+  return consistent(reader, ({ ttlMs, lease }) => {
     if (ttlMs !== undefined && lease !== undefined) {
       throw new BadArgument("give either `ttlMs` or `lease`, not both: a key has only one lease");
     }
-  },
+  });
+}
+
+const putting = { ...lifetime, sequential: flag, returnPrevious: flag };
+export const putFields = withOneLease(optionsOf<PutFields>(putting, notInTxn));
+export const putOptions = withOneLease(
+  optionsOf<PutOptions>({ ...mutationOptions.readers, ...putting, ifModRevision }),
 );
 
 const deleting = { recursive: flag, returnPrevious: flag };

@@ -68,6 +68,12 @@ export interface ListOptions extends ReadOptions {
 export interface PutFields {
   /** The lease to attach the key to. A put without a lease detaches the key from any lease that it had. */
   readonly lease?: LeaseChoice | LeaseId | undefined;
+  /**
+   * Delete the key after this many milliseconds, even if the client has gone. The maximum is 366 days, and the
+   * servers raise a TTL below one second to that. The key gets a lease of its own, so this cannot be combined
+   * with `lease`. Needs feature level 16. Default: the key does not expire.
+   */
+  readonly ttlMs?: number | undefined;
   /** Create `path`/NNNNNNNNNNNNNNNN, where the number is the revision of the change. Default false. */
   readonly sequential?: boolean | undefined;
   /** Return the previous entry. Default false. */
@@ -80,8 +86,6 @@ export interface NotInTxn {
   readonly fence?: never;
   /** Use `compare.modRevision`. */
   readonly ifModRevision?: never;
-  /** Grant a lease first, and pass it as `lease`. */
-  readonly ttlMs?: never;
 }
 
 /** Options of a mutation. */
@@ -101,18 +105,7 @@ export interface PutOptions extends PutFields, MutationOptions {
    * Undefined is rejected, so write `entry?.modRevision ?? 0`.
    */
   readonly ifModRevision?: number;
-  /**
-   * Delete the key after this many milliseconds, even if the client has gone. The maximum is 24 hours, and
-   * the servers raise a TTL below one second to that. Default: the key does not expire.
-   *
-   * The put first grants a lease for the key, so it cannot be combined with `lease`, and later writes can
-   * overtake it unless you await it. A put in a transaction does not have this option.
-   */
-  readonly ttlMs?: number | undefined;
 }
-
-/** Options of a put that is sent as one request. */
-export type SinglePutOptions = Omit<PutOptions, "ttlMs">;
 
 /** Options of a delete, inside or outside a transaction. */
 export interface DeleteFields {

@@ -99,11 +99,12 @@ export function listing(response: ListResponse): Listing {
 }
 
 export function putOutcome(response: PutResponse): PutOutcome {
-  return {
+  const outcome = {
     revision: Number(response.revision),
     path: response.path,
     previous: entryOf(response.previous),
   };
+  return response.leaseId === 0n ? outcome : { ...outcome, lease: Number(response.leaseId) };
 }
 
 export function deleteOutcome(response: DeleteResponse): DeleteOutcome {

@@ -11,6 +11,7 @@ import {
   type TxnRequest,
 } from "@quorate/proto";
 import { InvalidArgument } from "../errors/quorate-error.js";
+import { ABSENT_LEASE_ID } from "../errors/ttl-unsupported.js";
 import { wireLeaseId } from "./lease-id.js";
 import type { DeleteFields, GetOptions, ListOptions, Ownership, PutFields, ReadOptions } from "./options.js";
 import type { RecipeTxn, Relation as RelationName, TxnCompare, TxnOp } from "./txn.js";
@@ -112,8 +113,8 @@ export function putRequest(
     $typeName: "quorate.v1.PutRequest",
     path: wirePath(path),
     value: bytesOf(value),
-    leaseId: leaseOf(fields.lease, sessionId),
-    ttlMs: 0n,
+    leaseId: fields.ttlMs === undefined ? leaseOf(fields.lease, sessionId) : ABSENT_LEASE_ID,
+    ttlMs: int64("ttlMs", Math.ceil(fields.ttlMs ?? 0)),
     sequential: fields.sequential ?? false,
     returnPrevious: fields.returnPrevious ?? false,
     fence: fenceOf(fence),

@@ -297,8 +297,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
 
 /** Builds a synthesized event for a relisted key: a put if it has an entry, otherwise a delete. */
 function synthesized(path: string, entry: Entry | undefined, revision: number): WatchEvent {
-  const user = entry?.user ?? "";
-  const change = { path, previous: undefined, revision, user, initial: false, synthesized: true };
+  const { user = "", timeMs } = entry ?? {};
+  const change = { path, previous: undefined, revision, user, timeMs, initial: false, synthesized: true };
   return entry === undefined ? { kind: "delete", entry, ...change } : { kind: "put", entry, ...change };
 }
 

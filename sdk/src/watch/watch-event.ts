@@ -15,6 +15,8 @@ interface Change {
    * made (such as lease expiry), and for synthesized deletes.
    */
   readonly user: string;
+  /** When the change was made; see `Entry.timeMs`. Also undefined for synthesized deletes. */
+  readonly timeMs: number | undefined;
   /** Whether the event belongs to the initial snapshot. */
   readonly initial: boolean;
   /**

@@ -4,7 +4,7 @@ import { duration } from "../errors/duration.js";
 import { gaveUp } from "../errors/give-up.js";
 import { mostInformativeError } from "../errors/most-informative-error.js";
 import { Cancelled, type QuorateError, TooLarge } from "../errors/quorate-error.js";
-import { Entry, entryOf } from "../kv/entry.js";
+import { Entry, entryOf, timeOf } from "../kv/entry.js";
 import { int64, wirePath } from "../kv/request.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
@@ -262,6 +262,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
         previous: undefined,
         revision: Number(revision),
         user: entry.user,
+        timeMs: entry.timeMs,
         initial: true,
         synthesized: false,
       });
@@ -307,6 +308,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
         previous: entryOf(event.previous),
         revision: Number(wire.modRevision),
         user: wire.user,
+        timeMs: timeOf(wire),
         initial: false,
         synthesized: false,
       };

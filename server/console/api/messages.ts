@@ -123,3 +123,8 @@ export interface Found<Of> {
 export function numberOf(field: string | number | undefined): number {
   return Number(field ?? 0);
 }
+
+/** The Unix time of a change in milliseconds; undefined if it has none. */
+export function timeOf({ timeMs }: Pick<Entry, "timeMs">): number | undefined {
+  return numberOf(timeMs) || undefined;
+}

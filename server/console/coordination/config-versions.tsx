@@ -1,14 +1,13 @@
 import { parseObject } from "@quorate/common/json";
 import { ConfigPaths, configBounds } from "@quorate/common/recipes/configurations";
 import { useState } from "preact/hooks";
-import { type Entry, numberOf } from "../api/messages.js";
+import { type Entry, numberOf, timeOf } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { Difference } from "../keys/difference.js";
 import { bytesOf, textOf } from "../keys/value.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { count, moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { useTimes } from "../parts/use-times.js";
 import { Waiting } from "../parts/waiting.js";
 import { documentsText, RollBack } from "./config-dialogs.js";
 
@@ -16,6 +15,7 @@ interface Version {
   readonly revision: string;
   readonly note: string;
   readonly user: string | undefined;
+  readonly timeMs: number | undefined;
   readonly text: string;
 }
 
@@ -43,7 +43,6 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
     );
   }, [path, state]);
   const { value } = versions;
-  const times = useTimes(value?.map(({ revision }) => revision) ?? []);
   const [at, setAt] = useState(0);
   const [target, setTarget] = useState<Version | undefined>();
   if (value === undefined) return <Waiting of={versions} />;
@@ -52,20 +51,17 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
   return (
     <div class="history">
       <ol aria-label={`Versions of ${path}`}>
-        {value.map(({ revision, note, user }, place) => {
-          const time = times(revision);
-          return (
+        {value.map(({ revision, note, user, timeMs }, place) => (
             <li key={revision}>
               <button type="button" aria-pressed={place === at} onClick={() => setAt(place)}>
                 <span>
                   <strong>{count(numberOf(revision))}</strong> {note}
                   {user !== undefined && ` by ${user}`}
                 </span>
-                {time !== undefined && <span class="hint">{moment(time)}</span>}
+                {timeMs !== undefined && <span class="hint">{moment(timeMs)}</span>}
               </button>
             </li>
-          );
-        })}
+        ))}
       </ol>
       <div>
         <Difference before={value[at + 1]?.text ?? ""} after={shown.text} />
@@ -88,14 +84,15 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
 }
 
 /** Parses an entry as a published version of a configuration. Returns no version for any other entry. */
-function versionOf({ value, user }: Entry, revision: number | undefined): Version[] {
+function versionOf(entry: Entry, revision: number | undefined): Version[] {
   if (revision === undefined) return [];
-  const { note, documents } = parseObject(textOf(bytesOf(value)) ?? "");
+  const { note, documents } = parseObject(textOf(bytesOf(entry.value)) ?? "");
   return [
     {
       revision: String(revision),
       note: typeof note === "string" ? note : "",
-      user,
+      user: entry.user,
+      timeMs: timeOf(entry),
       text: documentsText(documents),
     },
   ];

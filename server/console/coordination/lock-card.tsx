@@ -1,11 +1,10 @@
 import { detachedText } from "@quorate/common/format";
 import { useState } from "preact/hooks";
-import type { Me } from "../api/messages.js";
+import { type Me, timeOf } from "../api/messages.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { KeyLink } from "../parts/key-link.js";
 import { count, span } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import type { TimeOf } from "../parts/use-times.js";
 import { asDetached, type Contended, type Contender } from "./contenders.js";
 import { remainingMsOf } from "./detached.js";
 import { ReleaseLock } from "./release-lock.js";
@@ -23,14 +22,13 @@ interface LockCardProps {
   readonly me: Me;
   /** The locks that each session holds, by lease ID. */
   readonly held: ReadonlyMap<string, readonly string[]>;
-  readonly times: TimeOf;
   readonly acquired: AcquiredAt;
   readonly clientOf: ClientOf;
   readonly changed: () => void;
 }
 
 /** Shows a lock's holders and its waiters, in queue order. */
-export function LockCard({ lock, me, held, times, acquired, clientOf, changed }: LockCardProps) {
+export function LockCard({ lock, me, held, acquired, clientOf, changed }: LockCardProps) {
   const [released, setReleased] = useState<{ holder: Contender; isForced: boolean } | undefined>();
   const { key, contenders } = lock;
   const waiting = contenders.filter(({ isHolding }) => !isHolding);
@@ -66,7 +64,6 @@ export function LockCard({ lock, me, held, times, acquired, clientOf, changed }:
             <Who
               clientOf={clientOf}
               contender={holder}
-              times={times}
               acquired={acquired(holder.entry.path)}
             />
             {holder.detached && <span class="badge">{detachedText(holder.detached.remainingMs)}</span>}
@@ -93,7 +90,7 @@ export function LockCard({ lock, me, held, times, acquired, clientOf, changed }:
         <ol class="queue" aria-label={`Waiters for ${key}`}>
           {waiting.map((contender) => (
             <li key={contender.entry.path}>
-              <Who clientOf={clientOf} contender={contender} times={times} />
+              <Who clientOf={clientOf} contender={contender} />
               <AlsoHeld locks={held.get(contender.entry.leaseId ?? "") ?? []} />
             </li>
           ))}
@@ -122,25 +119,19 @@ function AlsoHeld({ locks }: { readonly locks: readonly string[] }) {
 interface WhoProps {
   readonly clientOf: ClientOf;
   readonly contender: Contender;
-  readonly times: TimeOf;
-  /**
-   * The revision at which the contender acquired the lock; undefined if it is still waiting or the revision
-   * is unknown.
-   */
-  readonly acquired?: string | undefined;
+  /** The Unix time in milliseconds at which it acquired the lock; undefined if it waits, or if unknown. */
+  readonly acquired?: number | undefined;
 }
 
-function Who({ clientOf, contender, times, acquired }: WhoProps) {
+function Who({ clientOf, contender, acquired }: WhoProps) {
   const { entry, name, cameMs, mode } = contender;
-  const came = cameMs ?? times(entry.createRevision);
-  // A holder that did not wait acquired the lock when it joined the queue.
-  const got = acquired === entry.createRevision ? came : times(acquired);
+  const came = (entry.version === "1" ? timeOf(entry) : undefined) ?? cameMs;
   const facts = [
     ...[clientOf(entry.leaseId) ?? []].flat(),
     ...(mode === undefined ? [] : [`${mode} lock`]),
     `token ${entry.createRevision ?? 0}`,
-    ...(got !== undefined
-      ? [`acquired ${span(Date.now() - got)} ago`]
+    ...(acquired !== undefined
+      ? [`acquired ${span(Date.now() - acquired)} ago`]
       : came !== undefined
         ? [`queued ${span(Date.now() - came)} ago`]
         : []),

@@ -1,6 +1,5 @@
 import type { Me } from "../api/messages.js";
 import { useFilter } from "../parts/use-filter.js";
-import { useTimes } from "../parts/use-times.js";
 import { contendedIn } from "./contenders.js";
 import { LockCard } from "./lock-card.js";
 import { SearchSummary } from "./search-summary.js";
@@ -23,10 +22,6 @@ export function Locks({ me }: { readonly me: Me }) {
   const everybody = locks.flatMap(({ contenders }) => contenders);
   const holders = everybody.filter(({ isHolding }) => isHolding).map(({ entry }) => entry.path);
   const acquired = useAcquired(holders);
-  const times = useTimes([
-    ...everybody.flatMap(({ entry }) => entry.createRevision ?? []),
-    ...holders.flatMap((path) => acquired(path) ?? []),
-  ]);
   const clientOf = useClients(everybody.map(({ entry }) => entry.leaseId));
   const shown = locks.filter(({ key, contenders }) =>
     matches(key, ...contenders.flatMap(({ name, entry }) => [name, entry.user, clientOf(entry.leaseId)])),
@@ -49,7 +44,6 @@ export function Locks({ me }: { readonly me: Me }) {
             me={me}
             held={held}
             clientOf={clientOf}
-            times={times}
             acquired={acquired}
             changed={reload}
           />

@@ -3,29 +3,23 @@ import { call } from "../api/request.js";
 import { useLoaded } from "../parts/use-loaded.js";
 
 /**
- * Returns the revision at which a holder acquired its lock, given the path of its entry; undefined if
- * unknown.
+ * Returns the Unix time in milliseconds at which a holder acquired its lock, given the path of its entry;
+ * undefined if unknown.
  */
-export type AcquiredAt = (path: string) => string | undefined;
+export type AcquiredAt = (path: string) => number | undefined;
 
-/** Fetches the acquisition revision once for each holder, since it never changes. */
+/** Fetches the time of acquisition once for each holder, since it never changes. */
 export function useAcquired(paths: readonly string[]): AcquiredAt {
-  const known = useRef<ReadonlyMap<string, string>>(new Map());
+  const known = useRef<ReadonlyMap<string, number | undefined>>(new Map());
   useLoaded(async () => {
     const missing = paths.filter((path) => !known.current.has(path));
-    const { revisions } =
+    const { timesMs } =
       missing.length === 0
-        ? { revisions: [] }
-        : await call<{ revisions: readonly number[] }>("acquisitions", { paths: missing });
-    const all = new Map([
-      ...known.current,
-      ...missing.map((path, at) => [path, String(revisions[at])] as const),
-    ]);
-    known.current = new Map(paths.map((path) => [path, all.get(path) ?? "0"]));
+        ? { timesMs: [] }
+        : await call<{ timesMs: readonly number[] }>("acquisitions", { paths: missing });
+    const all = new Map([...known.current, ...missing.map((path, at) => [path, timesMs[at]] as const)]);
+    known.current = new Map(paths.map((path) => [path, all.get(path)]));
     return true;
   }, [paths]);
-  return (path) => {
-    const revision = known.current.get(path);
-    return revision === "0" ? undefined : revision;
-  };
+  return (path) => known.current.get(path) || undefined;
 }

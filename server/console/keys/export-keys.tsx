@@ -1,10 +1,12 @@
 import { wholeStore } from "@quorate/common/pathless-keys";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { useState } from "preact/hooks";
 import type { Entry } from "../api/messages.js";
 import { call, messageOf } from "../api/request.js";
 import { Advice } from "../parts/advice.js";
 import { counted } from "../parts/quantity.js";
 import { lineOf } from "./exported-key.js";
+import { remainingMsOf } from "./ttl.js";
 
 /** The number of keys per request, and the maximum size of an export in characters. */
 const PAGE_KEYS = 250;
@@ -30,13 +32,13 @@ export async function exported(
 ): Promise<readonly string[]> {
   const lines: string[] = [];
   let characters = 0;
-  const add = (entry: Entry | undefined): void => {
-    if (entry === undefined) return;
-    const line = lineOf(entry);
-    characters += line.length;
-    if (characters > FILE_CHARACTERS_MAX)
-      throw new Error("The export is too large for the console. Use `quorate export`.");
-    lines.push(line);
+  const add = async (entries: readonly Entry[]): Promise<void> => {
+    for (const line of await eachLimited(entries, async (entry) => lineOf(entry, await remainingMsOf(entry)))) {
+      characters += line.length;
+      if (characters > FILE_CHARACTERS_MAX)
+        throw new Error("The export is too large for the console. Use `quorate export`.");
+      lines.push(line);
+    }
   };
   let at = revision;
   for (const path of paths) {
@@ -46,13 +48,13 @@ export async function exported(
         revision: at,
       });
       at ||= Number(current ?? 0);
-      add(entry);
+      if (entry !== undefined) await add([entry]);
     }
     for (let after: string | undefined, more = true; more; ) {
       const request = { path, recursive: true, limit: PAGE_KEYS, revision: at, after };
       const list: List & { readonly revision?: string } = await call("KV/list", request);
       at ||= Number(list.revision ?? 0);
-      for (const { entry } of list.nodes ?? []) add(entry && { ...entry, path: pathOf(entry) });
+      await add((list.nodes ?? []).flatMap(({ entry }) => (entry ? { ...entry, path: pathOf(entry) } : [])));
       after = list.nodes?.at(-1)?.path;
       more = list.more === true;
       onProgress(lines.length);

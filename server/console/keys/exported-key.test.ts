@@ -15,18 +15,29 @@ it("round-trips arbitrary values through an export", () => {
     { path: "/empty" },
     { path: "/binary", value: btoa("\x00\xff"), leaseId: "7" },
   ];
-  const text = entries.map(lineOf).join("");
+  const text = entries.map((entry) => lineOf(entry)).join("");
   expect(text.split("\n", 1)).toEqual([
     '{"key":"/a/ä b","value":"{\\"x\\": \\"\\r\\n\\"}","createRevision":3,"modRevision":4,"version":2,"lease":0,"user":"ann"}',
   ]);
-  expect(exportedKeys(text)).toEqual(
+  expect(exportedKeys(text)).toMatchObject(
     entries.map(({ path, value = "", leaseId }) => ({ path, value, isLeased: leaseId !== undefined })),
   );
 });
 
 it("keeps the last of duplicate keys in an export, and reads only keys and values", () => {
-  expect(exportedKeys('{"key":"/a","value":"1"}\n\n{"key":"/a","value":"2"}')).toEqual([
+  expect(exportedKeys('{"key":"/a","value":"1"}\n\n{"key":"/a","value":"2"}')).toMatchObject([
     { path: "/a", value: btoa("2"), isLeased: false },
+  ]);
+});
+
+it("reads a key's remaining TTL, and recognizes a message", () => {
+  const expiring = { path: "/a", leaseId: "7" };
+  const lines = [lineOf(expiring, 500), lineOf({ ...expiring, path: "/expired" }, 0)];
+  lines.push(lineOf({ path: "/mail/messages/ready-9/0000000000000005" }));
+  expect(exportedKeys(lines.join(""))).toMatchObject([
+    { ttlMs: 500, isLeased: false, isState: false },
+    { ttlMs: undefined, isLeased: true },
+    { isState: true },
   ]);
 });
 

@@ -1,10 +1,9 @@
 import { useState } from "preact/hooks";
-import { type Entry, type KeyEvent, numberOf } from "../api/messages.js";
+import { type Entry, type KeyEvent, numberOf, timeOf } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 import { count, moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { type TimeOf, useTimes } from "../parts/use-times.js";
 import { save } from "./save.js";
 import { ValueDifference } from "./value-difference.js";
 import { latestVersions } from "./versions.js";
@@ -27,7 +26,6 @@ export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
     return { events, present: entry };
   }, [path, viewed?.modRevision]);
   const { events, present } = value ?? {};
-  const times = useTimes(events?.map(revisionOf) ?? []);
   const [picked, setPicked] = useState<string | undefined>();
   const [against, setAgainst] = useState("");
   // Remember which version was current when the dialog opened, so that restoring cannot overwrite a later
@@ -63,7 +61,7 @@ export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
   const isPresent = shown.entry.modRevision === present?.modRevision;
   return (
     <div class="history">
-      <Versions events={events} at={at} times={times} pick={setPicked} />
+      <Versions events={events} at={at} pick={setPicked} />
       <div>
         <label class="against">
           Compared with{" "}
@@ -102,16 +100,15 @@ interface VersionsProps {
   readonly events: readonly KeyEvent[];
   /** The index of the selected version. */
   readonly at: number;
-  readonly times: TimeOf;
   readonly pick: (revision: string) => void;
 }
 
-function Versions({ events, at, times, pick }: VersionsProps) {
+function Versions({ events, at, pick }: VersionsProps) {
   return (
     <ol aria-label="Versions">
       {events.map((event, place) => {
         const { kind, entry } = event;
-        const time = times(entry.modRevision);
+        const time = timeOf(entry);
         return (
           <li key={revisionOf(event)}>
             <button type="button" aria-pressed={place === at} onClick={() => pick(revisionOf(event))}>

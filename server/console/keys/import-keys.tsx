@@ -5,7 +5,7 @@ import { Confirm } from "../parts/dialog.js";
 import { count, counted } from "../parts/quantity.js";
 import { visibleName } from "../parts/visible-name.js";
 import { exported } from "./export-keys.js";
-import { exportedKeys } from "./exported-key.js";
+import { type ExportedKey, exportedKeys } from "./exported-key.js";
 import { type DueKey, dueKeys, write } from "./import-plan.js";
 import { versionNumbering } from "./version-paths.js";
 
@@ -17,6 +17,8 @@ interface Plan {
   readonly due: readonly DueKey[];
   readonly same: number;
   readonly leased: number;
+  /** The paths of keys that may record the progress of a recipe. */
+  readonly held: readonly string[];
 }
 
 /** A deletion to undo: the keys at and below a path are restored to their state before a revision. */
@@ -42,9 +44,17 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
     setProblem(undefined);
     try {
       const all = exportedKeys(await read());
-      const keys = all.filter(({ isLeased }) => !isLeased);
-      const due = await dueKeys(keys, (done) => setProgress(`${counted(done, "key")} compared…`));
-      setPlan({ due, same: keys.length - due.length, leased: all.length - keys.length });
+      const unleased = all.filter(({ isLeased }) => !isLeased);
+      // The messages that a deletion removed were still pending, so restoring them repeats nothing.
+      const isHeld = ({ isState }: ExportedKey): boolean => isState && deletion === undefined;
+      const keys = unleased.filter((key) => !isHeld(key));
+      const { due, held } = await dueKeys(keys, (done) => setProgress(`${counted(done, "key")} compared…`));
+      setPlan({
+        due,
+        same: keys.length - due.length - held.length,
+        leased: all.length - unleased.length,
+        held: [...held, ...unleased.filter(isHeld).map(({ path }) => path)],
+      });
     } catch (thrown) {
       setProblem(messageOf(thrown));
     }
@@ -65,7 +75,7 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
     void look(async () => (await exported([path], revision - 1, onProgress, versionNumbering())).join(""));
   }, []);
   const action = deletion === undefined ? "Import" : "Restore";
-  const { due = [], same = 0, leased = 0 } = plan ?? {};
+  const { due = [], same = 0, leased = 0, held = [] } = plan ?? {};
   const run = async (): Promise<void> => {
     let written = 0;
     try {
@@ -77,7 +87,7 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
       setProgress(undefined);
     } catch (thrown) {
       // A retry resumes after the keys that were already written.
-      setPlan({ due: due.slice(written), same: same + written, leased });
+      setPlan({ due: due.slice(written), same: same + written, leased, held });
       setProgress(written === 0 ? undefined : `${counted(written, "key")} written; the rest were not.`);
       throw thrown;
     } finally {
@@ -123,6 +133,13 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
             , {count(same)} unchanged. Other keys are not affected.
             {leased > 0 && ` Skipped: ${counted(leased, "key")} with a lease.`}
           </p>
+          {held.length > 0 && (
+            <p class="banner risky">
+              Left alone, so that no ID or work is repeated: {held.slice(0, NAMED).map(visibleName).join(", ")}
+              {held.length > NAMED && ` and ${count(held.length - NAMED)} more`}. To write them, use{" "}
+              <code>quorate import --recipes</code>.
+            </p>
+          )}
           <ul class="paths">
             {due.slice(0, NAMED).map(({ key }) => (
               <li key={key.path}>{visibleName(key.path)}</li>

@@ -1,4 +1,5 @@
 import { configDirectories } from "@quorate/common/recipes/configurations";
+import { movesBackwards } from "@quorate/common/recipes/recipe-state";
 import type { Entry } from "../api/messages.js";
 import { call } from "../api/request.js";
 import type { ExportedKey } from "./exported-key.js";
@@ -24,12 +25,14 @@ export interface DueKey {
 /**
  * Returns the keys that are new or have a different value. Keys of existing configurations come last, grouped
  * by configuration. Stored versions of those configurations are skipped, because publishing maintains them.
+ * `held` are the paths of the keys whose number or time would go back, which may repeat IDs or work.
  */
 export async function dueKeys(
   keys: readonly ExportedKey[],
   onProgress: (keys: number) => void,
-): Promise<readonly DueKey[]> {
+): Promise<{ readonly due: readonly DueKey[]; readonly held: readonly string[] }> {
   const due: DueKey[] = [];
+  const held: string[] = [];
   let compared = 0;
   for (const batch of splitIntoBatches(keys, (key) => key)) {
     const { results = [] } = await call<{
@@ -45,14 +48,16 @@ export async function dueKeys(
       const entry = results[at]?.get?.entry;
       // A key whose value was omitted from the response is rewritten, which is rare and harmless.
       if (entry !== undefined && entry.valueOmitted !== true && (entry.value ?? "") === key.value) continue;
-      due.push({ key, modRevision: entry?.modRevision ?? "0", configuration });
+      const isHeld =
+        key.hasRevisions && configuration === "" && movesBackwards(atob(entry?.value ?? ""), atob(key.value));
+      if (isHeld) held.push(key.path);
+      else due.push({ key, modRevision: entry?.modRevision ?? "0", configuration });
     }
     compared += batch.length;
     onProgress(compared);
   }
-  return due.sort(
-    (a, b) => Number(a.configuration > b.configuration) - Number(a.configuration < b.configuration),
-  );
+  due.sort((a, b) => Number(a.configuration > b.configuration) - Number(a.configuration < b.configuration));
+  return { due, held };
 }
 
 /** Writes keys that are unchanged since the preview. Rejects at the first conflict; earlier writes remain. */
@@ -74,7 +79,7 @@ export async function write(
         relation: "RELATION_EQUAL",
         modRevision,
       })),
-      then: batch.map(({ key: { path, value } }) => ({ put: { path, value } })),
+      then: batch.map(({ key: { path, value, ttlMs } }) => ({ put: { path, value, ttlMs } })),
     });
     if (succeeded !== true) throw conflict();
     written += batch.length;

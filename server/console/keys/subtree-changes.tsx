@@ -58,7 +58,7 @@ export function SubtreeChanges({ path, revision }: { readonly path: string; read
       {value === undefined && <Waiting of={changes} />}
       {value?.isExact === false && (
         <p class="banner risky">
-          This node has no record of that time. Changes with an unknown time may be older.
+          The retained history has no record of that time. Changes with an unknown time may be older.
         </p>
       )}
       {value?.revisions.length === 0 && (

@@ -53,7 +53,9 @@ async function revisionOf(text: string): Promise<number> {
   const timeMs = timeIn(text);
   const { revision, isExact } = await call<{ revision: number; isExact: boolean }>("revision-at", { timeMs });
   if (!isExact)
-    throw new Error(`This node has no record of ${moment(timeMs)}. Try another node, or a revision.`);
+    throw new Error(
+      `The retained history has no record of ${moment(timeMs)}. Enter a later time, or a revision.`,
+    );
   if (revision === 0) throw new Error(`The store was empty at ${moment(timeMs)}.`);
   return revision;
 }

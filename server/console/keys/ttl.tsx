@@ -1,6 +1,7 @@
+import { remainingField } from "@quorate/common/backup/exported-key";
 import { parseDuration } from "@quorate/common/units";
 import { useState } from "preact/hooks";
-import { type Entry, type Lease, numberOf } from "../api/messages.js";
+import { type Entry, type Lease, numberOf, timeOf } from "../api/messages.js";
 import { ApiError, call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 import { span } from "../parts/quantity.js";
@@ -32,6 +33,21 @@ export function RemainingTtl({ leaseId }: { readonly leaseId: string }) {
   return <>{remainingMs < 0 ? "expired" : `${span(remainingMs)} of ${span(numberOf(value.grantedTtlMs))}`}</>;
 }
 
+/** The time that a key with a TTL has left; undefined for any other key. */
+export async function remainingMsOf(entry: Entry): Promise<number | undefined> {
+  const { leaseId } = entry;
+  const ttlMs = numberOf(entry.ttlMs);
+  if (ttlMs === 0) return undefined;
+  const lease = await call<Pick<Lease, "remainingMs">>("Lease/timeToLive", { leaseId }).catch(
+    (thrown: unknown) => {
+      if (thrown instanceof ApiError && thrown.code === "PERMISSION_DENIED") return undefined;
+      throw thrown;
+    },
+  );
+  if (lease !== undefined && numberOf(lease.remainingMs) >= 0) return numberOf(lease.remainingMs);
+  return remainingField({ ttlMs, timeMs: timeOf(entry) }, Date.now()).remainingMs;
+}
+
 interface SetTtlProps {
   /** The key's entry at the time the dialog was opened. */
   readonly entry: Entry;
@@ -39,7 +55,7 @@ interface SetTtlProps {
   readonly close: () => void;
 }
 
-/** Attaches a key to a new lease, or detaches it from its lease. */
+/** Gives a key a TTL, or detaches it from its lease. */
 export function SetTtl({ entry: { path, value, modRevision, leaseId: before }, done, close }: SetTtlProps) {
   const run = async (fields: FormData): Promise<void> => {
     const text = String(fields.get("ttl")).trim();
@@ -47,14 +63,11 @@ export function SetTtl({ entry: { path, value, modRevision, leaseId: before }, d
     if (ttlMs === undefined || (text !== "" && ttlMs < 1)) {
       throw new Error(`"${text}" is not a duration. Enter one such as 30s, 15m or 2h.`);
     }
-    const { leaseId = "0" } =
-      ttlMs === 0 ? {} : await call<{ leaseId?: string }>("Lease/grant", { ttlMs: String(Math.ceil(ttlMs)) });
     const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", {
       compares: [{ path, modRevision }],
-      then: [{ put: { path, value, leaseId } }],
+      then: [{ put: { path, value, ttlMs: String(Math.ceil(ttlMs)) } }],
     });
     if (succeeded === true) return done();
-    if (leaseId !== "0") await call("Lease/revoke", { leaseId });
     throw new Error(
       "The key changed after this dialog was opened, so its TTL was not set. Close it and try again.",
     );
@@ -62,7 +75,7 @@ export function SetTtl({ entry: { path, value, modRevision, leaseId: before }, d
   return (
     <Confirm title="Set TTL" action="Set TTL" run={run} close={close}>
       <label>
-        Delete the key after (at most 24h; empty for never)
+        Delete the key after (at most 366d; empty for never)
         <input name="ttl" placeholder="30s, 15m, 2h" spellcheck={false} />
       </label>
       {before !== undefined && (

@@ -2,11 +2,11 @@ import { call } from "../api/request.js";
 import { useLoaded } from "./use-loaded.js";
 
 /**
- * Returns the Unix time of a revision in milliseconds, or undefined if this node has not seen the revision.
+ * Returns the Unix time of a revision in milliseconds, or undefined if it has none or was compacted.
  */
 export type TimeOf = (revision: string | undefined) => number | undefined;
 
-/** Fetches the times of these revisions from the node, since the store itself has no timestamps. */
+/** Fetches the times of these revisions. */
 export function useTimes(revisions: readonly string[]): TimeOf {
   const { value } = useLoaded(
     async () =>

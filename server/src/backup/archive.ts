@@ -1,6 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { BackupChecksum, backupHeader } from "@quorate/common/backup/archive";
-import { type ExportedValue, exportRecord, exportValue } from "@quorate/common/backup/exported-key";
+import {
+  type ExportedValue,
+  exportRecord,
+  exportValue,
+  remainingField,
+} from "@quorate/common/backup/exported-key";
 import type { Node } from "../node/node.js";
 import { firstKey } from "../operations/byte-keys.js";
 import { remainingTimes } from "../operations/leases/remaining-times.js";
@@ -162,9 +167,12 @@ function read(machine: StateMachine, range: KeyRange, revision: number): RangeRe
   return page;
 }
 
-function lineOf({ key, value, createRevision, modRevision, version, lease, queued }: Entry): string {
+function lineOf(entry: Entry): string {
+  const { key, value, createRevision, modRevision, version, lease, queued } = entry;
   const metadata = { createRevision, modRevision, version, lease, ...(queued && { queued }) };
-  return JSON.stringify(exportRecord(pathOf(key), valueFields(value), metadata));
+  return JSON.stringify(
+    Object.assign(exportRecord(pathOf(key), valueFields(value), metadata), remainingField(entry, Date.now())),
+  );
 }
 
 const ASCII = /^[\0-\x7f]*$/;

@@ -16,6 +16,7 @@ await sleep(START_MS);
 const client = await sdk.connect(task.leaderEndpoint);
 const calls: Record<CallName, () => Promise<unknown>> = {
   put: () => client.put(KEY, VALUE),
+  "put-ttl": () => client.put(KEY, VALUE, { ttlMs: 3_600_000 }),
   get: () => client.get(KEY),
   lock: async () => (await client.lock("/bench/lock")).release(),
 };

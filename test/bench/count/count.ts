@@ -19,7 +19,7 @@ export async function benchCount(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
     options: {
-      calls: { type: "string", default: callNames.join() },
+      calls: { type: "string", default: "put,get,lock" },
       roles: { type: "string", default: roles.join() },
       checkout: { type: "string", default: root },
       baseline: { type: "string" },

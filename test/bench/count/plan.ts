@@ -1,5 +1,5 @@
 /** The calls that can be counted. A lock is acquired and released. */
-export const callNames = ["put", "get", "lock"] as const;
+export const callNames = ["put", "get", "lock", "put-ttl"] as const;
 export type CallName = (typeof callNames)[number];
 
 /** The processes that can be counted. */

@@ -8,6 +8,7 @@ import {
   parseBackupHeader,
   parseBackupTrailer,
 } from "@quorate/common/backup/archive";
+import { remainingField } from "@quorate/common/backup/exported-key";
 import { isSnapshotStart } from "@quorate/common/backup/snapshot-file";
 import type { Entry, LeaseId } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -42,7 +43,7 @@ export async function* generateBackupLines(
   let keys = 0;
   let piece = "";
   for await (const entry of entries) {
-    piece += `${JSON.stringify(entryJson(entry))}\n`;
+    piece += `${JSON.stringify(Object.assign(entryJson(entry), remainingField(entry, Date.now())))}\n`;
     keys += 1;
     onKey();
     if (piece.length < PIECE_LENGTH) continue;

@@ -71,7 +71,7 @@ export async function openConfig(
 export function stateOf(config: AnyConfig): ConfigVersion {
   if (config.problem !== undefined) throw config.problem;
   const [state] = config.versions();
-  return state ?? { revision: 0, note: undefined, documents: {} };
+  return state ?? { revision: 0, note: undefined, timeMs: undefined, user: "", documents: {} };
 }
 
 /** As {@link stateOf}. @throws CommandFailure when there is no document. */

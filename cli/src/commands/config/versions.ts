@@ -1,3 +1,4 @@
+import { isoTime } from "@quorate/common/iso-time";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { tableLines } from "../../output/table.js";
@@ -11,17 +12,22 @@ export const configVersions = defineCommand({
   paged: true,
   examples: [["quorate config versions /config/shop", "List the versions, newest first"]],
   async run({ path }, context) {
-    const versions = await withClient(context, { session: "none" }, async (client) =>
+    const stored = await withClient(context, { session: "none" }, async (client) =>
       (await openConfig(client, path)).versions(),
     );
+    const versions = stored.map(({ timeMs, ...version }) => ({ ...version, time: isoTime(timeMs) }));
     const table = (): string => {
-      const rows = versions.map(({ revision, note = "", documents }) => [
+      const rows = versions.map(({ revision, time, user, note = "", documents }) => [
         String(revision),
+        time ?? "-",
+        user || "-",
         Object.keys(documents).join(", "),
         note,
       ]);
       const columns = [
         { heading: "REVISION", align: "right" },
+        { heading: "TIME", align: "left" },
+        { heading: "USER", align: "left" },
         { heading: "DOCUMENTS", align: "left" },
         { heading: "NOTE", align: "left" },
       ] as const;

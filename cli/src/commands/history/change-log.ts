@@ -1,11 +1,11 @@
 import { decodeValue } from "@quorate/common/text-encoding";
-import { revisionAtTime, type TimelineMark, timeOfRevision } from "@quorate/common/timeline";
+import { isoTime } from "@quorate/common/iso-time";
 import type { Entry, Quorate, WatchEvent } from "@quorate/sdk";
 import { isSelected } from "../../arguments/prefix.js";
 import type { CommandContext } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { entryJson, userJson, valueJson, valueLine, valueOnScreen } from "../../output/entry.js";
+import { changeJson, entryJson, valueJson, valueLine, valueOnScreen } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import { type RevisionRange, readPastChanges } from "./subtree-history.js";
 
@@ -29,25 +29,26 @@ export async function printChanges(
   context: CommandContext,
 ): Promise<void> {
   const { path, sinceMs } = query;
-  const marks = await client.timeline();
   const fromRevision =
-    sinceMs === undefined ? query.fromRevision : await firstSince(client, marks, sinceMs, context);
+    sinceMs === undefined ? query.fromRevision : await oldestRevision(client, sinceMs, context);
   const { patchBetween } = await import("./patch.js");
   const list = context.output.list("versions");
   let printed = 0;
+  let hasUntimed = false;
   for await (const change of readPastChanges(client, path, {
     ...query,
     fromRevision,
     timeoutMs: context.options.timeoutMs,
   })) {
     if (!isSelected(context.prefix, change.path)) continue;
-    const timeMs = timeOfRevision(marks, change.revision);
-    const time = timeMs === undefined ? null : new Date(timeMs).toISOString();
+    if (sinceMs !== undefined && change.timeMs !== undefined && change.timeMs <= sinceMs) continue;
+    const time = isoTime(change.timeMs);
+    hasUntimed ||= time === null;
     const { revision, kind, path: key, entry, previous } = change;
     const fields = [revision, time ?? "-", kind, key, change.user || "-"];
     const patch = (): string => patchBetween([key, key], comparable(previous), comparable(entry));
     await list.add(
-      () => ({ ...changeJson(change), time, ...historyJson(client.historyId) }),
+      () => ({ ...eventJson(change), time, ...historyJson(client.historyId) }),
       () =>
         query.diff
           ? `${fields.join("\t")}\n${patch()}`
@@ -57,33 +58,31 @@ export async function printChanges(
     if (printed >= query.limit) break;
   }
   list.end();
+  if (hasUntimed && sinceMs !== undefined) {
+    context.terminal.error('quorate: changes with the time "-" have none recorded, and may be older');
+  }
   if (printed > 0) return;
   const hint = query.recursive ? "" : RECURSIVE_HINT;
   throw new CommandFailure(exitCode.failed, `${path}: no change in that range${hint}`);
 }
 
-/** Finds the first revision after the `--since` time. Warns if it can only be approximated. */
-async function firstSince(
-  client: Quorate,
-  marks: readonly TimelineMark[],
-  sinceMs: number,
-  { terminal }: CommandContext,
-): Promise<number> {
-  const { revision, isExact } = revisionAtTime(marks, sinceMs);
-  const { compactedRevision } = await client.status();
-  if (!isExact) {
-    terminal.error('quorate: the node was not running at that time: changes with the time "-" may be older');
-  }
-  if (compactedRevision > revision) {
+/**
+ * The oldest revision that can be read. Warns if changes since the given time may have been compacted. All
+ * later revisions must be searched, because a change can have an earlier time than its predecessor.
+ */
+async function oldestRevision(client: Quorate, sinceMs: number, { terminal }: CommandContext): Promise<number> {
+  const [{ compactedRevision }, [oldest]] = await Promise.all([client.status(), client.timeline()]);
+  if (compactedRevision > 0 && !(oldest !== undefined && oldest.timeMs <= sinceMs)) {
     terminal.error(
       `quorate: changes up to revision ${compactedRevision} have been compacted, and are missing`,
     );
   }
-  return Math.max(revision, compactedRevision) + 1;
+  return compactedRevision + 1;
 }
 
-function changeJson({ kind, revision, path, entry, previous, user }: WatchEvent): object {
-  const what = entry === undefined ? { key: path, ...userJson(user) } : entryJson(entry);
+function eventJson(event: WatchEvent): object {
+  const { kind, revision, path, entry, previous } = event;
+  const what = entry === undefined ? { key: path, ...changeJson(event) } : entryJson(entry);
   return { kind, revision, ...what, previous: previous === undefined ? null : valueJson(previous.value) };
 }
 

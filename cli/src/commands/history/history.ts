@@ -5,7 +5,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { entryJson, userJson, valueLine } from "../../output/entry.js";
+import { changeJson, entryJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import { patternHint } from "../keys/not-found.js";
 import { printChanges, RECURSIVE_HINT } from "./change-log.js";
@@ -17,7 +17,7 @@ export const history = defineCommand({
   name: "history",
   summary: "Print the retained versions of a key or subtree, oldest first; exits 1 when there are none",
   details:
-    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. Times are available only for changes made since the node last started.",
+    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. Changes from before feature level 16 have no time.",
   positionals: {
     path: { describe: "An absolute path", required: true, completes: "key", directory: true },
   },
@@ -86,7 +86,7 @@ function versionLine(version: Version): string {
 }
 
 function versionJson(path: string, version: Version, historyId: string | undefined): object {
-  const { kind, revision, user } = version;
-  const what = kind === "delete" ? { key: path, ...userJson(user) } : entryJson(version.entry);
+  const { kind, revision } = version;
+  const what = kind === "delete" ? { key: path, ...changeJson(version) } : entryJson(version.entry);
   return { kind, revision, ...what, ...historyJson(historyId) };
 }

@@ -1,3 +1,4 @@
+import { remainingField } from "@quorate/common/backup/exported-key";
 import type { Entry, Quorate } from "@quorate/sdk";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
@@ -41,7 +42,10 @@ export const rollback = defineCommand({
           `${key}: no such key${deleted === undefined ? "" : `, but ${deleted}`}`,
         );
       }
-      if (now === undefined && then !== undefined && then.lease !== 0) {
+      const { remainingMs = 0 } =
+        now === undefined && then !== undefined ? remainingField(then, Date.now()) : {};
+      const lifetime = remainingMs > 0 ? { ttlMs: remainingMs } : keptLease(now);
+      if (now === undefined && then !== undefined && then.lease !== 0 && remainingMs === 0) {
         throw new CommandFailure(
           exitCode.failed,
           `${key} was attached to lease ${then.exactLease ?? then.lease}, and was deleted with it: use \`quorate put\` to store the value without a lease`,
@@ -50,7 +54,7 @@ export const rollback = defineCommand({
       const change =
         then === undefined
           ? await client.delete(key, guarded)
-          : await client.put(key, then.value, { ...keptLease(now), ...guarded });
+          : await client.put(key, then.value, { ...lifetime, ...guarded });
       const left = now === undefined ? await deletedBelow(client, key) : undefined;
       return { revision: change.revision, from: then?.modRevision ?? null, history: client.historyId, left };
     });

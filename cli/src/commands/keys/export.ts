@@ -1,4 +1,5 @@
-import type { Entry } from "@quorate/sdk";
+import { remainingField } from "@quorate/common/backup/exported-key";
+import type { Entry, Quorate } from "@quorate/sdk";
 import { readOf, readOptions } from "../../arguments/read-options.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
@@ -8,13 +9,17 @@ import { entryJson, valueJson } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import { allKeys } from "./all-keys.js";
 import { patternHint } from "./not-found.js";
+import { readableLease } from "./readable-lease.js";
+
+/** The number of keys whose leases are read at once. */
+const GROUP_KEYS_MAX = 128;
 
 /** `quorate export [PATH]`: prints the keys and values of a subtree of any size, at a single revision. */
 export const exportCommand = defineCommand({
   name: "export",
   summary: "Print a key and everything below it, with values, as of one revision",
   details:
-    "The output can be read by `quorate import`. It has one line of JSON per key (also with -o json), or one document with -o yaml. If there are no keys, the command prints only a note on stderr, and with -o yaml it exits with 1.",
+    "The output can be read by `quorate import`. It has one line of JSON per key (also with -o json), or one document with -o yaml. A key with a TTL has the time that it has left in `remainingMs`. If there are no keys, the command prints only a note on stderr, and with -o yaml it exits with 1.",
   formats: ["jsonl", "json", "yaml"],
   positionals: {
     path: {
@@ -38,13 +43,14 @@ export const exportCommand = defineCommand({
     const exported = await withClient(context, { session: "none" }, async (client) => {
       const root = argv.path ?? (await allKeys(client, context.terminal, readOf(argv))).root;
       let keys = 0;
-      for await (const entry of client.walk(root, readOf(argv))) {
-        await context.output.event(
-          () =>
-            argv.bare ? { key: entry.path, ...valueJson(entry.value) } : exportJson(entry, client.historyId),
-          () => "",
-        );
-        keys += 1;
+      for await (const entries of inGroups(client.walk(root, readOf(argv)))) {
+        for (const record of await Promise.all(entries.map((entry) => recordOf(client, entry, argv.bare)))) {
+          await context.output.event(
+            () => record,
+            () => "",
+          );
+        }
+        keys += entries.length;
       }
       return keys;
     });
@@ -56,6 +62,22 @@ export const exportCommand = defineCommand({
   },
 });
 
-function exportJson(entry: Entry, history: string | undefined): object {
-  return { ...entryJson(entry), ...(entry.lease !== 0 && historyJson(history)) };
+async function* inGroups(entries: AsyncIterable<Entry>): AsyncGenerator<Entry[]> {
+  let group: Entry[] = [];
+  for await (const entry of entries) {
+    // A key without a TTL needs no request, so it waits only behind one that does.
+    if (group.push(entry) < GROUP_KEYS_MAX && group[0]?.ttlMs !== undefined) continue;
+    yield group;
+    group = [];
+  }
+  yield group;
+}
+
+async function recordOf(client: Quorate, entry: Entry, isBare: boolean): Promise<object> {
+  const record = isBare ? { key: entry.path, ...valueJson(entry.value) } : entryJson(entry);
+  if (entry.lease === 0) return record;
+  const history = isBare ? {} : historyJson(client.historyId);
+  if (entry.ttlMs === undefined) return { ...record, ...history };
+  const { remainingMs } = (await readableLease(client, entry.lease)) ?? remainingField(entry, Date.now());
+  return { ...record, ...history, remainingMs };
 }

@@ -1,12 +1,14 @@
 import { movesBackwards } from "@quorate/common/recipes/recipe-state";
 import { decodeValue } from "@quorate/common/text-encoding";
-import type { Entry, LeaseId, MutationOptions, PutOptions, Quorate } from "@quorate/sdk";
+import type { Entry, MutationOptions, PutOptions, Quorate } from "@quorate/sdk";
+import { KEY_TTL_MS_MAX } from "../../arguments/duration.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { valueLine } from "../../output/entry.js";
 import type { ExportedKey } from "./exported-key.js";
 import type { Reason } from "./left-alone.js";
+import { readableLease } from "./readable-lease.js";
 import { mayBeProgress } from "./saved-state.js";
 
 /** How often a batch is planned, if its counters change or its leases end before it is written. */
@@ -24,7 +26,7 @@ export interface ImportRules {
 }
 
 /** What ends a key; empty for a permanent one. */
-type Lifetime = Pick<PutOptions, "lease">;
+type Lifetime = Pick<PutOptions, "lease" | "ttlMs">;
 
 /** A key to write. */
 export interface Write {
@@ -74,24 +76,19 @@ async function plan(client: Quorate, exported: ExportedKey, rules: ImportRules):
 }
 
 /** The options that make a key end as it would have; undefined if it has ended, or its client recreates it. */
-async function lifetimeOf(client: Quorate, { leased, origin }: ExportedKey): Promise<Lifetime | undefined> {
+async function lifetimeOf(client: Quorate, exported: ExportedKey): Promise<Lifetime | undefined> {
+  const { leased, origin, remainingMs = 0 } = exported;
   if (!leased) return {};
-  // In another cluster, the same ID names an unrelated lease.
-  if (origin?.history === undefined || !(await isUsable(client, origin.lease))) return undefined;
-  return origin.history === client.historyId ? { lease: origin.lease } : undefined;
-}
-
-async function isUsable(client: Quorate, lease: LeaseId): Promise<boolean> {
-  try {
-    return (await client.leaseStatus(lease))?.session === false;
-  } catch (error) {
-    if (hasCode(error, "PERMISSION_DENIED")) return false;
-    throw error;
+  if (origin?.history !== undefined) {
+    const status = await readableLease(client, origin.lease);
+    // In another cluster, the same ID names an unrelated lease.
+    if (status?.session === false && origin.history === client.historyId) return { lease: origin.lease };
   }
+  return remainingMs > 0 ? { ttlMs: Math.min(Math.ceil(remainingMs), KEY_TTL_MS_MAX) } : undefined;
 }
 
-function hasLifetime(present: Entry, { lease = 0 }: Lifetime): boolean {
-  return (present.exactLease ?? present.lease) === lease;
+function hasLifetime(present: Entry, { lease = 0, ttlMs }: Lifetime): boolean {
+  return ttlMs !== undefined ? present.lease !== 0 : (present.exactLease ?? present.lease) === lease;
 }
 
 /** Returns false if nothing was written because the plan is out of date. */

@@ -8,6 +8,7 @@ import { splitIntoBatches } from "./batches.js";
 import { subtreeOf } from "./foreign-names.js";
 import type { ImportRules } from "./import-batch.js";
 import type { LeftAlone, Reason } from "./left-alone.js";
+import { readableLease } from "./readable-lease.js";
 
 /** The maximum number of key names held in memory: about 200 MB. */
 const SAVED_KEYS_MAX = 1_000_000;
@@ -69,7 +70,7 @@ export class Pruning {
 /** Whether a running client owns the key, as it does a registration or its place in the queue of a lock. */
 async function belongsToClient(client: Quorate, entry: Entry): Promise<boolean> {
   if (entry.lease === 0) return false;
-  return isRecipeState(entry, "") || (await client.leaseStatus(entry.lease))?.session !== false;
+  return isRecipeState(entry, "") || (await readableLease(client, entry.lease))?.session !== false;
 }
 
 function reasonToKeep(entry: Entry): Reason | undefined {

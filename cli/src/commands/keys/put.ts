@@ -1,4 +1,4 @@
-import { parseDurationMs } from "../../arguments/duration.js";
+import { KEY_TTL_MS_MAX, parseDurationMs } from "../../arguments/duration.js";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
@@ -31,7 +31,7 @@ export const put = defineCommand({
     ttl: {
       type: "string",
       value: "TIME",
-      describe: "Delete the key after this time, by attaching it to a new lease",
+      describe: "Delete the key after this time, up to 366d",
     },
     ifModRevision: {
       type: "string",
@@ -58,7 +58,7 @@ export const put = defineCommand({
     if (argv.ttl !== undefined && argv.lease !== undefined) {
       throw new CommandFailure(exitCode.usage, "put: give either --ttl or --lease, not both");
     }
-    const ttlMs = argv.ttl === undefined ? undefined : parseDurationMs("ttl", argv.ttl);
+    const ttlMs = argv.ttl === undefined ? undefined : parseDurationMs("ttl", argv.ttl, KEY_TTL_MS_MAX);
     const lease = argv.lease === undefined ? undefined : leaseId(argv.lease, "lease");
     const ifModRevision = wholeNumber("if-mod-revision", argv.ifModRevision, 0);
     const { outcome, history } = await withClient(context, { session: "brief" }, async (client) => {

@@ -1,4 +1,5 @@
 import type { TxnCompare, TxnOp } from "@quorate/sdk";
+import { KEY_TTL_MS_MAX, parseDurationMs } from "../../arguments/duration.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
@@ -65,15 +66,18 @@ export function compareOf(clause: string, { compare }: Sdk): TxnCompare {
 }
 
 /**
- * Parses an operation: `put /a text`, `get /a`, `list /a`, `delete /a` or `delete /a recursive`.
+ * Parses an operation: `put /a text`, `put --ttl 5m /a text`, `get /a`, `list /a`, `delete /a` or `delete /a recursive`.
  *
  * @throws CommandFailure (usage) when it is invalid.
  */
 export function operationOf(clause: string, { op }: Sdk): TxnOp {
-  const [, verb, path = "", rest] =
-    /^\s*(put|get|list|delete|del)\s+(\/\S*)(?:[ \t\u00a0](.*))?$/.exec(clause) ?? [];
+  const [, verb, ttl, path = "", rest] =
+    /^\s*(put|get|list|delete|del)\s+(?:(?<=put\s+)--ttl[\s=]+(\S+)\s+)?(\/\S*)(?:[ \t\u00a0](.*))?$/.exec(clause) ?? [];
   const more = rest?.trim() ?? "";
-  if (verb === "put" && rest !== undefined) return op.put(path, textOf(rest, clause));
+  if (verb === "put" && rest !== undefined) {
+    const expiry = ttl === undefined ? {} : { ttlMs: parseDurationMs("ttl", ttl, KEY_TTL_MS_MAX) };
+    return op.put(path, textOf(rest, clause), expiry);
+  }
   if (verb === "get" && more === "") return op.get(path);
   if (verb === "list" && more === "") return op.list(path, { limit: LISTED_KEYS_MAX });
   if ((verb === "delete" || verb === "del") && (more === "" || more === "recursive")) {

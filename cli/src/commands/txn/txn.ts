@@ -16,7 +16,7 @@ export const txn = defineCommand({
   name: "txn",
   summary: "Run a conditional transaction at one revision; exits 1 if a condition is false",
   details:
-    "Each line of the file is a clause that starts with if, then or else. The options --if, --then and --else take the same clauses. Conditions: `/key = text`, `/key exists`, `/key missing`, `/key mod-revision = 42`; also version, create-revision and lease, and !=, < and >. Operations: `put /key text`, `get /key`, `list /path`, `delete /key`, `delete /path recursive`. The text is the rest of the line, or a JSON string.",
+    "Each line of the file is a clause that starts with if, then or else. The options --if, --then and --else take the same clauses. Conditions: `/key = text`, `/key exists`, `/key missing`, `/key mod-revision = 42`; also version, create-revision and lease, and !=, < and >. Operations: `put /key text`, `put --ttl 5m /key text`, `get /key`, `list /path`, `delete /key`, `delete /path recursive`. The text is the rest of the line, or a JSON string.",
   positionals: { file: { describe: "The transaction; - for stdin", completes: "file" } },
   options: {
     if: {
@@ -125,7 +125,7 @@ function resultJson(result: TxnResult): object {
     case "list":
       return { kind, keys: result.nodes.map(({ path }) => path), more: result.more };
     case "put":
-      return { kind, key: result.path };
+      return { kind, key: result.path, ...(result.lease !== undefined && { lease: result.lease }) };
     case "delete":
       return { kind, deleted: result.deleted };
     case "txn":

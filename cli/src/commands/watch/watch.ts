@@ -7,7 +7,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { PREVIOUS_NOTE, userJson, valueJson, valueLine } from "../../output/entry.js";
+import { changeJson, PREVIOUS_NOTE, valueJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import type { Output } from "../../output/output.js";
 import { type ProgramInput, runProgram } from "../../programs/run-program.js";
@@ -161,12 +161,12 @@ function printEvent(output: Output, event: WatchEvent, history: string | undefin
 }
 
 function eventJson(event: WatchEvent, history: string | undefined): object {
-  const { kind, revision, path, user, entry, previous, synthesized } = event;
+  const { kind, revision, path, entry, previous, synthesized } = event;
   return {
     kind,
     key: path,
     revision,
-    ...userJson(user),
+    ...changeJson(event),
     ...historyJson(history),
     ...(synthesized ? { synthesized } : {}),
     ...(entry === undefined ? {} : { ...valueJson(entry.value), ...exportMetadata(entry) }),

@@ -242,7 +242,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const [last] = versions;
     // A direct delete does not raise the revision, and a copy writes documents and versions at the same one.
     if (last?.revision === revision && diff(last.documents, documents).length === 0) return [...versions];
-    return [{ revision, note: undefined, documents }, ...versions];
+    return [{ revision, note: undefined, ...stored.lastChange, documents }, ...versions];
   }
 
   /**

@@ -1,7 +1,7 @@
-import type { TimelineMark } from "../../cluster/cluster.js";
 import type { ErrorBoundary } from "../../errors/error-boundary.js";
 import type { QuorateError } from "../../errors/quorate-error.js";
-import type { ListOptions, MutationOptions, SinglePutOptions } from "../../kv/options.js";
+import type { HistoryOptions, Version } from "../../kv/history.js";
+import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
 import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
 import type { RecipeTxn } from "../../kv/txn.js";
 import type { Leases } from "../../lease/leases.js";
@@ -14,13 +14,13 @@ import type { RunningWork } from "./running-work.js";
 /** The reads that describe the contenders of a lock. They are not tied to a session. */
 export interface ContenderReader extends Pick<Leases, "leaseStatus" | "leases"> {
   list(path: string, options: ListOptions): Promise<Listing>;
-  timeline(options: CallOptions): Promise<TimelineMark[]>;
+  history(path: string, options: HistoryOptions): AsyncIterable<Version>;
 }
 
 /** The client methods and session state that locks, and the recipes built on them, use. */
 export interface QueueClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
-  put(path: string, value: string | Uint8Array, options?: SinglePutOptions): Promise<PutOutcome>;
+  put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
   txn(spec: RecipeTxn, options?: MutationOptions & WithdrawOptions & CleanupOptions): Promise<TxnOutcome>;
   watch(path: string, options?: RecipeWatchOptions): Watch;
   /**

@@ -63,8 +63,8 @@ async function survey(client: ContenderReader, key: string, queues: string[], ti
 }
 
 /**
- * Describes a holder with its process, if the user may see it. Its times stay unknown, because they take the
- * node's timeline and a search of the history. Rejects if the one read takes more than `timeoutMs`.
+ * Describes a holder with its process, if the user may see it. Its times stay unknown, because they take a
+ * search of the history. Rejects if the one read takes more than `timeoutMs`.
  */
 export function describeHolder(
   client: ContenderReader,

@@ -6,6 +6,7 @@ import {
   readContenders,
 } from "#common/recipes/lock-contenders";
 import type { LockContender } from "../../errors/lock-wait.js";
+import type { HistoryOptions } from "../../kv/history.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { timeLeft } from "../../process/time-left.js";
 import { throwIfAborted } from "../../process/timeout.js";
@@ -58,6 +59,6 @@ function boundReader(client: ContenderReader, left: () => CallOptions) {
     list: (path: string, options: QueueRead) => client.list(path, { ...options, ...left() }),
     leaseStatus: (id: number) => client.leaseStatus(id, left()),
     leases: () => client.leases(left()),
-    timeline: () => client.timeline(left()),
+    history: (path: string, options: HistoryOptions) => client.history(path, { ...options, ...left() }),
   };
 }

@@ -2,12 +2,12 @@ import { argument, call, options } from "../../arguments/call.js";
 import { optionsOf } from "../../arguments/option-reader.js";
 import { callOptions, path, value } from "../../arguments/parameters.js";
 import { positiveNumber } from "../../arguments/readers.js";
-import { leaseChoice, notInTxn } from "../../kv/option-readers.js";
+import { lifetime, notInTxn, withOneLease } from "../../kv/option-readers.js";
 import { txnOp } from "../../kv/txn-reader.js";
 import type { IdOptions, TransactionPutOptions } from "./options.js";
 
 export const idOptions = optionsOf<IdOptions>({ block: positiveNumber });
-const transactionPutOptions = optionsOf<TransactionPutOptions>({ lease: leaseChoice }, notInTxn);
+const transactionPutOptions = withOneLease(optionsOf<TransactionPutOptions>(lifetime, notInTxn));
 
 /** Argument validators for the methods of `Transaction`. */
 export const transactionCalls = {

@@ -10,4 +10,4 @@ export interface IdOptions {
 }
 
 /** Options of a put inside `transact`. */
-export type TransactionPutOptions = Pick<PutFields, "lease">;
+export type TransactionPutOptions = Pick<PutFields, "lease" | "ttlMs">;

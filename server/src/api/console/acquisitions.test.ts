@@ -21,22 +21,22 @@ const reader = fakeReader({
 });
 
 function stateAt(revision: number, compactedRevision: number): StateReader {
-  const machine = { revision, compactedRevision } as StateMachine;
+  const machine = { revision, compactedRevision, timeOf: (at) => at * 10 } as StateMachine;
   return new StateReader({ machine, read: (read) => read(), afterApply: (read) => read() });
 }
 
-it("a lock's acquisition revision is that of the previous release, or 0 for a waiter or after compaction", async () => {
+it("a lock's acquisition time is that of the previous release, or 0 for a waiter or after compaction", async () => {
   const paths = [place(400), place(9_000), place(100), "/lock/data"];
   expect(await acquisitions({ paths }, reader, stateAt(1_000_000, 150))).toEqual({
-    revisions: [5_000, 0, 0, 0],
+    timesMs: [50_000, 0, 0, 0],
   });
 });
 
-it("reports the entry's create revision as the acquisition revision of a free lock or a permit", async () => {
+it("reports the entry's creation as the acquisition of a free lock or a permit", async () => {
   const free = fakeReader({ list: () => ({ nodes: [{ path: place(7) }] }) });
   const permit = place(8).replace("/lock", "/pool/held");
   const shared = place(8).replace("/lock", "/rw/read");
   expect(await acquisitions({ paths: [place(7), permit, shared] }, free, stateAt(9, 0))).toEqual({
-    revisions: [7, 8, 0],
+    timesMs: [70, 80, 0],
   });
 });

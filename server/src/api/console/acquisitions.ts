@@ -1,6 +1,6 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import { eachLimited } from "@quorate/common/recipes/each-limited";
-import { acquisitionRevision, type ListQueue } from "@quorate/common/recipes/lock-holders";
+import { acquisitionOf, type ListQueue } from "@quorate/common/recipes/lock-holders";
 import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import type { StateReader } from "../../operations/state-reader.js";
 import type { Reader } from "./console-client.js";
@@ -10,7 +10,7 @@ import { textIn } from "./json-request.js";
 /** Maximum holders per response. Each takes up to about thirty short reads. */
 const HOLDERS_MAX = 200;
 
-/** Returns the revision at which each queue entry acquired its lock or election; 0 if that is unknown. */
+/** Returns the Unix time in milliseconds at which each queue entry acquired its lock; 0 if that is unknown. */
 export async function acquisitions(
   { paths }: JsonObject,
   reader: Reader,
@@ -22,7 +22,11 @@ export async function acquisitions(
     const { nodes, more } = await reader.list(queue, { ...options, keysOnly: true });
     return { nodes: nodes.map(({ path, entry }) => ({ path, entry: entry && queuedEntry(entry) })), more };
   };
-  const acquired = async (path: string): Promise<number> =>
-    (parseSequentialPath(path)?.revision ?? 0) < oldest ? 0 : acquisitionRevision(path, newest, list);
-  return { revisions: await eachLimited(places, (path) => acquired(textIn(path))) };
+  const acquiredMs = async (path: string): Promise<number> => {
+    if ((parseSequentialPath(path)?.revision ?? 0) < oldest) return 0;
+    const change = await acquisitionOf(path, newest, list);
+    if (change === undefined) return 0;
+    return state.afterApply((view) => view.timeOf(change.revision) ?? 0);
+  };
+  return { timesMs: await eachLimited(places, (path) => acquiredMs(textIn(path))) };
 }
