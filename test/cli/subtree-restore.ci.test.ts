@@ -114,6 +114,13 @@ it("--prune deletes the data that the file lacks, and leaves the state of recipe
   expect(await textOf("/app/new")).toBeUndefined();
   expect((await client.stat("/app")).keys).toBe(5);
 
+  await client.put("/app/events", "1", { sequential: true, ttlMs: 600_000 });
+  const { stdout, stderr } = await quorate("import", file, "--prune", "/app");
+  expect([stdout, stderr]).toEqual([
+    expect.stringContaining("deleted 1"),
+    expect.stringContaining("/app/instance"),
+  ]);
+
   expect(await quorate("import", file, "--prune", "/apple")).toMatchObject({ code: 1 });
   expect(await quorate("import", "--prune", "/apple")).toMatchObject({ code: 2 });
   expect(await textOf("/apple")).toBe("b");

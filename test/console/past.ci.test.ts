@@ -78,4 +78,22 @@ describe.runIf(program !== undefined)("history in the console", () => {
     await page.getByRole("link", { name: "Return to the present" }).click();
     await page.getByText("You are viewing").waitFor({ state: "detached" });
   });
+
+  it("restores a subtree with its TTLs, and repeats no ID or message", async () => {
+    const { quorate } = site;
+    const nextId = () => quorate.ids("/shop/ids", { block: 10 }).next();
+    await nextId();
+    await quorate.queue("/shop/mail").send("invoice");
+    const { revision } = await quorate.put("/shop/blocked", "fraud", { ttlMs: 3_600_000 });
+    await nextId();
+    for (const path of ["/shop/mail", "/shop/blocked"]) await quorate.delete(path, { recursive: true });
+    const page = await site.browser.open(`${site.address()}#/keys/shop?revision=${revision}`);
+    await page.getByRole("button", { name: "Restore…" }).click();
+    await page.getByText(/Left alone.*\/shop\/ids, \/shop\/mail\/messages/).waitFor();
+    await page.getByRole("button", { name: "Restore 1 key" }).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    expect((await quorate.get("/shop/blocked"))?.ttlMs).toBeGreaterThan(3_000_000);
+    expect(await nextId()).toBe(21);
+    expect((await quorate.stat("/shop/mail")).keys).toBe(0);
+  });
 });

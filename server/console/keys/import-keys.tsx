@@ -25,6 +25,8 @@ interface Plan {
 export interface Deletion {
   readonly path: string;
   readonly revision: number;
+  /** Set if the user chose the revision, so that the keys may have changed in any way since. */
+  readonly isTimeTravel?: true;
 }
 
 interface ImportKeysProps {
@@ -46,7 +48,8 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
       const all = exportedKeys(await read());
       const unleased = all.filter(({ isLeased }) => !isLeased);
       // The messages that a deletion removed were still pending, so restoring them repeats nothing.
-      const isHeld = ({ isState }: ExportedKey): boolean => isState && deletion === undefined;
+      const isUndo = deletion !== undefined && !deletion.isTimeTravel;
+      const isHeld = ({ isState }: ExportedKey): boolean => isState && !isUndo;
       const keys = unleased.filter((key) => !isHeld(key));
       const { due, held } = await dueKeys(keys, (done) => setProgress(`${counted(done, "key")} compared…`));
       setPlan({
@@ -135,7 +138,8 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
           </p>
           {held.length > 0 && (
             <p class="banner risky">
-              Left alone, so that no ID or work is repeated: {held.slice(0, NAMED).map(visibleName).join(", ")}
+              Left alone, so that no ID or work is repeated:{" "}
+              {held.slice(0, NAMED).map(visibleName).join(", ")}
               {held.length > NAMED && ` and ${count(held.length - NAMED)} more`}. To write them, use{" "}
               <code>quorate import --recipes</code>.
             </p>

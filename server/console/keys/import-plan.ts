@@ -49,7 +49,10 @@ export async function dueKeys(
       // A key whose value was omitted from the response is rewritten, which is rare and harmless.
       if (entry !== undefined && entry.valueOmitted !== true && (entry.value ?? "") === key.value) continue;
       const isHeld =
-        key.hasRevisions && configuration === "" && movesBackwards(atob(entry?.value ?? ""), atob(key.value));
+        key.hasRevisions &&
+        key.ttlMs === undefined &&
+        configuration === "" &&
+        movesBackwards(atob(entry?.value ?? ""), atob(key.value));
       if (isHeld) held.push(key.path);
       else due.push({ key, modRevision: entry?.modRevision ?? "0", configuration });
     }

@@ -87,7 +87,10 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
             <ExportKeys paths={[path]} revision={revision} title="Export" />
           )}
           {isPast && exists && value?.rights.write === true && (
-            <button type="button" onClick={() => setRestored({ path, revision: revision + 1 })}>
+            <button
+              type="button"
+              onClick={() => setRestored({ path, revision: revision + 1, isTimeTravel: true })}
+            >
               Restore…
             </button>
           )}

@@ -59,21 +59,22 @@ export class Pruning {
   ): AsyncGenerator<{ readonly key: string; readonly value: Uint8Array }> {
     for await (const entry of client.walk(this.#root)) {
       const { path: key, value } = entry;
-      if (this.#saved.has(key) || (await belongsToClient(client, entry))) continue;
-      const reason = rules.includesState(key) ? undefined : reasonToKeep(entry);
+      if (this.#saved.has(key)) continue;
+      const reason = await reasonToKeep(client, entry, rules);
       if (reason === undefined) yield { key, value };
       else left.add(reason, key);
     }
   }
 }
 
-/** Whether a running client owns the key, as it does a registration or its place in the queue of a lock. */
-async function belongsToClient(client: Quorate, entry: Entry): Promise<boolean> {
-  if (entry.lease === 0) return false;
-  return isRecipeState(entry, "") || (await readableLease(client, entry.lease))?.session !== false;
-}
-
-function reasonToKeep(entry: Entry): Reason | undefined {
+/** Why a key that the export lacks is not deleted; undefined if it is. */
+async function reasonToKeep(client: Quorate, entry: Entry, rules: ImportRules): Promise<Reason | undefined> {
+  const { path, lease, ttlMs } = entry;
+  if (lease !== 0 && ttlMs === undefined) {
+    const isPlain = !isRecipeState(entry, "") && (await readableLease(client, lease))?.session === false;
+    return isPlain ? undefined : "client";
+  }
+  if (ttlMs !== undefined || rules.includesState(path)) return undefined;
   const text = entry.text();
   if (isRecipeState(entry, text)) return "recipe";
   return progressOf(text) === undefined ? undefined : "progress";

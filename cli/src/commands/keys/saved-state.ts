@@ -10,8 +10,8 @@ export interface ClassifiedKey {
 }
 
 /** Whether the key was exported with its revisions, and may be a counter or the time of a last run. */
-export function mayBeProgress({ origin, value }: ExportedKey): boolean {
-  return origin !== undefined && progressOf(decodeValue(value) ?? "") !== undefined;
+export function mayBeProgress({ origin, leased, value }: ExportedKey): boolean {
+  return origin !== undefined && !leased && progressOf(decodeValue(value) ?? "") !== undefined;
 }
 
 /**
