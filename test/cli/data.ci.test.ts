@@ -61,7 +61,7 @@ describe("a value", () => {
   it("--long prints a key's metadata, and a directory is reported as such", async () => {
     await client.put("/long/key", "text");
     expect(await output(["get", "/long/key", "--long"])).toMatch(
-      /^key +\/long\/key\nvalue +text\nsize +4 bytes\ncreated +revision \d+\nmodified +revision \d+, version 1\nlease +none\n$/,
+      /^key +\/long\/key\nvalue +text\nsize +4 bytes\ncreated +revision \d+\nmodified +revision \d+, version 1\nat +\S+Z\nlease +none\n$/,
     );
     const directory = await quorate(["get", "/long"]);
     expect(directory).toMatchObject({ code: 1, stdout: "" });

@@ -69,10 +69,11 @@ it("every kind of wait explains its timeout", async () => {
     () => other.campaign("/election", "ben", brief),
     busy("/election", { client: billing }, "billing"),
   );
-  await timesOut(
-    () => other.lockAll(["/a", "/detached"], brief),
-    busy("/detached", { state: "holds" }, ": /detached is held by a detached lock (10 min left)"),
-  );
+  await timesOut(() => other.lockAll(["/a", "/detached"], brief), {
+    ...busy("/detached", { state: "holds" }, ""),
+    // The lock's ten minutes have been running since the test began.
+    message: expect.stringMatching(/: \/detached is held by a detached lock \([\d.]+ min left\)/),
+  });
   await timesOut(
     () => holder.writeLock("/rw", brief),
     busy("/rw", {}, "held by another call of this client and by 1 more"),
