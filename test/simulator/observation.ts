@@ -122,12 +122,20 @@ export interface Observer {
   readServed(node: NodeView, committedIndex: number, trueMs: number): void;
   /** Called when a leader proposes to record or to reset the remaining time of leases. */
   checkpointProposed(checkpoint: Checkpoint, trueMs: number): void;
+  /** A leader has appended an entry with commands to its log. */
+  appended(position: LogPosition, append: Append): void;
   /** A node processed a response, or a message from its leader, that contains `term`. */
   termReceived(node: NodeView, term: number, trueMs: number): void;
   /** The node's removal was acknowledged to an administrator. */
   removalAcknowledged(nodeId: number, trueMs: number): void;
   /** Called for every client event. */
   clientEvent(event: ClientEvent): void;
+}
+
+/** When a leader appended an entry: by its wall clock, and in simulation time. */
+export interface Append {
+  readonly wallMs: number;
+  readonly trueMs: number;
 }
 
 /** An entry as a client sees it; compatible with the SDK's `Entry`. */
@@ -138,6 +146,8 @@ export interface EntrySeen {
   readonly modRevision: number;
   readonly version: number;
   readonly lease: number;
+  /** Absent in etcd's API, which has no times. */
+  readonly timeMs?: number | undefined;
   /** The user who wrote this version; "" or undefined for none. */
   readonly user?: string;
 }
@@ -233,6 +243,8 @@ export interface WatchEventSeen {
   readonly entry: EntrySeen | undefined;
   readonly previous: EntrySeen | undefined;
   readonly revision: number;
+  /** Absent in etcd's API, which has no times. */
+  readonly timeMs?: number | undefined;
   /** The user who made the change; "" or undefined for none. */
   readonly user?: string;
   readonly initial: boolean;
@@ -416,6 +428,10 @@ export type ClientEvent =
   | (LeaseFields & { readonly kind: "leaseRevoked" })
   /** The client has stopped renewing the lease, and lets it expire. */
   | (LeaseFields & { readonly kind: "leaseLetGo" })
+  /** A keepalive of the lease of a put with a TTL succeeded; `sentMs` is the simulation time of the request. */
+  | (LeaseFields & { readonly kind: "ttlRenewed"; readonly sentMs: number })
+  /** A put with a TTL was rejected, because the cluster's upgrade is not finished. */
+  | (AtClient & { readonly kind: "ttlRejected" })
   | (LockFields & { readonly kind: "lockWaiting" })
   | (LockFields & { readonly kind: "lockGranted"; readonly token: number })
   /** The lock's signal reports that the ownership has ended, or may have. */

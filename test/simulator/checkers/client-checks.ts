@@ -244,6 +244,8 @@ export class ClientChecks {
         this.#leases.clientResumed(event.client, event.trueMs);
         return;
       case "callFailed":
+      case "ttlRenewed":
+      case "ttlRejected":
       case "sentinelOpened":
       case "sentinelHeard":
       case "sentinelEnded":

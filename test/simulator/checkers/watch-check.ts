@@ -1,6 +1,6 @@
-import type { Change } from "../../../server/src/state-machine/index.js";
+import { type Change, timeOfChange } from "../../../server/src/state-machine/index.js";
 import type { ReferenceHistory } from "../invariants/reference-history.js";
-import { sameSeen, userOf } from "../invariants/same.js";
+import { sameSeen, sameTime, userOf } from "../invariants/same.js";
 import type { WatchEventSeen } from "../observation.js";
 import { type RelistBase, RelistCheck } from "./watch-relist.js";
 import { kindOf, type Opened, Watched } from "./watched.js";
@@ -304,9 +304,10 @@ export class WatchCheck {
   }
 }
 
-function matchesEvent(change: Change, { kind, path, revision, entry, user = "" }: WatchEventSeen): boolean {
+function matchesEvent(change: Change, event: WatchEventSeen): boolean {
+  const { kind, path, revision, entry, user = "" } = event;
   if (change.key !== path || change.revision !== revision || userOf(change) !== user) return false;
-  return kindOf(change) === kind && sameSeen(change.entry, entry);
+  return kindOf(change) === kind && sameSeen(change.entry, entry) && sameTime(timeOfChange(change), event);
 }
 
 function seen({ key, revision }: Change): Readonly<Record<string, unknown>> {

@@ -4,6 +4,7 @@ import type { Applied, Command, StateMachine } from "../../../server/src/state-m
 import { promisesIn } from "../network/wire-taps.js";
 import type { Observer } from "../observation.js";
 import type { Process } from "../world/process.js";
+import { observeAppends } from "./append-taps.js";
 import { coreOf, RaftView } from "./raft-view.js";
 import { observeReads } from "./read-taps.js";
 import type { SimulatedNode } from "./simulated-node.js";
@@ -26,6 +27,10 @@ export class NodeReports {
     this.#nodeOf = nodeOf;
     this.#now = now;
     observeApply((process, ...told) => this.#applied(process, ...told));
+    observeAppends((process, position) => {
+      if (!process.alive || nodeOf(process) === undefined) return;
+      observer.appended(position, { wallMs: process.wallMs(now()), trueMs: now() });
+    });
     this.#observeReads();
     observeTerms((process, term) => {
       const view = process.alive ? this.#nodeOf(process)?.view : undefined;

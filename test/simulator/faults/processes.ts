@@ -118,9 +118,19 @@ export function changeClockRate(scene: Scene): boolean {
   return true;
 }
 
+const YEAR_MS = 365 * 86_400_000;
+
+/** Sets a wall clock wrong by up to a minute, or by a year until it is corrected. */
 export function jumpWallClock(scene: Scene): boolean {
+  const { random } = scene;
   const process = someLive(scene)?.process;
   if (process === undefined) return false;
-  process.jumpWallClock(scene.random.between(-1, 1) * 60_000);
+  if (random.chance(0.5)) {
+    process.jumpWallClock(random.between(-1, 1) * 60_000);
+    return true;
+  }
+  const byMs = random.pick([-YEAR_MS, YEAR_MS]);
+  process.jumpWallClock(byMs);
+  scene.later(random.exponential(3_000), "wall clock corrected", () => process.jumpWallClock(-byMs));
   return true;
 }

@@ -23,6 +23,7 @@ export class ElectionCount implements Observer {
   readonly readConfirmed = nothing;
   readonly readServed = nothing;
   readonly checkpointProposed = nothing;
+  readonly appended = nothing;
   readonly termReceived = nothing;
   readonly committedIndex = 0;
 

@@ -1,15 +1,18 @@
 import type { LogEntry } from "../../../server/src/raft/index.js";
-import type { Applied, Command } from "../../../server/src/state-machine/index.js";
+import type { Applied, Command, StateMachine } from "../../../server/src/state-machine/index.js";
 import { PermissionHistory } from "../access/permission-history.js";
 import { SessionRights } from "../access/session-rights.js";
+import { ChangeTimes } from "./change-times.js";
 import { effectsOf, raisedBy } from "./command-effect.js";
 import type { ElectionSafety } from "./election-safety.js";
 import { EqualState } from "./equal-state.js";
 import { ExactlyOnce } from "./exactly-once.js";
+import { ExpiringKeys } from "./expiring-keys.js";
 import { Fencing } from "./fencing.js";
 import { Jobs } from "./jobs.js";
+import type { LeaseBounds } from "./lease-ends.js";
 import { LeaseKeys } from "./lease-keys.js";
-import { type LeaseBounds, LeaseTimes } from "./lease-times.js";
+import { LeaseTimes } from "./lease-times.js";
 import { Messages } from "./messages.js";
 import { OwnershipQueues } from "./ownership-queue.js";
 import { Partitions } from "./partitions.js";
@@ -44,11 +47,16 @@ export class AppliedChecks {
   readonly rights = new PermissionHistory();
   readonly fencing = new Fencing(this.queues);
   readonly leases: LeaseTimes;
+  readonly expiring: ExpiringKeys;
+  readonly times = new ChangeTimes();
+  /** The cluster's feature level after the last entry. */
+  #level = 0;
   readonly #leaseKeys = new LeaseKeys();
   readonly #sessionRights = new SessionRights(this.rights);
 
   constructor(bounds: LeaseBounds, elections: ElectionSafety) {
     this.leases = new LeaseTimes(bounds, elections);
+    this.expiring = new ExpiringKeys(bounds);
   }
 
   /** Checks an entry that a node has applied. */
@@ -57,7 +65,7 @@ export class AppliedChecks {
     entry: LogEntry,
     commands: readonly Command[],
     outcome: Applied,
-    compactedRevision: number,
+    machine: Pick<StateMachine, "compactedRevision" | "clusterLevel" | "hasDeadlines">,
     trueMs: number,
   ): void {
     const first = this.history.entry(entry.index);
@@ -74,13 +82,17 @@ export class AppliedChecks {
       });
     }
     this.#first(entry, commands, outcome, trueMs);
-    this.history.addEntry(entry, outcome, compactedRevision, trueMs);
+    this.expiring.settle(entry.index, outcome.leasesEnded.map(Number), machine.hasDeadlines);
+    this.times.check(entry, outcome.changes, this.#level);
+    this.#level = machine.clusterLevel;
+    this.history.addEntry(entry, outcome, machine.compactedRevision, trueMs);
   }
 
   /** The commands take effect one after another, and each is checked against the state right before it. */
   #first(entry: LogEntry, commands: readonly Command[], outcome: Applied, trueMs: number): void {
-    const { history, leases, queues } = this;
-    const alive = (lease: number): boolean => leases.alive(lease);
+    const { history, leases, expiring, queues } = this;
+    const alive = (lease: number): boolean => leases.alive(lease) || expiring.alive(lease);
+    const appendedMs = (): number => this.times.appendOf(entry).trueMs;
     for (const effect of effectsOf(commands, outcome, history.revision)) {
       const { command } = effect;
       const isThere =
@@ -91,6 +103,7 @@ export class AppliedChecks {
         this.#sessionRights.applied(effect);
         this.fencing.check(effect, trueMs);
         leases.applied(effect, entry, trueMs);
+        expiring.applied(effect, this.#level, appendedMs, trueMs);
       }
       history.raise(raisedBy(command, effect.result), trueMs);
       history.addChanges(effect.changes, trueMs);
@@ -106,7 +119,11 @@ export class AppliedChecks {
       this.rounds.changed(effect.changes, trueMs);
       this.rights.changed(effect.changes);
     }
-    leases.settle(entry, outcome);
-    this.#leaseKeys.ended(outcome.leasesEnded.map(Number), alive);
+    const ended = outcome.leasesEnded.map(Number);
+    leases.settle(
+      entry,
+      ended.filter((id) => !expiring.has(id)),
+    );
+    this.#leaseKeys.ended(ended, alive);
   }
 }

@@ -1,35 +1,12 @@
 import type { LogEntry } from "../../../server/src/raft/index.js";
-import type { Applied, Checkpoint } from "../../../server/src/state-machine/index.js";
+import type { Checkpoint } from "../../../server/src/state-machine/index.js";
 import type { ClientEvent } from "../observation.js";
 import type { CommandEffect } from "./command-effect.js";
 import type { ElectionSafety } from "./election-safety.js";
+import { earliestEndMs, type LeaseBounds, latestEndMs } from "./lease-ends.js";
 import { LeaseOwners } from "./lease-owners.js";
 import { LogRenewals } from "./lease-renewals.js";
 import { violated } from "./violation.js";
-
-/** Bounds for clock drift, and for how late a lease may end. */
-export interface LeaseBounds {
-  /** Maximum deviation of a healthy node's clock rate from simulation time, as a fraction. */
-  readonly clockDriftMax: number;
-  /**
-   * The grace period for an abandoned lease in a healed cluster, in milliseconds: enough for a few elections.
-   * It is added to twice the TTL, because a new leader either restores the full TTL, or deducts at least half
-   * of its tenure from the remaining time.
-   */
-  readonly leaseLateMsMax: number;
-  /**
-   * Whether leases that are kept alive must never expire. True in runs where a majority is always reachable
-   * and at most one node is unavailable at a time.
-   */
-  readonly leasesKept: boolean;
-  /** Milliseconds without a leader after which nodes elect one. */
-  readonly electionTimeoutMs: number;
-  /** Milliseconds between leadership transfers in the healed cluster; 0 for none. */
-  readonly leadershipMs: number;
-}
-
-/** Maximum effect of rounding on a deadline, in milliseconds: TTLs and remaining times are whole numbers. */
-const ROUNDING_MS = 1;
 
 /**
  * Minimum number of election timeouts for which a proposed renewal entry prevents its lease from expiring.
@@ -62,7 +39,7 @@ interface LeaseRecord {
   end: { readonly kind: "expired" | "revoked"; readonly trueMs: number } | undefined;
 }
 
-type LeaseEvent = Extract<ClientEvent, { lease: number }>;
+type LeaseEvent = Exclude<Extract<ClientEvent, { lease: number }>, { kind: "ttlRenewed" }>;
 
 /**
  * LEASE:
@@ -180,7 +157,7 @@ export class LeaseTimes {
    * Checks, after an entry is fully applied, that exactly the leases revoked or expired by its commands have
    * ended.
    */
-  settle(entry: LogEntry, { leasesEnded }: Applied): void {
+  settle(entry: LogEntry, leasesEnded: readonly number[]): void {
     const ended = this.#ended;
     this.#ended = [];
     if (ended.length === leasesEnded.length && ended.every((id, at) => id === leasesEnded[at])) return;
@@ -245,7 +222,6 @@ export class LeaseTimes {
 
   /** Returns the abandoned leases that still exist in a healed cluster, and checks that none is overdue. */
   ownerless(healedMs: number, trueMs: number): number[] {
-    const { clockDriftMax, leaseLateMsMax, leadershipMs } = this.#bounds;
     const lingering: number[] = [];
     for (const id of this.#alive) {
       const record = this.#records.get(id);
@@ -253,9 +229,7 @@ export class LeaseTimes {
       if (record === undefined || sinceMs === undefined) continue;
       lingering.push(id);
       const fromMs = Math.max(sinceMs, healedMs, record.grantedMs);
-      // Allow two extra leadership periods: the current leader may have renewed the lease, and the final
-      // leader deducts nothing from the remaining TTL until it has led for a while.
-      const latestMs = fromMs + 2 * record.ttlMs * (1 + clockDriftMax) + 2 * leadershipMs + leaseLateMsMax;
+      const latestMs = latestEndMs(this.#bounds, fromMs, record.ttlMs);
       if (trueMs <= latestMs) continue;
       violated("LEASE", `lease ${id}, which nobody keeps alive, lives on`, {
         ...record,
@@ -365,7 +339,10 @@ export class LeaseTimes {
     const leaderSinceMs = this.#elections.leaderOf(term)?.sinceMs ?? 0;
     const givenMs = checkpoint.term < term ? checkpoint.remainingMs : checkpoint.beforeMs;
     const fromMs = Math.max(grantedMs, renewedMs, this.#renewals.lastMs(id));
-    return Math.max(this.#dueMs(ttlMs, fromMs), this.#dueMs(givenMs, leaderSinceMs));
+    return Math.max(
+      earliestEndMs(this.#bounds, fromMs, ttlMs),
+      earliestEndMs(this.#bounds, leaderSinceMs, givenMs),
+    );
   }
 
   /**
@@ -428,17 +405,12 @@ export class LeaseTimes {
         },
       );
     }
-    if (end?.kind === "expired" && end.trueMs < this.#dueMs(record.ttlMs, sentMs)) {
+    if (end?.kind === "expired" && end.trueMs < earliestEndMs(this.#bounds, sentMs, record.ttlMs)) {
       violated("LEASE", `lease ${record.id} expired ${end.trueMs - sentMs} ms after an answered keepalive`, {
         ...record,
         sentMs,
       });
     }
     record.renewedMs = Math.max(record.renewedMs, sentMs);
-  }
-
-  /** The earliest simulation time at which `timeMs` can have elapsed since `fromMs` on the fastest clock. */
-  #dueMs(timeMs: number, fromMs: number): number {
-    return fromMs + timeMs / (1 + this.#bounds.clockDriftMax) - ROUNDING_MS;
   }
 }

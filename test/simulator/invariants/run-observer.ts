@@ -3,7 +3,7 @@ import type { Applied, Checkpoint, Command, StateMachine } from "../../../server
 import type { PermissionHistory } from "../access/permission-history.js";
 import { ClientChecks, type ClientSummary } from "../checkers/client-checks.js";
 import type { Judged } from "../faults/outage-log.js";
-import type { ClientEvent, NodePromise, NodeView, Observer } from "../observation.js";
+import type { Append, ClientEvent, NodePromise, NodeView, Observer } from "../observation.js";
 import { AppliedChecks } from "./applied-checks.js";
 import { CalmCheck, type CalmConditions, type CalmScope } from "./calm.js";
 import { ClientPromises } from "./clients.js";
@@ -14,7 +14,7 @@ import { DurableDisk } from "./durable-disk.js";
 import { ElectionSafety } from "./election-safety.js";
 import { checkFinalState } from "./equal-state.js";
 import { checkLeaderCompleteness } from "./leader-completeness.js";
-import type { LeaseBounds } from "./lease-times.js";
+import type { LeaseBounds } from "./lease-ends.js";
 import { LogMatching } from "./log-matching.js";
 import {
   checkApplied,
@@ -83,6 +83,13 @@ export interface RunSummary extends ClientSummary {
   readonly leasesRenewedInLog: number;
   readonly leasesRenewedOverdue: number;
   readonly leasesRenewedTogether: number;
+  /** Counts of the leases of puts with a TTL by what happened to them, and of puts rejected for the level. */
+  readonly ttlsExpired: number;
+  readonly ttlsEndedWithKeys: number;
+  readonly ttlsRenewed: number;
+  readonly ttlsRejected: number;
+  readonly changesTimed: number;
+  readonly changesUntimed: number;
   readonly fencedAccepted: number;
   readonly fencedRefused: number;
 }
@@ -274,7 +281,7 @@ export class RunObserver implements Observer {
           terms: [committedTerm, entry.term],
         });
       }
-      this.#applied.applied(node.id, entry, commands, outcome, machine.compactedRevision, trueMs);
+      this.#applied.applied(node.id, entry, commands, outcome, machine, trueMs);
       this.#applied.equalState.seen(node.id, entry.index, hash);
     });
   }
@@ -299,6 +306,10 @@ export class RunObserver implements Observer {
     );
   }
 
+  appended(position: LogPosition, append: Append): void {
+    this.#applied.times.appended(position, append);
+  }
+
   checkpointProposed(checkpoint: Checkpoint, trueMs: number): void {
     this.#applied.leases.proposed(checkpoint, trueMs);
   }
@@ -314,6 +325,7 @@ export class RunObserver implements Observer {
   clientEvent(event: ClientEvent): void {
     this.#guard(event.trueMs, () => {
       this.#clients.event(event);
+      this.#applied.expiring.event(event);
       this.#calm.event(event);
       this.#progress.event(event);
       this.#promises.event(event);
@@ -350,7 +362,10 @@ export class RunObserver implements Observer {
    */
   ownerlessLeases(healedMs: number, trueMs: number): number[] {
     const found: number[] = [];
-    this.#guard(trueMs, () => found.push(...this.#applied.leases.ownerless(healedMs, trueMs)));
+    const { leases, expiring } = this.#applied;
+    this.#guard(trueMs, () =>
+      found.push(...leases.ownerless(healedMs, trueMs), ...expiring.lingering(healedMs, trueMs)),
+    );
     return found;
   }
 
@@ -379,7 +394,7 @@ export class RunObserver implements Observer {
 
   /** The counts so far. */
   get summary(): RunSummary {
-    const { history, leases, fencing, exactlyOnce } = this.#applied;
+    const { history, leases, fencing, exactlyOnce, expiring, times } = this.#applied;
     return {
       boots: this.#boots,
       elections: this.#elections.count,
@@ -396,6 +411,9 @@ export class RunObserver implements Observer {
       leasesRenewedInLog: leases.renewedInLog,
       leasesRenewedOverdue: leases.renewedOverdue,
       leasesRenewedTogether: leases.renewedTogether,
+      ...expiring.counts,
+      changesTimed: times.timed,
+      changesUntimed: times.untimed,
       fencedAccepted: fencing.accepted,
       fencedRefused: fencing.refused,
       ...this.#clients.summary(),

@@ -6,13 +6,26 @@ import type { EntrySeen } from "../observation.js";
 export function sameEntry(left: Entry | undefined, right: Entry | undefined): boolean {
   if (left === right) return true;
   if (left === undefined || right === undefined) return false;
-  return left.key === right.key && sameFields(left, right);
+  return (
+    left.key === right.key &&
+    sameFields(left, right) &&
+    left.timeMs === right.timeMs &&
+    left.ttlMs === right.ttlMs
+  );
 }
 
 /** Whether a client saw exactly this version. Paths are ASCII in a simulation, and so equal to their keys. */
 export function sameSeen(entry: Entry | undefined, seen: EntrySeen | undefined): boolean {
   if (entry === undefined || seen === undefined) return entry === undefined && seen === undefined;
-  return entry.key === seen.path && sameFields(entry, seen);
+  return entry.key === seen.path && sameFields(entry, seen) && sameTime(entry.timeMs, seen);
+}
+
+/** Whether a client saw this time, or the lack of one, if its API has times. */
+export function sameTime(
+  timeMs: number | undefined,
+  seen: { readonly timeMs?: number | undefined },
+): boolean {
+  return !("timeMs" in seen) || seen.timeMs === timeMs;
 }
 
 function sameFields(left: Omit<Entry, "key">, right: Omit<Entry, "key">): boolean {
@@ -38,6 +51,7 @@ export function sameChange(left: Change, right: Change): boolean {
     left.revision === right.revision &&
     left.key === right.key &&
     left.deletedBy === right.deletedBy &&
+    left.deletedAtMs === right.deletedAtMs &&
     sameEntry(left.entry, right.entry)
   );
 }
@@ -48,6 +62,7 @@ export function sameResult(left: Result, right: Result): boolean {
   if (left.kind !== right.kind) return false;
   if (left.kind === "error") return right.kind === "error" && left.code === right.code;
   if (left.kind === "grant") return right.kind === "grant" && left.lease === right.lease;
+  if (left.kind === "put" && (right.kind !== "put" || left.lease !== right.lease)) return false;
   if (left.kind === "txn" && (right.kind !== "txn" || left.succeeded !== right.succeeded)) return false;
   return revisionOf(left) === revisionOf(right);
 }

@@ -29,6 +29,10 @@ export type InvariantName =
   | "COPY"
   /** Leases expire on time, and nothing attached to a lease outlives it. */
   | "LEASE"
+  /** A key with a TTL expires on time, and its lease ends with it. */
+  | "TTL"
+  /** A change has the time at which its leader appended it. */
+  | "TIME"
   /** A client that is granted a lock is its only owner. */
   | "MUTEX"
   /** Stale fencing tokens are rejected. */

@@ -14,12 +14,12 @@ export class WriteOrder {
   readonly #lastCall = new Map<number, number>();
 
   applied({ command, changes }: CommandEffect): void {
-    const { sessionId, sequence, body, after } = command;
+    const { sessionId, sequence, after } = command;
     if (after === undefined || changes.length === 0) return;
     requireRise(this.#lastSequence, sessionId, "sequence", sequence);
-    const value = body.kind === "put" ? Buffer.from(body.value).toString() : "";
+    const value = Buffer.from(changes[0]?.entry?.value ?? "").toString();
     if (value.startsWith(CALL_PREFIX))
-      requireRise(this.#lastCall, sessionId, "call", Number(value.slice(CALL_PREFIX.length)));
+      requireRise(this.#lastCall, sessionId, "call", Number.parseInt(value.slice(CALL_PREFIX.length), 10));
   }
 }
 

@@ -10,6 +10,7 @@ import { diskSpaceMutations } from "./disk-space.js";
 import { durabilityMutations } from "./durability.js";
 import { electionMutations } from "./elections.js";
 import { etcdGuaranteeMutations } from "./etcd-guarantees.js";
+import { expiryMutations } from "./expiry.js";
 import { frameMutations } from "./frames.js";
 import { groupCommitMutations } from "./group-commit.js";
 import { hearingMutations } from "./hearing.js";
@@ -46,6 +47,7 @@ export const mutations: readonly Mutation[] = [
   ...stateMutations,
   ...stepMutations,
   ...leaseMutations,
+  ...expiryMutations,
   ...ownershipMutations,
   ...lockMutations,
   ...transactionMutations,

@@ -159,11 +159,14 @@ const CONTAINERS_SALT = 30;
 const OUTAGES_SALT = 40;
 const COPY_SALT = 13;
 const HANDSHAKE_SALT = 14;
+const EXPIRY_SALT = 15;
 
 /** Share of runs that focus on users and permissions, replacing the drawn theme. */
 const RIGHTS_SHARE = 0.05;
 /** Share of runs that focus on large values. */
 const LARGE_SHARE = 0.03;
+/** Share of runs that focus on keys with a TTL, and on wall clocks. */
+const EXPIRY_SHARE = 0.1;
 /** Share of runs that focus on etcd clients. */
 const ETCD_SHARE = 0.1;
 /** Share of runs that focus on links that lose large writes. */
@@ -265,7 +268,8 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
   const testsEtcd = random.fork(ETCD_SALT).chance(ETCD_SHARE);
   const containers = random.fork(CONTAINERS_SALT);
   const testsContainers = containers.chance(CONTAINERS_SHARE);
-  const mostly = random.fork(OUTAGES_SALT).chance(OUTAGES_SHARE) ? "outages" : drawn.theme;
+  const ordinary = random.fork(EXPIRY_SALT).chance(EXPIRY_SHARE) ? "expiry" : drawn.theme;
+  const mostly = random.fork(OUTAGES_SALT).chance(OUTAGES_SHARE) ? "outages" : ordinary;
   const base = testsContainers ? "containers" : containers.chance(CLONES_SHARE) ? "clones" : mostly;
   const common = narrow.chance(NARROW_THEME_SHARE) ? "narrowLinks" : base;
   const usual = testsLargeValues ? "largeValues" : testsEtcd ? "etcd" : common;

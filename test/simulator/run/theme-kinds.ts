@@ -12,6 +12,7 @@ export const allThemes = [
   "services",
   "sharedWork",
   "leases",
+  "expiry",
   "queues",
   "coordination",
   "connections",

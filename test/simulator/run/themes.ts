@@ -2,6 +2,7 @@ import type { Random } from "../world/random.js";
 import { productionBounds } from "./bound-tables.js";
 import { clones } from "./clones-theme.js";
 import { etcdClients } from "./etcd-theme.js";
+import { expiry } from "./expiry-theme.js";
 import type { SimulationOptions, WorkloadKind } from "./options.js";
 import { outages } from "./outage-theme.js";
 import { brokenQueues, contended, sharedWork, usersAndRights } from "./recipe-themes.js";
@@ -11,7 +12,7 @@ import { allNewest } from "./versions.js";
 
 export type { Theme } from "./theme-kinds.js";
 
-/** Relative frequency of each theme; "rights", "largeValues" and "etcd" are drawn separately. */
+/** Relative frequency of each theme; "rights", "largeValues", "expiry" and "etcd" are drawn separately. */
 const shares: readonly (readonly [Theme, number])[] = [
   ["everything", 5],
   ["elections", 2],
@@ -241,6 +242,7 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
   }),
   sharedWork,
   leases: lateRenewals,
+  expiry,
   queues: brokenQueues,
   coordination: contended,
   /**

@@ -2,7 +2,13 @@
 export const workloadKinds = ["registers", "strings", "watches", "locks", "leases", "elections"] as const;
 
 /** Workloads that are selected independently, each with the fraction of runs that include it. */
-export const rareWorkloads = { sentinels: 0.2, sharedLocks: 0.2, copies: 0.3, probes: 0.2 } as const;
+export const rareWorkloads = {
+  sentinels: 0.2,
+  sharedLocks: 0.2,
+  copies: 0.3,
+  probes: 0.2,
+  expiringKeys: 0.3,
+} as const;
 
 /** Workloads that continue across session expiries. */
 const lastingKinds = ["services", "partitions", "messages", "jobs", "probes"] as const;

@@ -120,6 +120,15 @@ export class ScriptedCluster {
     this.kill(name);
   }
 
+  /** Sets the wall clocks of the processes ahead, or back with a negative `byMs`. */
+  skewClock(names: Hosts, byMs: number): Heal {
+    const processes = this.#nodes(names).flatMap(({ process }) => process ?? []);
+    for (const process of processes) process.jumpWallClock(byMs);
+    return () => {
+      for (const process of processes) process.jumpWallClock(-byMs);
+    };
+  }
+
   /** Pauses the processes, as SIGSTOP does. Their kernels still accept connections. */
   freeze(names: Hosts): Heal {
     const { world, network } = this.#stage;

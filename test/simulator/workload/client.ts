@@ -19,6 +19,7 @@ import { runEtcdLeases } from "./etcd/etcd-leases.js";
 import { runEtcdElections, runEtcdLocks } from "./etcd/etcd-locks.js";
 import { runEtcdRegisters } from "./etcd/etcd-registers.js";
 import { runEtcdWatches } from "./etcd/etcd-watches.js";
+import { runExpiringKeys } from "./expiring-keys.js";
 import { runJobs } from "./jobs.js";
 import type { LastingSurroundings } from "./lasting-client.js";
 import { runLeases } from "./leases.js";
@@ -78,6 +79,7 @@ const loops: Readonly<Record<Exclude<WorkloadKind, LastingKind>, (context: Clien
     watches: runWatches,
     locks: runLocks,
     leases: runLeases,
+    expiringKeys: runExpiringKeys,
     elections: runElections,
     pipelines: runPipelines,
     bursts: runBursts,

@@ -7,6 +7,20 @@ import type { ClientContext } from "./client.js";
 /** Keepalive intervals as fractions of the shortest TTL, ranging from the default to just before expiry. */
 const cadences = [1 / 3, 0.6, 0.85];
 
+/** Sends one keepalive request, and resolves to the TTL of each lease; 0 for one that has ended. */
+export function sendKeepalive(
+  runner: OperationRunner,
+  ids: readonly number[],
+  timeoutMs: number,
+): Promise<number[]> {
+  const value = { $typeName: "quorate.v1.KeepAliveRequest" as const, leaseIds: ids.map(BigInt) };
+  return runner.run(
+    { case: "keepAlive", value },
+    (response) => (response.case === "keepAlive" ? response.value.ttlsMs.map(Number) : []),
+    { timeoutMs },
+  );
+}
+
 /**
  * Renews several leases with one keepalive request, as an application with many leases would through the raw
  * gRPC service.
@@ -59,13 +73,8 @@ export class SharedKeepalives {
     const sentAtMs = performance.now();
     const ids = [...this.#clocks.keys()];
     if (ids.length === 0) return;
-    const value = { $typeName: "quorate.v1.KeepAliveRequest" as const, leaseIds: ids.map(BigInt) };
     try {
-      const ttlsMs = await this.#runner.run(
-        { case: "keepAlive", value },
-        (response) => (response.case === "keepAlive" ? response.value.ttlsMs.map(Number) : []),
-        { timeoutMs },
-      );
+      const ttlsMs = await sendKeepalive(this.#runner, ids, timeoutMs);
       for (const [at, id] of ids.entries()) {
         const ttlMs = ttlsMs[at] ?? 0;
         recorder.tell({ kind: "keepaliveAnswered", lease: id, sentMs, ttlMs, leases: ids.length });

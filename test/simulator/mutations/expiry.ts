@@ -1,0 +1,92 @@
+import { OLDEST_LEVEL } from "@quorate/common/feature-levels";
+import { allNewest } from "../run/versions.js";
+import type { Mutation } from "./mutation.js";
+
+const stateMachine = "server/src/state-machine/state-machine.ts";
+const route = "server/src/node/requests/proposal-route.ts";
+const upgraded = { versions: { ...allNewest, founders: [OLDEST_LEVEL] } };
+
+/** Bugs in keys with a TTL, and in the times of changes. */
+export const expiryMutations: readonly Mutation[] = [
+  {
+    name: "elapsed-time-by-wall-clock",
+    wrong: "a leader measures its term with its wall clock, so a clock that jumps ahead expires keys",
+    violates: ["TTL"],
+    theme: "expiry",
+    edits: [
+      { file: route, find: "{ term, sinceMs: performance.now() }", replace: "{ term, sinceMs: Date.now() }" },
+      {
+        file: route,
+        find: "Math.floor(performance.now() - this.#led.sinceMs)",
+        replace: "Math.max(0, Date.now() - this.#led.sinceMs)",
+      },
+    ],
+  },
+  {
+    name: "full-ttl-at-every-change",
+    wrong: "every new leader gives a key its full TTL again",
+    violates: ["TTL"],
+    theme: "expiry",
+    options: { leadershipMs: 3_000 },
+    edits: [
+      { file: "server/src/node/leases/lease-timers.ts", find: "deadlineMs - elapsedMs", replace: "ttlMs" },
+    ],
+  },
+  {
+    name: "overwritten-key-keeps-its-lease",
+    wrong: "the lease of a put with a TTL remains after its key was overwritten or deleted",
+    violates: ["TTL"],
+    theme: "expiry",
+    edits: [
+      { file: "server/src/state-machine/leases/lease.ts", find: "this.#emptied.push(left);", replace: "{}" },
+    ],
+  },
+  {
+    name: "ttl-in-transaction-before-upgrade",
+    wrong: "a transaction may put a key with a TTL while members would ignore the TTL",
+    violates: ["TTL"],
+    theme: "expiry",
+    options: upgraded,
+    edits: [
+      {
+        file: "server/src/operations/feature-level.ts",
+        find: "if (hasTtl(body))",
+        replace: 'if (body.kind === "put" && hasTtl(body))',
+      },
+    ],
+  },
+  {
+    name: "times-never-decrease",
+    wrong: "a leader clamps its times, so a clock that was a year ahead spoils all later ones",
+    violates: ["TIME"],
+    theme: "expiry",
+    edits: [
+      {
+        file: route,
+        find: "Math.max(1, reportedTimeMs())",
+        replace: "(this.latestMs = Math.max(this.latestMs ?? 1, reportedTimeMs()))",
+      },
+    ],
+  },
+  {
+    name: "times-before-upgrade",
+    wrong: "changes get a time while members would record none",
+    violates: ["TIME"],
+    theme: "expiry",
+    options: upgraded,
+    edits: [{ file: stateMachine, find: " && this.clusterLevel >= TIMES_LEVEL;", replace: ";" }],
+  },
+  {
+    name: "delete-event-without-time",
+    wrong: "the event of a delete has no time",
+    violates: ["WATCH"],
+    theme: "expiry",
+    edits: [
+      {
+        file: "server/src/api/native/responses/watch-replies.ts",
+        find: "change.deletedAtMs ?? 0",
+        replace: "0",
+      },
+    ],
+  },
+];
