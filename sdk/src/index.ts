@@ -24,7 +24,13 @@ export type {
 } from "./auth/auth.js";
 export { connect } from "./client/connect.js";
 export type { Quorate } from "./client/quorate.js";
-export type { Cluster, LogLevel, SnapshotPiece, TimelineMark } from "./cluster/cluster.js";
+export type {
+  Cluster,
+  LogLevel,
+  RaiseRevisionOptions,
+  SnapshotPiece,
+  TimelineMark,
+} from "./cluster/cluster.js";
 export type { ImportBatch, ImportedChange, ImportedLease, ImportedPut } from "./cluster/import-batch.js";
 export type { Member } from "./cluster/member.js";
 export type {
@@ -66,7 +72,7 @@ export type {
 export type { TxnBranches, TxnCompare, TxnOp, TxnSpec } from "./kv/txn.js";
 export type { Walk, WalkOptions } from "./kv/walk.js";
 export type { Lease } from "./lease/lease.js";
-export type { LeaseInfo, LeaseStatus, Leases, SavedLease } from "./lease/leases.js";
+export type { LeaseInfo, LeaseStatus, Leases, SavedLease, SaveLeasesOptions } from "./lease/leases.js";
 export type { ClientInfo } from "./options/client-info.js";
 export type { ConnectionState, ConnectOptions, StateChange } from "./options/options.js";
 export type { BackoffOptions } from "./process/backoff.js";

@@ -6,11 +6,6 @@ import type { ConnectOptions } from "../src/options/options.js";
 import { scriptedCluster } from "./scripted-cluster.js";
 
 export const schemas = { url: v.optional(v.string(), "default"), extra: v.optional(v.string(), "default") };
-export const [ignored, recognized, required] = [
-  { enabled: false, user: "" },
-  { enabled: false, user: "app" },
-  { enabled: true, user: "app" },
-] as const;
 export const token = "quorate_0123456789abcdef";
 export const [moved, rejected, missing] = [
   "QUORATE_HISTORY_MOVED",
@@ -22,28 +17,25 @@ export const [moved, rejected, missing] = [
 export function replaceableClusters() {
   const { startStore, startNode, open } = scriptedCluster();
 
-  /** A cluster whose history ID repeats `digit`. `keys` are stored as JSON below /c, and as text elsewhere. */
-  async function cluster(
-    digit: string,
-    keys: Record<string, string>,
-    identity: { enabled: boolean; user: string } = ignored,
-  ) {
+  /** A cluster whose history ID repeats `digit`. `keys` are stored as JSON below /c, and as text elsewhere. `continued` has a digit for each history that it continues. */
+  async function cluster(digit: string, keys: Record<string, string>, continued = "a") {
     const historyId = digit.repeat(16);
+    const continues = [...continued].map((each) => each.repeat(16));
     const store = await startStore(historyId);
     const node = await startNode(store);
     const operator = await open(node, { sessionTtlMs: 3_600_000 });
     const put = (path: string, value: string) =>
       operator.put(path, path.startsWith("/c/") ? JSON.stringify(value) : value);
     for (const [path, value] of Object.entries(keys)) await put(path, value);
-    return { store, historyId, identity, put, operator };
+    return { store, historyId, continues, put, operator };
   }
 
   type Cluster = Awaited<ReturnType<typeof cluster>>;
 
   /** The applications' only address, which leads to one cluster at a time. */
   async function addressOf(first: Cluster) {
-    const serve = ({ store, historyId, identity }: Cluster, port: number) =>
-      startNode(store, { historyId, identity, port });
+    const serve = ({ store, historyId, continues }: Cluster, port: number) =>
+      startNode(store, { historyId, continues, port });
     let node = await serve(first, 0);
     return {
       node: () => node,
@@ -74,10 +66,9 @@ export async function alternateClusters(
   };
   const warnings = collectWarnings();
   const keysOf = (name: string) => ({ "/c/url": name, [`/s/${name}`]: `${name}:1` });
-  const own = await cluster("a", keysOf("own"), required);
-  const successor = await cluster("b", keysOf("successor"), required);
-  // A copy of the cluster with authentication disabled still recognizes its users.
-  const stranger = await cluster("c", keysOf("stranger"), below(2) === 0 ? ignored : recognized);
+  const own = await cluster("a", keysOf("own"), "");
+  const successor = await cluster("b", keysOf("successor"), "a");
+  const stranger = await cluster("c", keysOf("stranger"), below(2) === 0 ? "" : "d");
   const address = await addressOf(own);
   const start = async (options: ConnectOptions) => {
     const client = await address.connect({ session: below(2) === 0, ...options });
@@ -109,18 +100,18 @@ export async function alternateClusters(
     }
     await address.leadTo(next);
     const beganMs = performance.now();
-    const followers = next === stranger ? [anonymous] : [anonymous, checked];
+    const followers = next === stranger ? [] : [anonymous, checked];
     await eventually(() =>
       followers.every(({ uses, path }) => uses(names.get(next) ?? "") && next.store.entries.has(path)),
     );
     if (next === own) expect(performance.now() - beganMs).toBeLessThan(30_000);
-    // The pinned client and the one with credentials each reject the stranger.
+    // Each client rejects the stranger.
     const rejections = () =>
       warnings.messages().filter((each) => each.includes(`${stranger.historyId} responds`));
-    if (next === stranger) await eventually(() => rejections().length >= 2);
-    expect([...checked.seen]).not.toContain("stranger");
+    if (next === stranger) await eventually(() => rejections().length >= 3);
+    expect([...checked.seen, ...anonymous.seen]).not.toContain("stranger");
     expect([...pinned.seen].filter((name) => name !== "own")).toEqual([]);
-    for (const { path } of [checked, pinned]) expect(stranger.store.applied).not.toContain(path);
+    for (const { path } of [checked, pinned, anonymous]) expect(stranger.store.applied).not.toContain(path);
     expect(successor.store.applied).not.toContain(pinned.path);
   }
   expect(new Set(warnings.codes())).toEqual(new Set([moved, rejected, "HISTORY_CHANGED"]));

@@ -53,18 +53,15 @@ export function addUnaryCalls(server: Server, node: ScriptedNode): void {
   add(
     nodeStatus,
     forward(node, nodeStatus, () => {
-      const { name, endpoint, historyId, clockAheadMs } = node;
-      return { name, endpoint, historyId, timeMs: BigInt(Date.now() + clockAheadMs) };
+      const { name, endpoint, historyId, continues, clockAheadMs } = node;
+      return { name, endpoint, historyId, continues, timeMs: BigInt(Date.now() + clockAheadMs) };
     }),
   );
   add(members, (call, done) => {
     node.memberListRequests += 1;
     forward(node, members, () => ({ members: node.memberEndpoints.map(memberAt) }))(call, done);
   });
-  add(whoAmI, (call, done) => {
-    node.identityRequests += 1;
-    forward(node, whoAmI, () => node.identity)(call, done);
-  });
+  add(whoAmI, forward(node, whoAmI));
   // These would make the server dial other nodes, or lock the test out.
   for (const method of Object.values({ ...quotas, ...clusterChanges, ...accounts })) {
     add(method, (_call, done) => {

@@ -11,7 +11,7 @@ interface ScriptedCluster {
   /** Starts a node in front of the given store, or of a new one. */
   startNode(
     store?: RealStore,
-    about?: Partial<Pick<ScriptedNode, "historyId" | "port" | "identity">>,
+    about?: Partial<Pick<ScriptedNode, "historyId" | "port" | "continues">>,
   ): Promise<ScriptedNode>;
   /** Opens a client connected to the given node or endpoints. */
   open(at: ScriptedNode | string | readonly string[], options?: ConnectOptions): Promise<Quorate>;

@@ -50,7 +50,6 @@ export class ScriptedNode {
   /** Every keepalive received outside a session. */
   readonly keepAlives: KeepAliveRequest[] = [];
   memberListRequests = 0;
-  identityRequests = 0;
 
   onOperation: (operation: Operation) => OperationVerdict = () => ({ kind: "serve" });
   /** How the node responds to pings: normally, not at all, with an error, or like a version without them. */
@@ -71,8 +70,8 @@ export class ScriptedNode {
   memberEndpoints: readonly string[] = [];
   /** The node's clock offset in milliseconds, positive if ahead. */
   clockAheadMs = 0;
-  /** What the node reports about every caller's credentials. */
-  identity = { enabled: false, user: "" };
+  /** The history IDs that the node's cluster claims to continue. */
+  continues: readonly string[] = [];
 
   #server: Server | undefined;
   readonly #sessions = new Set<ScriptedSession>();

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
@@ -130,15 +130,22 @@ it("a backup taken by the servers includes users too", async () => {
   await expect(shop.get("/orders/secret")).rejects.toThrow(PermissionDenied);
 });
 
-it("a non-administrator's backup omits users, and restoring without users requires authentication on the target", async () => {
+it("a non-administrator's backup needs --partial and omits users, and restoring without users requires authentication on the target", async () => {
   const { secret } = await root.auth.createToken("auditor");
   const plain = join(dir, "plain.quorate");
-  const made = await asRoot(["backup", "create", plain], secured, secret);
+  for (const flags of [[], ["--without-users"]]) {
+    const refused = await asRoot(["backup", "create", plain, ...flags], secured, secret);
+    expect(refused).toMatchObject({ code: 8, stderr: expect.stringContaining("--partial") });
+  }
+  expect(existsSync(plain)).toBe(false);
+  const made = await asRoot(["backup", "create", plain, "--partial"], secured, secret);
   expect(made).toMatchObject({
     code: 0,
     stderr: expect.stringContaining("requires an administrator's token"),
   });
-  expect((await cli(["backup", "verify", plain])).stdout).toContain("2 keys, without users, as of");
+  expect((await cli(["backup", "verify", plain])).stdout).toContain(
+    "but partial: 2 keys, without users, as of",
+  );
   expect(linesOf(plain)).toHaveLength(5);
 
   await using open = await LocalCluster.start({ nodes: 1 });
@@ -179,6 +186,45 @@ it("an interrupted restore leaves the cluster accessible only to administrators,
   expect(await asRoot(["backup", "restore", file, "--force"], fresh)).toMatchObject({ code: 0, stderr: "" });
   // The bulk tokens, plus those created with the users.
   expect(await able.auth.listTokens()).toHaveLength(TOKENS + 2);
+});
+
+it("a backup fails without an administrator if the cluster has users, although authentication is off", async () => {
+  await using open = await LocalCluster.start({ nodes: 1 });
+  await using anybody = await open.connect({ session: false });
+  await anybody.auth.setUser("shop", []);
+  const create = ["backup", "create", join(dir, "open.quorate")];
+  expect(await cli(create, open)).toMatchObject({
+    code: 8,
+    stderr: expect.stringContaining("--without-users"),
+  });
+  expect(await cli([...create, "--without-users"], open)).toMatchObject({ code: 0, stderr: "" });
+});
+
+it("applications neither get into a restored cluster nor follow it until its keys are complete", async () => {
+  const large = join(dir, "large.quorate");
+  await root.put("/orders/large", "x".repeat(300_000));
+  await asRoot(["backup", "create", large], secured);
+  await root.delete("/orders/large");
+  await using fresh = await LocalCluster.start({ nodes: 1 });
+  await using anybody = await fresh.connect({ session: false });
+  // The backup has no such quota, so it stays, and makes the restore fail among the keys.
+  await anybody.quota.set("/orders", { bytesMax: 1_000 });
+  expect((await cli(["backup", "restore", large], fresh)).stderr).toContain("quota");
+  await expect(fresh.connect({ token: shopToken })).rejects.toThrow(Unauthenticated);
+  await using able = await fresh.connect({ token: rootToken });
+  expect((await able.status()).continues).toBeUndefined();
+
+  await able.quota.set("/orders", { bytesMax: 1_000_000 });
+  expect(await asRoot(["backup", "restore", large, "--force"], fresh)).toMatchObject({ code: 0 });
+  await using shop = await fresh.connect({ token: shopToken });
+  expect((await shop.status()).continues).toEqual([root.historyId]);
+
+  // A client that has missed this restore also follows the next one.
+  await asRoot(["backup", "create", large], fresh);
+  await using third = await LocalCluster.start({ nodes: 1 });
+  await cli(["backup", "restore", large], third);
+  await using late = await third.connect({ token: shopToken });
+  expect((await late.status()).continues).toEqual([able.historyId, root.historyId]);
 });
 
 it("a backup from an older version is restored without users", async () => {

@@ -62,7 +62,7 @@ it("applications with a token and with a password follow a restore, and return w
   cluster.launch(0);
   await using restored = await administer();
   const service = await restored.discover("/app/service");
-  // The empty cluster does not check credentials, so it could be any other. Each of the four clients warns
+  // The empty cluster continues no history, so it could be any other. Each of the four clients warns
   // once, so three warnings include both kinds of credentials.
   await eventually(() => warnings.codes().filter((code) => code === "QUORATE_HISTORY_REJECTED").length >= 3);
   await eventually(() => applications.every(({ config, lock }) => config.stale && lock.signal.aborted));
@@ -99,16 +99,20 @@ it("applications with a token and with a password follow a restore, and return w
   );
 });
 
-it("`config watch` takes each document of a new history, and keeps those that it lacks", async ({
+it("`config watch` takes each document of a restored cluster, and keeps those that it lacks", async ({
   expect,
 }) => {
   await using cluster = await LocalCluster.start({ defaultTimeouts: true, nodes: 1 });
-  for (const name of ["a", "b"]) await cli(["config", "set", "/c", name, "1"], cluster);
+  const file = join(cluster.dir, "backup");
+  await cli(["config", "set", "/c", "a", "1"], cluster);
+  await cli(["backup", "create", file], cluster);
+  await cli(["config", "set", "/c", "b", "1"], cluster);
   await using watching = new CliProcess(["config", "watch", "/c"], cluster);
   await watching.prints(/\{"a":1,"b":1\}/);
   await cluster.kill(0);
   cluster.launch(0, ["--data-dir", join(cluster.dir, "empty")]);
   await cluster.waitForLeader();
+  await cli(["backup", "restore", file], cluster);
   await cli(["config", "set", "/c", "a", "2"], cluster);
   await watching.prints(/\{"a":2,"b":1\}/);
   watching.signal("SIGINT");

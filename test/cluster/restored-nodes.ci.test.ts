@@ -36,6 +36,9 @@ beforeAll(async () => {
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
 it("nodes that are restored one after the other wait for the old cluster to stop, and then form one cluster", async () => {
+  await using old = await cluster.connect();
+  const { historyId } = old;
+  await old.close();
   await restore("n1");
   await cluster.start("n1").says(/waiting for n2, n3 to stop/);
   expect(await succeeds(cluster.admin("get", "/a"))).toContain("later");
@@ -46,6 +49,10 @@ it("nodes that are restored one after the other wait for the old cluster to stop
   cluster.start("n2");
   await eventuallyPasses(async () => expect(await voters()).toEqual(cluster.names));
   expect(await succeeds(cluster.admin("get", "/a"))).toContain("saved");
+
+  await using restored = await cluster.connect();
+  for (const name of cluster.names)
+    expect((await restored.status(cluster.address(name, "client"))).continues).toEqual([historyId]);
 
   await cluster.stop("n1");
   cluster.start("n1");

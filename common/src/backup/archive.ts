@@ -7,7 +7,10 @@ const FORMAT_VERSION = 2;
 /** Releases up to 0.7.0 give this version to a backup without users. It has the same layout. */
 const FORMAT_VERSION_WITHOUT_USERS = 1;
 
-/** The first line of a backup. */
+/** The text with which the header's list of leases begins. Releases that did not save leases have none. */
+export const LEASES_START = ',"leases":[';
+
+/** The first line of a backup, without its list of leases, which is never held in memory whole. */
 export interface BackupHeader {
   /** The format version. */
   readonly quorateBackup: number;
@@ -17,8 +20,10 @@ export interface BackupHeader {
   readonly revision: number;
   readonly history: string | null;
   readonly quotas: readonly { readonly path: string; readonly keysMax: number; readonly bytesMax: number }[];
-  /** All leases except sessions. Absent in backups of releases that did not save them. */
-  readonly leases?: readonly BackupLease[];
+  /** The history IDs that the cluster continued, the latest first. Absent up to 0.7.0. */
+  readonly continues?: readonly string[];
+  /** Present if a user who is not an administrator has saved only what that user may read. */
+  readonly partial?: true;
   /** Absent in backups from versions that did not support authentication. */
   readonly auth?: {
     readonly enabled: boolean;
@@ -27,7 +32,7 @@ export interface BackupHeader {
   };
 }
 
-/** A lease in the header. */
+/** A lease in the header. Sessions are not saved. */
 export interface BackupLease {
   /** The lease ID, as a decimal string if it is negative or above 2^53 - 1. */
   readonly id: number | `${bigint}`;
@@ -35,6 +40,8 @@ export interface BackupLease {
   readonly remainingMs: number;
   /** The user who owns the lease, or "" if it has no owner. */
   readonly user: string;
+  /** Present if a put with a TTL has created the lease. */
+  readonly endsWithKeys?: boolean;
 }
 
 /** Builds a header. */
@@ -45,7 +52,22 @@ export function backupHeader(
   return { quorateBackup: FORMAT_VERSION, ...fields, auth };
 }
 
-/** Parses the first line; undefined if it is not a header of a supported version. */
+/** Generates the first line in pieces, one for each page of leases. */
+export async function* generateHeaderLine(
+  header: BackupHeader,
+  pages: AsyncIterable<readonly BackupLease[]>,
+): AsyncGenerator<string> {
+  yield JSON.stringify(header).slice(0, -1) + LEASES_START;
+  let separator = "";
+  for await (const page of pages) {
+    if (page.length === 0) continue;
+    yield separator + JSON.stringify(page).slice(1, -1);
+    separator = ",";
+  }
+  yield "]}\n";
+}
+
+/** Parses the first line without its leases; undefined if it is not a header of a supported version. */
 export function parseBackupHeader(line: string): BackupHeader | undefined {
   const fields = parseObject(line);
   const { quorateBackup } = fields;

@@ -15,6 +15,7 @@ import {
   upTo,
 } from "../arguments/readers.js";
 import { bounds } from "../bounds.js";
+import { raiseRevisionOptions } from "../cluster/arguments.js";
 import type { LogLevel } from "../cluster/cluster.js";
 import { importBatch } from "../cluster/import-batch.js";
 import type { MutationId } from "../errors/quorate-error.js";
@@ -29,7 +30,7 @@ import {
   walkOptions,
 } from "../kv/option-readers.js";
 import { txnCall } from "../kv/txn-reader.js";
-import { leaseId, savedLease } from "../lease/arguments.js";
+import { leaseId, savedLease, saveLeasesOptions } from "../lease/arguments.js";
 import { parties } from "../recipes/barriers/arguments.js";
 import type { Condition } from "../recipes/barriers/until.js";
 import { cacheOptions } from "../recipes/cache/arguments.js";
@@ -91,7 +92,7 @@ export const clientCalls = {
   grantLease: call("grantLease", argument("ttlMs", duration), options(mutationOptions)),
   keepLeaseAlive: call("keepLeaseAlive", leaseId, options(callOptions)),
   revokeLease: call("revokeLease", leaseId, options(mutationOptions)),
-  saveLeases: call("saveLeases", options(callOptions)),
+  saveLeases: call("saveLeases", options(saveLeasesOptions)),
   restoreLease: call("restoreLease", argument("lease", savedLease), options(mutationOptions)),
   lock: call("lock", key, options(lockOptions)),
   tryLock: call("tryLock", key, options(lockOptions)),
@@ -155,7 +156,7 @@ export const clientCalls = {
   ),
   importBatch: call("importBatch", argument("batch", importBatch), options(callOptions)),
   saveSnapshot: call("saveSnapshot", options(callOptions)),
-  raiseRevision: call("raiseRevision", argument("revision", positiveNumber), options(callOptions)),
+  raiseRevision: call("raiseRevision", argument("revision", positiveNumber), options(raiseRevisionOptions)),
   // `close` ignores its arguments instead of validating them. It may be used as an event listener, and
   // rejecting the event would leave the client open.
   close: call("close"),

@@ -1,8 +1,6 @@
-import type { AuthClient } from "../auth/auth-client.js";
 import type { UnaryRunner } from "../calls/unary-runner.js";
 import { KvClient } from "../kv/kv-client.js";
 import type { CallBoundary } from "../rebuilt-cluster/call-boundary.js";
-import type { CredentialCheck } from "../rebuilt-cluster/credential-check.js";
 import { type RelistedClient, RelistingWatch } from "../watch/relisting-watch.js";
 import type { WatchConnections } from "../watch/watch-connections.js";
 import type {
@@ -17,13 +15,8 @@ import type {
 interface ClientWatchParts {
   readonly streams: WatchConnections;
   readonly unary: UnaryRunner;
-  readonly auth: AuthClient;
   readonly boundary: CallBoundary;
-  /** Undefined for a client without credentials. */
-  readonly credentials: CredentialCheck | undefined;
   readonly requestTimeoutMs: number;
-  /** Aborted once the client is closed. */
-  readonly closed: AbortSignal;
 }
 
 /** Starts the watches of the application and of recipes. It accepts internal options, and validates none. */
@@ -46,15 +39,10 @@ export class ClientWatches {
     return streams.watch(path, observed);
   }
 
-  /**
-   * An ordinary watch passes its error to the boundary. One that may move to a rebuilt cluster prepares that
-   * decision instead: it learns whether the client's own cluster checks credentials, while that still exists.
-   */
+  /** A watch passes its error to the boundary, unless it may move to a rebuilt cluster. */
   #withObserver(options: WatcherOptions): WatcherOptions {
-    const { auth, boundary, credentials, closed } = this.#parts;
-    if (!options.mayMove) return { ...options, onEnd: (error) => boundary.observe(error) };
-    const whoAmI = () => auth.whoAmI({ signal: closed });
-    return { ...options, onServed: (stream) => void credentials?.learn(stream, whoAmI) };
+    const { boundary } = this.#parts;
+    return options.mayMove ? options : { ...options, onEnd: (error) => boundary.observe(error) };
   }
 
   /** A relisting watch reads without the session, because watches outlive sessions. */

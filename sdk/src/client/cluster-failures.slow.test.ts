@@ -30,7 +30,9 @@ it("readers keep their state until a new history has its own, and registrations 
   const registration = await client.register("/r", "r:1");
   const backup = (await client.cache("/c")).entries().sort((x, y) => (x.path < y.path ? -1 : 1));
   node.stop();
-  const operator = await open(await startNode(undefined, { historyId: later, port: node.port }));
+  const operator = await open(
+    await startNode(undefined, { historyId: later, continues: [old], port: node.port }),
+  );
   await eventually(() => config.stale && service.stale);
   expect(service.pick()?.id).toBe("one");
   await expect(client.config("/c", schemas)).rejects.toBeInstanceOf(HistoryChanged);
@@ -63,7 +65,9 @@ it("a registration returns to a cluster that was recovered at one of its three e
   );
   const registration = await client.register("/r", "r:1");
   for (const node of nodes) node.stop();
-  const operator = await open(await startNode(undefined, { historyId: later, port: survivor.port }));
+  const operator = await open(
+    await startNode(undefined, { historyId: later, continues: [old], port: survivor.port }),
+  );
   await registration.update({ load: 1 });
   expect(await operator.get(registration.path)).toBeDefined();
   expect(warnings.codes()).toEqual(["QUORATE_HISTORY_MOVED"]);

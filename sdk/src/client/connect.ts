@@ -9,7 +9,6 @@ import { TlsSource } from "../endpoints/tls-source.js";
 import { withCallers } from "../errors/callers.js";
 import { InvalidArgument } from "../errors/quorate-error.js";
 import { type ConnectOptions, resolveOptions } from "../options/options.js";
-import { CredentialCheck } from "../rebuilt-cluster/credential-check.js";
 import { SessionSuccession } from "../session/session-succession.js";
 import { connectCall } from "./arguments.js";
 import { QuorateClient } from "./client.js";
@@ -76,13 +75,10 @@ function setUp(
   const connections: Connections = new Connections(pool);
   const { busyForMs = 0 } = options;
   const busy = busyForMs === 0 ? undefined : { busyForMs, tls, tokens };
-  const mayHaveCertificate = typeof options.tls === "function" || Object(options.tls).cert !== undefined;
   return {
     connections,
     options: { ...resolved, busy },
     isPinned: options.history !== undefined,
-    credentials:
-      tokens !== undefined || mayHaveCertificate ? new CredentialCheck(tokens !== undefined) : undefined,
     unbound: () => setUp(pool.endpoints, { ...options, history: undefined }, tls),
   };
 }

@@ -3,7 +3,7 @@ import { bounds } from "../bounds.js";
 import type { UnaryRunner } from "../calls/unary-runner.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { CallOptions } from "../process/call-options.js";
-import type { Cluster, LogLevel, SnapshotPiece, TimelineMark } from "./cluster.js";
+import type { Cluster, LogLevel, RaiseRevisionOptions, SnapshotPiece, TimelineMark } from "./cluster.js";
 import { ClusterClock } from "./cluster-clock.js";
 import { type ImportBatch, importRequest } from "./import-batch.js";
 import { type Member, memberOf } from "./member.js";
@@ -182,11 +182,18 @@ export class ClusterClient implements Cluster {
     return this.#learn(memberOf(response.leader));
   }
 
-  async raiseRevision(revision: number, options: CallOptions): Promise<number> {
+  async raiseRevision(
+    revision: number,
+    { continues = [], ...options }: RaiseRevisionOptions,
+  ): Promise<number> {
     const response = await this.#unary.call(
       {
         method: service.raiseRevision,
-        request: { $typeName: "quorate.v1.RaiseRevisionRequest", revision: BigInt(revision), continues: [] },
+        request: {
+          $typeName: "quorate.v1.RaiseRevisionRequest",
+          revision: BigInt(revision),
+          continues: [...continues],
+        },
         // Safe to retry like a read, because the call is idempotent.
         mutation: false,
         needsQuorum: true,

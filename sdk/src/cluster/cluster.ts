@@ -77,7 +77,7 @@ export interface Cluster {
    * compacted. Resolves with the resulting revision. This is used after a restore, so that revisions from the
    * old cluster fail with Compacted and its fencing tokens are lower than all new ones. Idempotent.
    */
-  raiseRevision(revision: number, options?: CallOptions): Promise<number>;
+  raiseRevision(revision: number, options?: RaiseRevisionOptions): Promise<number>;
   /**
    * Atomically writes keys and leases from another store, preserving their revisions, versions and IDs.
    * Resolves with the store's new revision, `batch.revision + 1`. This compacts all history and ends all
@@ -110,4 +110,13 @@ export interface TimelineMark {
   readonly timeMs: number;
   /** Whether the revisions since the previous mark may be much older than this one. */
   readonly afterGap: boolean;
+}
+
+/** Options of `raiseRevision`. */
+export interface RaiseRevisionOptions extends CallOptions {
+  /**
+   * History IDs that this cluster continues from now on, the latest first. The readers and registrations of
+   * their clients then move here, so pass them only once a restore is complete. Needs feature level 16.
+   */
+  readonly continues?: readonly string[];
 }

@@ -13,6 +13,8 @@ export interface NodeStatus {
   readonly clusterId: string;
   /** The node's history ID, as 16 hexadecimal digits; undefined if it has none yet. */
   readonly historyId: string | undefined;
+  /** The history IDs of the clusters from which this one was restored or recovered, the latest first, if any. */
+  readonly continues?: readonly string[];
   /** The endpoint it advertises to clients. */
   readonly endpoint: string;
   readonly role: NodeRole;
@@ -87,6 +89,7 @@ export function nodeStatus(response: StatusResponse): NodeStatus {
     memberId: hexId(response.memberId),
     clusterId: hexId(response.clusterId),
     historyId: response.historyId === "" ? undefined : response.historyId,
+    ...(response.continues.length > 0 && { continues: response.continues }),
     endpoint: response.endpoint,
     role: roleOf(response.role),
     term: Number(response.term),

@@ -1,8 +1,9 @@
 import { argument, call, options } from "../arguments/call.js";
-import { fieldsOf } from "../arguments/option-reader.js";
-import { positiveNumber, text } from "../arguments/readers.js";
+import { fieldsOf, optionsOf } from "../arguments/option-reader.js";
+import { callOptions } from "../arguments/parameters.js";
+import { flag, positiveNumber, text } from "../arguments/readers.js";
 import { leaseIdReader, mutationOptions } from "../kv/option-readers.js";
-import type { SavedLease } from "./leases.js";
+import type { SavedLease, SaveLeasesOptions } from "./leases.js";
 
 /** Validates a lease ID argument. */
 export const leaseId = argument("id", leaseIdReader);
@@ -13,6 +14,14 @@ export const savedLease = fieldsOf<SavedLease>({
   ttlMs: positiveNumber,
   remainingMs: positiveNumber,
   user: text,
+  endsWithKeys: (given) => given !== undefined && flag(given),
+});
+
+/** Validates the options of `saveLeases`. */
+export const saveLeasesOptions = optionsOf<SaveLeasesOptions>({
+  ...callOptions.readers,
+  limit: positiveNumber,
+  after: leaseIdReader,
 });
 
 /** Argument validators for the methods of `Lease`. */

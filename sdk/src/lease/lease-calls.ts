@@ -44,7 +44,7 @@ export async function grantLease(
 /** Recreates a lease from a backup. */
 export async function restoreLease(
   runner: OperationRunner,
-  { id, ttlMs, remainingMs, user }: SavedLease,
+  { id, ttlMs, remainingMs, user, endsWithKeys = false }: SavedLease,
   options: MutationOptions,
 ): Promise<void> {
   const value = {
@@ -55,7 +55,7 @@ export async function restoreLease(
       $typeName: "quorate.v1.RestoredLease" as const,
       remainingMs: int64("remainingMs", remainingMs),
       user,
-      endsWithKeys: false,
+      endsWithKeys,
     },
     ...fencePart(options),
   };

@@ -12,7 +12,7 @@ import { int64, wirePath } from "../kv/request.js";
 import type { CallOptions } from "../process/call-options.js";
 import { interruptible } from "../process/interruptible-generator.js";
 import { leaseId } from "./lease-calls.js";
-import type { LeaseInfo, LeaseStatus, SavedLease } from "./leases.js";
+import type { LeaseInfo, LeaseStatus, SavedLease, SaveLeasesOptions } from "./leases.js";
 
 const { leases: method } = grpcServiceDefinition(LeaseService);
 
@@ -54,21 +54,30 @@ function idFields(id: bigint, alias: bigint | undefined): Pick<LeaseInfo, "id" |
   return { id: Number(alias ?? id), ...(exactId !== undefined && { exactId }) };
 }
 
-/** Returns all leases except sessions, with their remaining TTLs. */
-export async function saveLeases(unary: UnaryCalls, options: CallOptions): Promise<SavedLease[]> {
+/** Returns the leases except sessions, with their remaining TTLs. */
+export async function saveLeases(
+  unary: UnaryCalls,
+  { limit, after, ...options }: SaveLeasesOptions,
+): Promise<SavedLease[]> {
   const saved: SavedLease[] = [];
-  for await (const { leaseId: id, grantedTtlMs, remainingMs, session, user, shared } of readLeasePages(
-    unary,
-    true,
-    options,
-  )) {
+  for await (const {
+    leaseId: id,
+    grantedTtlMs,
+    remainingMs,
+    session,
+    user,
+    shared,
+    endsWithKeys,
+  } of readLeasePages(unary, true, options, after === undefined ? 0n : leaseId(after))) {
     if (session) continue;
     saved.push({
       id: exactLeaseId(id) ?? Number(id),
       ttlMs: Number(grantedTtlMs),
       remainingMs: Number(remainingMs || grantedTtlMs),
       user: shared ? "" : user,
+      ...(endsWithKeys && { endsWithKeys }),
     });
+    if (saved.length === limit) break;
   }
   return saved;
 }
@@ -77,8 +86,9 @@ async function* readLeasePages(
   unary: UnaryCalls,
   remaining: boolean,
   options: CallOptions,
+  start = 0n,
 ): AsyncGenerator<LeaseMessage> {
-  for (let after = 0n; ; ) {
+  for (let after = start; ; ) {
     const limit = BigInt(bounds.listPageNodes);
     const request = { $typeName: "quorate.v1.LeasesRequest" as const, after, limit, remaining };
     const page = await unary.call({ method, request, mutation: false, needsQuorum: true }, options);

@@ -37,6 +37,16 @@ export interface SavedLease {
   readonly remainingMs: number;
   /** The user who owns the lease; "" for a shared lease, such as one granted through the etcd API. */
   readonly user: string;
+  /** True if a put with `ttlMs` has created the lease, so that it ends with its last key. */
+  readonly endsWithKeys?: boolean;
+}
+
+/** Options of `saveLeases`, to read the leases in pages. */
+export interface SaveLeasesOptions extends CallOptions {
+  /** The maximum number of leases; by default all. */
+  readonly limit?: number;
+  /** The ID of the last lease of the previous page. */
+  readonly after?: LeaseId;
 }
 
 /** Operations on any lease, by ID. Unlike `Quorate.lease`, these calls do not renew leases automatically. */
@@ -72,7 +82,7 @@ export interface Leases {
    * Returns the leases that the caller may use, excluding sessions, for a backup. Servers below feature level
    * 13 report the full TTL as the remaining time.
    */
-  saveLeases(options?: CallOptions): Promise<SavedLease[]>;
+  saveLeases(options?: SaveLeasesOptions): Promise<SavedLease[]>;
   /**
    * Recreates a saved lease, unless it exists. Requires an administrator. Throws
    * LeaseExists if a session, or a lease with another TTL or user, has the id.

@@ -1,5 +1,7 @@
 import type { AuthClient } from "../auth/auth-client.js";
 import type { UnaryRunner } from "../calls/unary-runner.js";
+import type { ClusterClient } from "../cluster/cluster-client.js";
+import type { NodeStatus } from "../cluster/node-status.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { HistoryChanged } from "../errors/quorate-error.js";
 import { KvClient } from "../kv/kv-client.js";
@@ -7,7 +9,6 @@ import { leaseStatus } from "../lease/lease-pages.js";
 import type { ClientOptions } from "../options/options.js";
 import type { CacheSource } from "../recipes/cache/subtree-feed.js";
 import type { CallBoundary } from "./call-boundary.js";
-import type { CredentialCheck } from "./credential-check.js";
 import { HistorySuccession } from "./history-succession.js";
 import { type ClientSessions, RegistrationSessions } from "./registration-sessions.js";
 
@@ -18,6 +19,7 @@ const PROBE_TIMEOUT_MS = 2_000;
 export interface InternalClient {
   readonly historyId: string | undefined;
   readonly auth: AuthClient;
+  readonly cluster: ClusterClient;
   readonly routes: ClientSessions;
   readonly follower: ClusterFollower;
   close(): Promise<void>;
@@ -29,9 +31,10 @@ interface FollowerParts {
   readonly options: ClientOptions;
   /** Whether the application passed a history ID to `connect`, and so accepts no other. */
   readonly isPinned: boolean;
-  /** Knows whether the client's own cluster checks its credentials. Undefined without credentials. */
-  readonly credentials: CredentialCheck | undefined;
+  /** For a successor, the history IDs of the clients that it stands in for. */
+  readonly predecessors: readonly string[];
   readonly unary: UnaryRunner;
+  readonly cluster: ClusterClient;
   /** Has the client's own sessions. `routes.session` is undefined only if the client uses none. */
   readonly routes: ClientSessions;
   /**
@@ -41,7 +44,7 @@ interface FollowerParts {
   readonly boundary: CallBoundary;
   readonly watch: CacheSource["watch"];
   /** Creates a client with the same endpoints and credentials, but without a history ID or a session. */
-  readonly createUnboundClient: () => InternalClient;
+  readonly createUnboundClient: (predecessors: readonly string[]) => InternalClient;
   /** Opens a session on this client's connections, and creates a client that uses it. */
   readonly openSessionClient: () => Promise<InternalClient>;
   /** Aborted once the client is closed. */
@@ -49,8 +52,8 @@ interface FollowerParts {
 }
 
 /**
- * Owns what a client does when its cluster has been rebuilt: restored from a backup, recovered from one
- * survivor, or created anew at the same addresses. Such a cluster has a new history ID. One whose disks were
+ * Owns what a client does when its cluster has been rebuilt: restored from a backup, or recovered from one
+ * survivor. Such a cluster has a new history ID, and lists those that it continues. One whose disks were
  * all rolled back keeps its ID, but has lost writes, and counts as rebuilt too. (This has nothing to do with
  * the followers of Raft.)
  *
@@ -80,8 +83,12 @@ export class ClusterFollower implements CacheSource {
       history: parts.pool.history,
       reachNode: () => this.#reachOwnNode(),
       reachLeader: () => this.#reachOwnLeader(),
-      create: parts.createUnboundClient,
+      create: () => parts.createUnboundClient(this.#histories),
       admits: (candidate) => this.#mayFollow(candidate),
+      stillRejects: async (rejected) => {
+        const status = await parts.cluster.status(undefined, { timeoutMs: PROBE_TIMEOUT_MS });
+        return status.historyId === rejected && !this.#isSuccessor(status);
+      },
       closed: parts.closed,
     });
     this.registrations = new RegistrationSessions({
@@ -118,6 +125,11 @@ export class ClusterFollower implements CacheSource {
     return { isRejected: await this.#succession.consider(error) };
   }
 
+  /** See {@link HistorySuccession.outwaitRejection}. */
+  outwaitRejection(isWanted: () => boolean): Promise<void> {
+    return this.#succession.outwaitRejection(isWanted);
+  }
+
   /** Closes the successor, which has connections of its own. */
   closeSuccessor(): Promise<void> {
     return this.#succession.close();
@@ -131,6 +143,11 @@ export class ClusterFollower implements CacheSource {
   async closeSessionClient(): Promise<void> {
     const client = await this.#sessionClient?.catch(() => undefined);
     await client?.close();
+  }
+
+  /** The histories that this follower's readers and registrations have come through. */
+  get #histories(): string[] {
+    return [this.#parts.pool.history.id, ...this.#parts.predecessors];
   }
 
   /** The probe before a move. It needs no quorum, and any result but HistoryChanged prevents the move. */
@@ -156,13 +173,17 @@ export class ClusterFollower implements CacheSource {
 
   /** Binds `candidate` to the cluster that responds, and returns whether it may become the successor. */
   async #mayFollow(candidate: InternalClient): Promise<boolean> {
-    const { isPinned, credentials, closed } = this.#parts;
-    const identity = await candidate.auth.whoAmI({ signal: closed });
-    // A pinned client's readers follow only a cluster that was rolled back, and so has kept its ID.
-    if (isPinned) return candidate.historyId === this.historyId;
-    if (credentials === undefined) return true;
-    // A cluster that checks credentials less strictly than the client's own may be a stranger's.
-    return credentials.admits(identity);
+    const { closed } = this.#parts;
+    await candidate.auth.whoAmI({ signal: closed });
+    // A node of any history responds to this call, so the response may not be that of the candidate's cluster.
+    const status = await candidate.cluster.status(undefined, { signal: closed });
+    return status.historyId === candidate.historyId && this.#isSuccessor(status);
+  }
+
+  /** A cluster that was rolled back has kept its ID. It is the only one that a pinned client follows. */
+  #isSuccessor({ historyId = "", continues = [] }: NodeStatus): boolean {
+    const ids = this.#parts.isPinned ? [historyId] : [historyId, ...continues];
+    return ids.some((id) => this.#histories.includes(id));
   }
 
   /** A successor has no session of its own, nor has a client that connected with `session: false`. */

@@ -21,6 +21,8 @@ interface SuccessionParts<Client> {
   readonly create: () => Client;
   /** Binds a new client to the cluster that responds, and resolves with whether it may be followed. */
   readonly admits: (candidate: Client) => Promise<boolean>;
+  /** Asks any node whether it is still of the `rejected` history, and still must not be followed. */
+  readonly stillRejects: (rejected: string | undefined) => Promise<boolean>;
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;
 }
@@ -39,6 +41,9 @@ export class HistorySuccession<Client extends { historyId: string | undefined; c
   #deciding: Promise<boolean> | undefined;
   /** The history ID that was last rejected. */
   #rejected: string | undefined;
+  #rechecking: Promise<boolean> | undefined;
+  #leaderProbe: "pending" | "reached" | "failed" = "failed";
+  #recheckPauseMs: number = bounds.historyRecheckMs;
   #returnCheck: NodeJS.Timeout | undefined;
 
   constructor(parts: SuccessionParts<Client>) {
@@ -59,6 +64,19 @@ export class HistorySuccession<Client extends { historyId: string | undefined; c
       this.#deciding = undefined;
     });
     return this.#deciding;
+  }
+
+  /**
+   * After a rejection, resolves once another attempt may succeed, or `isWanted` is false. A cluster that was
+   * replaced for good is rejected for as long as the client runs, so all callers share one slow, cheap check.
+   */
+  async outwaitRejection(isWanted: () => boolean): Promise<void> {
+    while (isWanted() && !this.#parts.closed.aborted && this.#successor === undefined) {
+      this.#rechecking ??= this.#recheck().finally(() => {
+        this.#rechecking = undefined;
+      });
+      if (await this.#rechecking) return;
+    }
   }
 
   async close(): Promise<void> {
@@ -94,6 +112,24 @@ export class HistorySuccession<Client extends { historyId: string | undefined; c
     return id !== history.id;
   }
 
+  /** Resolves with whether the client's own cluster is back, or the other one has changed. */
+  async #recheck(): Promise<boolean> {
+    const { stillRejects, closed } = this.#parts;
+    // The probe is not awaited: that of a client with a session lasts until its cluster is back.
+    if (this.#leaderProbe !== "pending") void this.#probeLeader();
+    await pauseUnlessAborted(jitteredMs(this.#recheckPauseMs), closed);
+    this.#recheckPauseMs = Math.min(2 * this.#recheckPauseMs, bounds.historyRecheckMaxMs);
+    return this.#leaderProbe === "reached" || !(await stillRejects(this.#rejected).catch(() => true));
+  }
+
+  async #probeLeader(): Promise<void> {
+    this.#leaderProbe = "pending";
+    this.#leaderProbe = await this.#parts.reachLeader().then(
+      () => "reached",
+      () => "failed",
+    );
+  }
+
   async #probesFindOnlyOtherHistory(): Promise<boolean> {
     const { reachNode, closed } = this.#parts;
     for (let probe = 0; probe < PROBES; probe += 1) {
@@ -121,6 +157,7 @@ function warnOfMove(from: string, to: string): void {
 }
 
 function warnOfRejection(own: string, other: string): void {
-  const why = "the option `history` forbids it, or it does not check the client's credentials";
+  const why =
+    "it is not a finished restore or a recovery of that cluster, or the option `history` forbids it. Readers keep their last values; if the cluster was replaced on purpose, restart this application";
   warn("QUORATE_HISTORY_REJECTED", `history ID ${other} responds for ${own}, but is not used: ${why}`);
 }

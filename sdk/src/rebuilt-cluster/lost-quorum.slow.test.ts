@@ -42,12 +42,12 @@ function loseQuorum({ node }: Site): void {
   node.refuseHello = ErrorCode.NO_QUORUM;
 }
 
-/** Replaces the nodes with those of a new cluster, and returns its store. */
+/** Replaces the nodes with those of a recovered cluster, and returns its store. */
 async function rebuild(sites: readonly Site[]) {
   const store = await startStore("b".repeat(16));
   for (const { node } of sites) {
     node.stop();
-    await startNode(store, { port: node.port });
+    await startNode(store, { port: node.port, continues: ["a".repeat(16)] });
   }
   return store;
 }

@@ -94,7 +94,8 @@ export class RegistrationSessions implements SessionSource {
         if (hasMovedMeanwhile) continue;
         if (error instanceof QuorateError) this.#lastError = error;
         const isFirstSession = this.#sessions === undefined;
-        if (error instanceof HistoryChanged && mayMove) await latestSource.considerMove(error);
+        const isWanted = (): boolean => options.signal?.aborted !== true;
+        if (error instanceof HistoryChanged && mayMove) await tryToMove(latestSource, error, isWanted);
         else if (isFinal(error, isFirstSession) || error instanceof SessionExpired) throw error;
         await backoff.wait(error);
       }
@@ -117,10 +118,20 @@ export class RegistrationSessions implements SessionSource {
     while (session.isInDoubt && !this.closed.aborted) {
       const error = session.lastError;
       if (error instanceof HistoryChanged) {
-        await follower.considerMove(error);
+        await tryToMove(follower, error, () => session.isInDoubt);
         if (follower.latestSource !== follower && session.isInDoubt) return session.abandon(error);
       }
       await pauseUnlessAborted(LAPSED_POLL_MS, this.closed);
     }
   }
+}
+
+/** Resolves once the follower has decided whether to move, and after a rejection once it may decide anew. */
+async function tryToMove(
+  follower: CacheSource,
+  error: HistoryChanged,
+  isWanted: () => boolean,
+): Promise<void> {
+  const { isRejected } = await follower.considerMove(error);
+  if (isRejected) await follower.outwaitRejection(isWanted);
 }

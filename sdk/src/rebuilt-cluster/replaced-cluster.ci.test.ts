@@ -7,7 +7,6 @@ import {
   moved,
   rejected,
   replaceableClusters,
-  required,
   schemas,
   token,
 } from "../../test-support/replaceable-clusters.js";
@@ -86,11 +85,11 @@ describe("a registration in a new history", () => {
 
   it("outlasts failed calls while a rejected cluster responds", async () => {
     const warnings = collectWarnings();
-    const own = await cluster("a", {}, required);
+    const own = await cluster("a", {});
     const address = await addressOf(own);
     const client = await address.connect({ token });
     const registration = await client.register("/s", "app:1");
-    await address.leadTo(await cluster("c", {}));
+    await address.leadTo(await cluster("c", {}, ""));
     await eventually(() => warnings.codes().includes(rejected));
     await expect(client.get("/a")).rejects.toBeInstanceOf(HistoryChanged);
     await address.leadTo(own);
@@ -99,48 +98,49 @@ describe("a registration in a new history", () => {
   });
 });
 
-describe("a client with credentials", () => {
-  it("follows a recovery of a cluster that ignores them", async () => {
+describe("a client", () => {
+  it("keeps its values in a cluster that does not continue its own, and follows once that cluster does", async () => {
+    const warnings = collectWarnings();
+    const next = await cluster("b", { "/c/url": "next" }, "");
+    const address = await addressOf(await cluster("a", { "/c/url": "own" }));
+    const client = await address.connect();
+    const config = await client.config("/c", schemas);
+    const { path } = await client.register("/s", "app:1");
+    await address.leadTo(next);
+    await eventually(() => warnings.codes().length > 0 && config.stale);
+    expect(warnings.messages()).toEqual([expect.stringContaining("restart this application")]);
+    expect([config.documents.url, next.store.entries.has(path)]).toEqual(["own", false]);
+    address.node().continues = ["a".repeat(16)];
+    await eventually(() => config.documents.url === "next" && next.store.entries.has(path));
+    expect(warnings.codes()).toEqual([rejected, moved]);
+  });
+
+  it.for([
+    ["a restore of a restore that it has missed", [["c", "ba"]]],
+    [
+      "two restores of one backup",
+      [
+        ["b", "a"],
+        ["c", "a"],
+      ],
+    ],
+  ])("follows %s", async ([, restores]) => {
     const warnings = collectWarnings();
     const address = await addressOf(await cluster("a", { "/c/url": "own" }));
     const config = await (await address.connect({ token })).config("/c", schemas);
-    await eventually(() => address.node().identityRequests > 0);
-    // The response is on its way until the next round trip has ended.
-    await config.publish({ url: "own" });
-    await address.leadTo(await cluster("b", { "/c/url": "next" }));
-    await eventually(() => warnings.codes().length > 0);
-    expect(warnings.codes()).toEqual([moved]);
-    await eventually(() => config.documents.url === "next");
-  });
-
-  it("asks its cluster about them once for each stream, not for each watch", async () => {
-    const address = await addressOf(await cluster("a", {}));
-    const client = await address.connect({ token });
-    for (let n = 0; n < 20; n += 1) await client.cache("/c");
-    await eventually(() => address.node().identityRequests > 0);
-    expect(address.node().identityRequests).toBe(1);
-  });
-
-  it("notices that its cluster has enabled authentication", async () => {
-    const warnings = collectWarnings();
-    const own = await cluster("a", { "/c/url": "own" });
-    const address = await addressOf(own);
-    const config = await (await address.connect({ token })).config("/c", schemas);
-    await eventually(() => address.node().identityRequests > 0);
-    await config.publish({ url: "own" });
-    await address.leadTo({ ...own, identity: required });
-    await eventually(() => address.node().identityRequests > 0);
-    await address.leadTo(await cluster("c", { "/c/url": "stranger" }));
-    await eventually(() => warnings.codes().length > 0);
-    expect([warnings.codes(), config.documents.url]).toEqual([[rejected], "own"]);
+    for (const [digit, continued] of restores) {
+      await address.leadTo(await cluster(digit, { "/c/url": digit }, continued));
+      await eventually(() => config.documents.url === digit);
+    }
+    expect(warnings.codes()).toEqual(restores.map(() => moved));
   });
 
   it("opens a reader only from its fallback while a rejected cluster responds", async () => {
     const warnings = collectWarnings();
-    const address = await addressOf(await cluster("a", { "/c/url": "own" }, required));
+    const address = await addressOf(await cluster("a", { "/c/url": "own" }));
     const client = await address.connect({ token });
     const { snapshot } = await client.config("/c", schemas);
-    await address.leadTo(await cluster("c", { "/c/url": "stranger" }));
+    await address.leadTo(await cluster("c", { "/c/url": "stranger" }, ""));
     await expect(client.config("/c", schemas)).rejects.toBeInstanceOf(HistoryChanged);
     const config = await client.config("/c", schemas, { fallback: snapshot, unservedTimeoutMs: 10_000 });
     expect([config.documents.url, config.stale, warnings.codes()]).toEqual(["own", true, [rejected]]);
@@ -251,7 +251,6 @@ describe("a reader in a new history", () => {
   });
 });
 
-it.for([1, 2])(
-  "no client with credentials or `history` uses a stranger or registers there (seed %i)",
-  (seed) => alternateClusters(clusters, seed),
+it.for([1, 2])("no client uses a stranger or registers there (seed %i)", (seed) =>
+  alternateClusters(clusters, seed),
 );

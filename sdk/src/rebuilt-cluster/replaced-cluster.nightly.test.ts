@@ -6,7 +6,6 @@ steadyClock();
 const clusters = replaceableClusters();
 
 // Continues after the seeds of replaced-cluster.ci.test.ts.
-it.for([3, 4, 5, 6])(
-  "no client with credentials or `history` uses a stranger or registers there (seed %i)",
-  (seed) => alternateClusters(clusters, seed),
+it.for([3, 4, 5, 6])("no client uses a stranger or registers there (seed %i)", (seed) =>
+  alternateClusters(clusters, seed),
 );

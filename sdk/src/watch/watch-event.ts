@@ -127,8 +127,6 @@ export interface RecipeWatchOptions extends WatchOptions {
   readonly watchesQueue?: boolean;
   /** Whether the watch belongs to a reader or a registration, which may move to a new history. */
   readonly mayMove?: boolean;
-  /** Called whenever a node starts to serve the watch, with an object that identifies the stream. */
-  readonly onServed?: (stream: object) => void;
   /** Called when the watch ends, with its error if it failed. */
   readonly onEnd?: (error: unknown) => void;
 }

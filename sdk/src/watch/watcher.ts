@@ -202,12 +202,11 @@ export class Watcher extends Handle implements Watch<Delivered> {
    * Called when the server has created the watch. Unless an initial snapshot follows, `revision` is its
    * starting position.
    */
-  created(revision: number, stream: object): void {
+  created(revision: number): void {
     this.futureSinceMs = undefined;
     this.rejections = 0;
     this.isCreated = true;
     this.served();
-    this.#options.onServed?.(stream);
     if (this.#position === undefined && this.#options.initial !== true) this.#position = revision;
   }
 

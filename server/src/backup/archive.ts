@@ -1,5 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { BackupChecksum, backupHeader } from "@quorate/common/backup/archive";
+import {
+  BackupChecksum,
+  type BackupLease,
+  backupHeader,
+  generateHeaderLine,
+} from "@quorate/common/backup/archive";
 import {
   type ExportedValue,
   exportRecord,
@@ -61,10 +66,7 @@ export async function* generateArchive(source: ArchiveSource, count: ArchiveCoun
   const header = headerOf(source);
   // Read nothing at revision 0: the store was empty, and a read would interpret 0 as the current revision.
   const ranges = revision === 0 ? [] : withUsers ? [authRange, clientKeyRange] : [clientKeyRange];
-  // The leases go in the last field of the header, which older versions ignore.
-  yield checksum.add(`${JSON.stringify(header).slice(0, -1)},"leases":[`);
-  for await (const text of generateLeases(source)) yield checksum.add(text);
-  yield checksum.add("]}\n");
+  for await (const text of generateHeaderLine(header, generateLeases(source))) yield checksum.add(text);
   for (const { key, end } of ranges) {
     for (let from: Key | undefined = key; from !== undefined; ) {
       await beforePiece();
@@ -90,35 +92,31 @@ function headerOf({ node, revision, created, withUsers }: ArchiveSource): Return
   const enabled =
     revision > 0 && read(machine, { key: authOnKey, end: undefined }, revision).entries.length > 0;
   return backupHeader(
-    { created, revision, history: machine.historyId, quotas },
+    { created, revision, history: machine.historyId, continues: machine.continuedHistories, quotas },
     { enabled, isSaved: withUsers },
   );
 }
 
 /**
- * Generates all leases except sessions as JSON array elements. Leases are not versioned, so these are the
+ * Generates pages of all leases except sessions. Leases are not versioned, so these are the
  * current ones, and a restore omits the keys of any lease that ended after the backup's revision.
  */
-async function* generateLeases({ node, beforePiece }: ArchiveSource): AsyncGenerator<string> {
+async function* generateLeases({ node, beforePiece }: ArchiveSource): AsyncGenerator<BackupLease[]> {
   const pageAfter = (id: LeaseId) => node.machine.leasesAfter(id, backupBounds.backupPageLeases);
-  let separator = "";
   for (let after: LeaseId | undefined = 0; after !== undefined; ) {
     await beforePiece();
     const page = pageAfter(after);
     after = page[backupBounds.backupPageLeases - 1]?.id;
     const leases = page.filter(({ isSession }) => !isSession);
     const times = await remainingTimes(node, leases);
-    const saved = leases.map(({ id, ttlMs, owner, isShared }, at) => ({
+    yield leases.map(({ id, ttlMs, owner, isShared, deadlineMs }, at) => ({
       id,
       ttlMs,
-      remainingMs: times[at],
+      remainingMs: times[at] ?? ttlMs,
       // A lease without a user is restored as a shared one.
       user: isShared ? "" : owner,
+      ...(deadlineMs !== undefined && { endsWithKeys: true }),
     }));
-    if (saved.length > 0) {
-      yield separator + JSON.stringify(saved).slice(1, -1);
-      separator = ",";
-    }
     if (after !== undefined) await sleep(1);
   }
 }

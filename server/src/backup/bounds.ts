@@ -5,6 +5,11 @@ const values = {
   backupPollMs: 1_000,
   backupRetryMs: 60_000,
   /**
+   * Milliseconds without growth after which an import counts as finished. It outlasts a change of leader, at
+   * which an import pauses.
+   */
+  backupSettleMs: 10_000,
+  /**
    * Number of keys that a backup reads per page. Low enough to fit in memory even if all values are large and
    * read from disk.
    */

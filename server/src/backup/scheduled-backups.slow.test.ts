@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { pino } from "pino";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { eventuallyPasses } from "../../../test/eventually.js";
 import { nextTurn } from "../node/next-turn.js";
 import { put, TestMachine } from "../state-machine/machine.test-support.js";
@@ -174,4 +174,20 @@ it("a backup never reads the state while an entry is partly applied", async () =
   start("n1", { everyMs: HOUR });
   await eventuallyPasses(() => expect(names()).toHaveLength(1));
   expect([...wereWhole]).toEqual([true]);
+});
+
+it("makes a backup once the store has been filled, although the next one is not due", async () => {
+  vi.useFakeTimers({ toFake: ["Date"], shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  start("n1", { everyMs: HOUR });
+  await eventuallyPasses(() => expect(names()).toHaveLength(1));
+  for (let key = 0; key < 100; key++) t.run(put(`/a/${key}`));
+  t.run({ kind: "raise", revision: 0, continues: ["f".repeat(16)] });
+  await eventuallyPasses(() => {
+    vi.setSystemTime(Date.now() + 500);
+    expect(names()).toHaveLength(2);
+  });
+  const [head, ...lines] = linesOf(names()[1]).map((line) => JSON.parse(line));
+  expect([head.continues, lines.at(-1).keys]).toEqual([["f".repeat(16)], 100]);
+  expect(Date.now() - Date.parse(JSON.parse(linesOf(names()[0])[0]).created)).toBeLessThan(HOUR);
 });

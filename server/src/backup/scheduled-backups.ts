@@ -8,6 +8,7 @@ import type { Node } from "../node/node.js";
 import { generateArchive } from "./archive.js";
 import { BackupFolder, type KeptBackup, sizeOf } from "./backup-folder.js";
 import { backupBounds } from "./bounds.js";
+import { FillWatch } from "./fill-watch.js";
 
 /** The dependencies and settings of `ScheduledBackups`. */
 export interface ScheduledBackupsParts {
@@ -34,13 +35,14 @@ interface Leading {
 }
 
 /**
- * Takes periodic backups. Only the leader does so, so a cluster takes one at a time. A new leader resumes the
+ * Takes periodic backups, and one after the store has been filled. Only the leader does so, so a cluster takes one at a time. A new leader resumes the
  * schedule from the backups in its folder, which all nodes may share. Times use the wall clock, because they
  * must survive restarts. Failures are logged and retried, and do not affect the node.
  */
 export class ScheduledBackups {
   readonly #parts: ScheduledBackupsParts;
   readonly #folder: BackupFolder;
+  readonly #fills: FillWatch;
   readonly #stopping = new AbortController();
   readonly #timer: NodeJS.Timeout;
   #leading: Leading | undefined;
@@ -51,6 +53,7 @@ export class ScheduledBackups {
   constructor(parts: ScheduledBackupsParts) {
     this.#parts = parts;
     this.#folder = new BackupFolder(parts.directory);
+    this.#fills = new FillWatch(parts.node.machine);
     this.#timer = setInterval(() => void this.#poll(), Math.min(backupBounds.backupPollMs, parts.everyMs));
     this.#timer.unref();
   }
@@ -76,16 +79,17 @@ export class ScheduledBackups {
 
   async #poll(): Promise<void> {
     if (this.#isBusy) return;
+    const nowMs = Date.now();
+    const isFilled = this.#fills.observe(this.#parts.node.machine, nowMs);
     if (!this.#leads) {
       this.#leading = undefined;
       this.#isFailing = false;
       return;
     }
-    const nowMs = Date.now();
     this.#leading ??= { sinceMs: nowMs, newestMs: undefined, dueMs: nowMs };
     // A clock that was set back must not delay the next backup by more than the interval.
     const leftMs = this.#leading.dueMs - nowMs;
-    if (leftMs > 0 && leftMs <= this.#parts.everyMs) return;
+    if (!isFilled && leftMs > 0 && leftMs <= this.#parts.everyMs) return;
     this.#isBusy = true;
     await this.#attend(this.#leading);
     this.#isBusy = false;
@@ -98,7 +102,10 @@ export class ScheduledBackups {
     try {
       const [newest] = await this.#folder.list(historyId, Date.now());
       leading.newestMs = newest?.madeMs;
-      const isRecent = newest !== undefined && Math.abs(Date.now() - newest.madeMs) < everyMs;
+      const isRecent =
+        newest !== undefined &&
+        Math.abs(Date.now() - newest.madeMs) < everyMs &&
+        newest.madeMs >= this.#fills.filledMs;
       const { madeMs } = isRecent ? newest : await this.#make(historyId, newest);
       leading.newestMs = madeMs;
       leading.dueMs = madeMs + everyMs;

@@ -48,9 +48,9 @@ export async function runTraffic(options: DayOptions): Promise<readonly string[]
   await shop.phase("restore-backup", async () => {
     const file = await backUpAndStop(cluster);
     await formAnew(cluster);
-    await shop.registered();
     await sleep(ttlMs);
     await restore(cluster, file);
+    await shop.registered();
   });
   await shop.phase("quorum-lost", async () => {
     await Promise.all([cluster.kill(1), cluster.kill(2)]);

@@ -18,6 +18,9 @@ export class HistoryCheck {
   /** The time at which each earlier generation of the cluster lost its data, in milliseconds. */
   readonly #ends = new Map<number, number>();
 
+  /** Whether an operator has begun to record that the new cluster continues the lost one. */
+  isContinued = false;
+
   ended(era: number, trueMs: number): void {
     this.#ends.set(era, trueMs);
   }
@@ -41,8 +44,12 @@ export class HistoryCheck {
     });
   }
 
-  /** Checks that a cached value belongs to the history that the cache reports. */
-  kept({ name }: BoundClient, history: string, value: string): void {
+  /** Checks that a cached value belongs to the history that the cache reports, and that it may follow. */
+  kept({ name, history: own }: BoundClient, history: string, value: string): void {
+    if (history !== own && !this.isContinued)
+      violated("HISTORY", `a cache of client ${name} follows a cluster that does not continue its own`, {
+        history,
+      });
     if (value.split("/")[1] === history) return;
     violated("HISTORY", `a cache of client ${name} shows a value of another history`, { history, value });
   }

@@ -204,7 +204,7 @@ export class HistoryClient implements BoundClient {
     this.#waiting.delete(what);
   }
 
-  /** Runs a cache, which must switch to the new history after a data loss without mixing entries of both. */
+  /** Runs a cache, which must switch to a history that continues its own, without mixing entries of both. */
   async #keepCache(quorate: Quorate): Promise<void> {
     const { book, mixed } = this.#options;
     if (mixed) return;

@@ -84,12 +84,16 @@ export class HistoryRun {
   #live(): void {
     this.#startClients(1);
     const idle = !this.#mixed && this.#random.chance(IDLE_SHARE) ? this.#startIdleClient() : undefined;
+    // Its cluster may be replaced for good, or have a successor.
+    const isIdleRejecting = this.#random.fork(6_001).chance(0.5);
     this.#accidents();
     this.#runFor(ERA_MS);
     if (!this.#mixed) {
       this.#loseEverything();
       this.#startClients(2);
       this.#runFor(ERA_MS);
+      if (idle !== undefined && isIdleRejecting) this.#checkSearches(idle);
+      this.#recordSuccession();
       this.#await(() => this.#clients.flatMap((client) => (client.era === 1 ? client.waiting : [])));
     }
     this.#await(() =>
@@ -98,7 +102,22 @@ export class HistoryRun {
         .map(({ name }) => `${name} has no history`),
     );
     this.#lookAtWhatIsStored();
-    if (idle !== undefined) this.#checkSearches(idle);
+    if (idle !== undefined && !isIdleRejecting) this.#checkSearches(idle);
+  }
+
+  /** Makes the new cluster the successor of the lost one, as the end of a restore does. */
+  #recordSuccession(): void {
+    const process = new Process("operator", this.#random.fork(7_000), 0, (error) => this.#fail(error));
+    const continues = this.#clients.flatMap(({ era, history }) =>
+      era === 1 && history !== "" ? history : [],
+    );
+    const record = async (): Promise<void> => {
+      const quorate = await connect(this.#cluster.endpoints, { session: false });
+      this.#book.isContinued = true;
+      await quorate.raiseRevision(1, { continues }).finally(() => quorate.close());
+    };
+    const retry = (): Promise<void> => record().catch(() => sleep(200).then(retry));
+    this.#world.after(this.#random.between(0, ERA_MS), process, "restore ends", () => void retry());
   }
 
   /** Starts a default client that only discovers a service, and so keeps running in the new history. */

@@ -8,7 +8,8 @@ import { Simulation } from "./simulation.js";
 // Clients warn of every move to a new history, which the runs cause on purpose.
 const emitWarning = process.emitWarning;
 process.emitWarning = (...given: unknown[]): void => {
-  if (Object(given[1]).code !== "QUORATE_HISTORY_MOVED") Reflect.apply(emitWarning, process, given);
+  if (!/^QUORATE_HISTORY_(?:MOVED|REJECTED)$/.test(Object(given[1]).code))
+    Reflect.apply(emitWarning, process, given);
 };
 
 /** The request to a worker to run a seed. */

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
 import { entry } from "../../../test-support/entry.js";
@@ -15,7 +16,8 @@ it("round-trips a backup with Unicode line separators and very long lines", asyn
   const head = { created: "2026-12-21T03:00:00Z", revision: 7, history: null, quotas: [] };
   let text = "";
   const auth = { enabled: true, records: ['{"auth":"role"}', '{"auth":"user\u2028"}'] };
-  for await (const line of generateBackupLines(head, auth, entries(), () => undefined)) text += line;
+  for await (const line of generateBackupLines(head, Readable.from([]), auth, entries(), () => undefined))
+    text += line;
   const directory = mkdtempSync(join(tmpdir(), "quorate-archive-"));
   try {
     const file = join(directory, "backup");

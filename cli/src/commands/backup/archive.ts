@@ -4,8 +4,9 @@ import { createGunzip } from "node:zlib";
 import {
   BackupChecksum,
   type BackupHeader,
+  type BackupLease,
   backupHeader,
-  parseBackupHeader,
+  generateHeaderLine,
   parseBackupTrailer,
 } from "@quorate/common/backup/archive";
 import { remainingField } from "@quorate/common/backup/exported-key";
@@ -17,6 +18,7 @@ import { entryJson } from "../../output/entry.js";
 import type { Terminal } from "../../terminal.js";
 import { isResumedEntry } from "../etcd/resumed-entries.js";
 import { type ExportedKey, exportedRecord, parsedLine } from "../keys/exported-key.js";
+import { HeaderLine } from "./header-line.js";
 
 /**
  * The number of characters hashed and compressed at once. It is large because each zlib call goes through the
@@ -32,13 +34,14 @@ const FOR_SNAPSHOTS = "use `quorate snapshot verify` or `quorate snapshot restor
  */
 export async function* generateBackupLines(
   head: Omit<BackupHeader, "quorateBackup" | "auth">,
+  leases: AsyncIterable<readonly BackupLease[]>,
   { enabled, records }: { readonly enabled: boolean; readonly records: readonly string[] | undefined },
   entries: AsyncIterable<Entry>,
   onKey: () => void,
 ): AsyncGenerator<string> {
   const checksum = new BackupChecksum();
   const auth = { enabled, isSaved: records !== undefined };
-  yield checksum.add(`${JSON.stringify(backupHeader(head, auth))}\n`);
+  for await (const text of generateHeaderLine(backupHeader(head, auth), leases)) yield checksum.add(text);
   for (const record of records ?? []) yield checksum.add(`${record}\n`);
   let keys = 0;
   let piece = "";
@@ -57,6 +60,8 @@ export async function* generateBackupLines(
 /** A backup that is being read in order: the header, the auth records, then the keys. */
 export interface OpenBackup {
   readonly head: BackupHeader;
+  /** The number of leases; undefined for a backup of a release that did not save them. */
+  readonly leases: number | undefined;
   /**
    * Users, roles, passwords and tokens, as `client.auth.restore` takes them; undefined when the backup has
    * none.
@@ -79,31 +84,60 @@ export interface SavedKey extends ExportedKey {
 }
 
 /**
- * Opens a backup file, or stdin if `file` is `-`.
+ * Opens a backup file, or stdin if `file` is `-`. Calls `onLease` with each lease before it resolves.
  *
  * @throws CommandFailure when it cannot be read or is not a backup.
  */
-export async function openBackup(file: string, terminal: Terminal): Promise<OpenBackup> {
+export async function openBackup(
+  file: string,
+  terminal: Terminal,
+  onLease: (lease: BackupLease) => void = () => undefined,
+): Promise<OpenBackup> {
   const broken = (why: string, cause?: unknown): CommandFailure =>
     new CommandFailure(exitCode.failed, `${file} is not a valid backup: ${why}`, { cause });
-  const lines = splitLines(
-    decompress(file === "-" ? Readable.from(terminal.input()) : createReadStream(file), broken),
-  );
+  const texts = decompress(file === "-" ? Readable.from(terminal.input()) : createReadStream(file), broken);
+  const checksum = new BackupChecksum();
+  const { head, leases, after } = await readHeader(texts, checksum, onLease, broken);
+  const lines = splitLines(after, texts);
   const next = async (): Promise<string | undefined> => (await lines.next()).value;
-  const first = (await next()) ?? "";
-  if (isSnapshotStart(Buffer.from(`${first}\n`))) {
-    throw broken(`it is a compressed snapshot; decompress it, and ${FOR_SNAPSHOTS}`);
-  }
-  const head = parseBackupHeader(first);
-  if (head === undefined) throw broken("unrecognised header, or made by a newer version");
-  const begin = [first];
+  const records: string[] = [];
   let line = await next();
-  for (; line?.startsWith('{"auth":') === true; line = await next()) begin.push(line);
-  const authRecords = head.auth?.isSaved === true ? begin.slice(1) : undefined;
+  for (; line?.startsWith('{"auth":') === true; line = await next()) {
+    checksum.add(`${line}\n`);
+    records.push(line);
+  }
+  const authRecords = head.auth?.isSaved === true ? records : undefined;
   const readRest = async function* (): AsyncGenerator<string> {
     for (; line !== undefined; line = await next()) yield line;
   };
-  return { head, authRecords, keys: parseKeys(begin, readRest(), broken) };
+  return { head, leases, authRecords, keys: parseKeys(checksum, 1 + records.length, readRest(), broken) };
+}
+
+/** Reads the first line. `after` is the text that was read beyond it. */
+async function readHeader(
+  texts: AsyncIterator<string>,
+  checksum: BackupChecksum,
+  onLease: (lease: BackupLease) => void,
+  broken: (why: string, cause?: unknown) => CommandFailure,
+): Promise<Pick<OpenBackup, "head" | "leases"> & { readonly after: string }> {
+  const line = new HeaderLine(onLease);
+  let after: string | undefined;
+  for (let isFirst = true; after === undefined; isFirst = false) {
+    const { value: text = "\n" } = await texts.next();
+    if (isFirst && isSnapshotStart(Buffer.from(text))) {
+      throw broken(`it is a compressed snapshot; decompress it, and ${FOR_SNAPSHOTS}`);
+    }
+    const length = text.indexOf("\n") + 1;
+    if (length > 0) after = text.slice(length);
+    try {
+      line.add(checksum.add(length > 0 ? text.slice(0, length) : text));
+    } catch (error) {
+      throw broken("its line 1 is damaged", error);
+    }
+  }
+  const head = line.end();
+  if (head === undefined) throw broken("unrecognised header, or made by a newer version");
+  return { head, leases: line.leases, after };
 }
 
 /** Decompresses a backup. */
@@ -131,8 +165,10 @@ async function* decompress(
  * Lines end only at a line feed. In newer versions of Node.js, readline also splits at U+2028 and U+2029,
  * which JSON does not escape in values.
  */
-async function* splitLines(texts: AsyncIterable<string>): AsyncGenerator<string> {
-  let rest = "";
+async function* splitLines(start: string, texts: AsyncIterable<string>): AsyncGenerator<string> {
+  const lines = start.split("\n");
+  let rest = lines.pop() ?? "";
+  yield* lines;
   for await (const text of texts) {
     const end = text.lastIndexOf("\n");
     if (end < 0) rest += text;
@@ -145,12 +181,11 @@ async function* splitLines(texts: AsyncIterable<string>): AsyncGenerator<string>
 }
 
 async function* parseKeys(
-  begin: readonly string[],
+  checksum: BackupChecksum,
+  linesBefore: number,
   lines: AsyncIterable<string>,
   broken: (why: string) => CommandFailure,
 ): AsyncGenerator<SavedKey> {
-  const checksum = new BackupChecksum();
-  for (const line of begin) checksum.add(`${line}\n`);
   let keys = 0;
   for await (const line of lines) {
     // Skip key lines here, to avoid parsing them twice.
@@ -162,7 +197,7 @@ async function* parseKeys(
       return;
     }
     checksum.add(`${line}\n`);
-    yield keyOf(line, begin.length + keys + 1, broken);
+    yield keyOf(line, linesBefore + keys + 1, broken);
     keys += 1;
   }
   throw broken("it is truncated");

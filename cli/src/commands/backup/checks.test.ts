@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
-import type { BackupHeader } from "@quorate/common/backup/archive";
+import type { BackupHeader, BackupLease } from "@quorate/common/backup/archive";
 import { afterAll, expect, it } from "vitest";
 import { entry } from "../../../test-support/entry.js";
 import { memoryTerminal } from "../../../test-support/memory-terminal.js";
@@ -18,7 +19,8 @@ const role = (administrator: boolean, key: string): string => {
 };
 const user = JSON.stringify({ auth: "user", name: "u", record: { id: "0a", roles: ["r"] } });
 
-interface Contents extends Partial<Pick<BackupHeader, "quotas" | "leases">> {
+interface Contents extends Partial<Pick<BackupHeader, "quotas" | "continues">> {
+  readonly leases?: readonly BackupLease[];
   readonly records?: readonly string[];
   readonly key?: string;
   readonly value?: string;
@@ -29,6 +31,7 @@ async function check({
   records = [role(true, "app"), user],
   key = "etcd:a%00",
   value = "",
+  leases = [],
   ...head
 }: Contents) {
   async function* entries() {
@@ -38,6 +41,7 @@ async function check({
   let text = "";
   for await (const line of generateBackupLines(
     { ...usual, ...head },
+    Readable.from([leases]),
     { enabled: true, records },
     entries(),
     () => 0,
@@ -58,6 +62,7 @@ it.each<[string, Contents]>([
   ["key 1 has an invalid name", { key: "/a//b" }],
   ["key 1: ", { value: "x".repeat(10_485_761) }],
   ["a quota is invalid", { quotas: [{ path: "/a", keysMax: -1, bytesMax: 0 }] }],
+  ["a history ID is invalid", { continues: ["production"] }],
   ["a lease is invalid", { leases: [{ id: 0, ttlMs: 1_000, remainingMs: 1, user: "" }] }],
 ])("backup verification rejects contents that a cluster would reject: %s", async (problem, contents) => {
   await expect(check(contents)).rejects.toThrow(problem);

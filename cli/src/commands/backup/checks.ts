@@ -1,4 +1,4 @@
-import type { BackupHeader } from "@quorate/common/backup/archive";
+import type { BackupHeader, BackupLease } from "@quorate/common/backup/archive";
 import { administratorsIn, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -21,8 +21,10 @@ export interface CheckedBackup extends Omit<OpenBackup, "keys"> {
  */
 export async function checkBackup(file: string, terminal: Terminal): Promise<CheckedBackup> {
   const { op } = await import("@quorate/sdk");
-  const backup = await openBackup(file, terminal);
   let problem: string | undefined;
+  const backup = await openBackup(file, terminal, (lease) => {
+    if (!isLease(lease)) problem = "a lease is invalid";
+  });
   let keys = 0;
   for await (const { key, value } of backup.keys) {
     keys += 1;
@@ -43,17 +45,18 @@ export async function checkBackup(file: string, terminal: Terminal): Promise<Che
   );
 }
 
-function problemOfHead({ revision, quotas, leases = [] }: BackupHeader): string | undefined {
+function problemOfHead({ revision, quotas, history, continues = [] }: BackupHeader): string | undefined {
   if (!areIntegersAtLeast(0, revision)) return "its revision is invalid";
   const isQuota = ({ path, keysMax, bytesMax }: BackupHeader["quotas"][number]): boolean =>
     typeof path === "string" && (path === "/" || isKeyName(path)) && areIntegersAtLeast(0, keysMax, bytesMax);
   if (!isListOf(quotas, isQuota)) return "a quota is invalid";
-  const areLeases = isListOf(
-    leases,
-    ({ id, ttlMs, remainingMs, user }) =>
-      typeof user === "string" && isLeaseId(id) && areIntegersAtLeast(1, ttlMs, remainingMs),
-  );
-  return areLeases ? undefined : "a lease is invalid";
+  const isHistory = (id: string): boolean => /^[0-9a-f]{16}$/.test(id);
+  if (isListOf(continues, isHistory) && (!history || isHistory(history))) return undefined;
+  return "a history ID is invalid";
+}
+
+function isLease({ id, ttlMs, remainingMs, user }: BackupLease): boolean {
+  return typeof user === "string" && isLeaseId(id) && areIntegersAtLeast(1, ttlMs, remainingMs);
 }
 
 function problemOfUsers({ head, authRecords = [] }: OpenBackup): string | undefined {

@@ -26,10 +26,11 @@ it("restores administrators and their credentials first, and other users after t
     authRecords,
     keys: (async function* () {})(),
   };
-  const { finish } = await beginUsers(client, backup);
+  const { addAdministrators, addOthers } = await beginUsers(client, backup);
+  await addAdministrators(client);
   expect(steps).toHaveLength(1);
-  expect(steps[0]?.slice(0, 4)).toEqual(["role all", "user zoe", "password zoe", "token bb"]);
-  await finish(client);
-  expect(steps.map(({ length }) => length)).toEqual([256, 50]);
-  expect(steps[1]?.slice(-2)).toEqual(["token aa", "user bert"]);
+  expect(steps[0]).toEqual(["role all", "user zoe", "password zoe", "token bb"]);
+  await addOthers(client);
+  expect(steps.map(({ length }) => length)).toEqual([4, 256, 46]);
+  expect(steps[2]?.slice(-2)).toEqual(["token aa", "user bert"]);
 });

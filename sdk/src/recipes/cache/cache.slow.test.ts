@@ -169,7 +169,7 @@ describe("a cache", () => {
     const behind = expect(cache.reach(100, { timeoutMs: 60_000 })).rejects.toBeInstanceOf(HistoryChanged);
     const updated = nextUpdate(cache);
     node.stop();
-    const anew = await startNode(undefined, { historyId: later, port: node.port });
+    const anew = await startNode(undefined, { historyId: later, continues: [old], port: node.port });
     await (await open(anew, { session: false })).put("/a/2", "new");
     expect(await updated).toMatchObject({ revision: 1, history: later });
     expect([contents(cache), cache.history]).toEqual([{ "/a/2": "new" }, later]);

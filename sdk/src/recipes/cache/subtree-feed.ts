@@ -17,6 +17,8 @@ export interface CacheSource {
    * is true if the client must not follow that history.
    */
   considerMove(error: HistoryChanged): Promise<{ readonly isRejected: boolean }>;
+  /** After `isRejected`, resolves once another attempt may succeed, or `isWanted` returns false. */
+  outwaitRejection(isWanted: () => boolean): Promise<void>;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;
 }
@@ -87,6 +89,10 @@ export async function* feedSubtree(
         const { isRejected } = await source.considerMove(error);
         // A reader with a fallback has no timeout, and opens without the cluster.
         if (isRejected && !isOpen() && unservedTimeoutMs !== Number.POSITIVE_INFINITY) throw error;
+        if (isRejected) {
+          await source.outwaitRejection(() => signal?.aborted !== true);
+          continue;
+        }
       } else if (!isOpen() || isFinal(error)) throw error;
       else if (error instanceof Compacted) position = undefined;
       await backoff.wait(error);

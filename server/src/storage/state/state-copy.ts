@@ -1,12 +1,13 @@
 import type { Database } from "better-sqlite3";
 import type { StateMeta } from "../../state-machine/state-image.js";
 import { createPrivately } from "../durable-file.js";
+import { CorruptData } from "../errors.js";
 import { NEW_FILE } from "../sqlite.js";
 import { openSqlite } from "../sqlite-driver.js";
 import { LargeValues } from "./large-values.js";
 import { MetaTable } from "./meta-table.js";
 import { PendingDeletions } from "./pending-deletions.js";
-import { formatOf } from "./state-tables.js";
+import { formatOf, isReadableFormat } from "./state-tables.js";
 import { verifyState, withDamageDetection } from "./state-verification.js";
 
 /**
@@ -74,5 +75,8 @@ function copyTables(db: Database, from: string): void {
       `INSERT INTO main."${name}" SELECT * FROM source."${name}" WHERE is_wanted() ${retained}`,
     ).run();
   }
-  db.pragma(`main.user_version = ${formatOf(db, "source")}`);
+  const format = formatOf(db, "source");
+  // The format was readable when the file was opened, and no checksum covers it.
+  if (!isReadableFormat(format)) throw new CorruptData(`${from}: its format has changed to ${format}`);
+  db.pragma(`main.user_version = ${format}`);
 }

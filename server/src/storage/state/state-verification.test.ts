@@ -50,6 +50,12 @@ it.each([
   for (const check of checks) expect(check).toThrow(CorruptData);
 });
 
+it.each([2, 74])("makes no copy that a restore would reject for its format, %i", (format) => {
+  const { file } = filled();
+  sql(file, `PRAGMA user_version = ${format}`);
+  expect(() => copyState(file, `${file}.copy`)).toThrow(CorruptData);
+});
+
 it("verification accepts an intact state file", () => {
   for (const check of filled().checks) expect(check).not.toThrow();
 });

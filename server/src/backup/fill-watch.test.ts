@@ -1,0 +1,25 @@
+import { expect, it } from "vitest";
+import { FillWatch } from "./fill-watch.js";
+
+/** The seconds at which a store counts as filled, if it has `keysAt(second)` keys. */
+function fillings(keysAt, historiesAt = (_) => []) {
+  const at = (second) => ({ keyCount: keysAt(second), continuedHistories: historiesAt(second) });
+  const watch = new FillWatch(at(0));
+  return Array.from({ length: 3_600 }, (_, second) => second).filter((second) =>
+    watch.observe(at(second), 1_000 * second),
+  );
+}
+
+it("waits for the end of an import", () => {
+  expect(fillings((second) => 1_000 * Math.min(second, 100))).toEqual([110]);
+});
+
+it("notices a restore that adds few keys", () => {
+  const historiesAt = (second) => (second < 50 ? [] : ["a"]);
+  expect(fillings(() => 1_000, historiesAt)).toEqual([60]);
+});
+
+it("counts slow growth once for each doubling, and keys that come and go only once", () => {
+  expect(fillings((second) => 10 + Math.floor(second / 30))).toEqual([340, 1_000, 2_320]);
+  expect(fillings((second) => (second % 60 < 30 ? 0 : 100))).toEqual([40]);
+});
