@@ -154,3 +154,13 @@ it("a key with a TTL returns from a revision before its deletion, which ended it
   expect(await quorate("rollback", "/undelete/blocked")).toMatchObject({ code: 0 });
   expect((await client.get("/undelete/blocked")).ttlMs).toBeLessThan(3_600_000);
 });
+
+it("a key with a TTL that came from a backup is exported with its remaining time", async () => {
+  await client.put("/again/blocked", "fraud", { ttlMs: 3_600_000 });
+  const backup = join(dir, "again.quorate");
+  await quorate("backup", "create", backup);
+  await using other = await LocalCluster.start({ nodes: 1 });
+  await cli(["backup", "restore", backup], { endpoints: other.endpoints });
+  const { stdout } = await cli(["export", "/again"], { endpoints: other.endpoints });
+  expect(JSON.parse(stdout).remainingMs).toBeGreaterThan(3_000_000);
+});
