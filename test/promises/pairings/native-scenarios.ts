@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { eventually } from "../../eventually.js";
 import { collect, post, type Scenario, startNode } from "./pairing.js";
 
 /** Replaces each primitive in a JSON value with its type name. */
@@ -93,10 +92,13 @@ const recipes: Scenario = async ({ connect, check, versions }) => {
   });
 };
 
+/** Drops the times that `who` prints, which are null if the server does not store the times of changes. */
+function withoutTimes(name: string, value: unknown): unknown {
+  return name === "queuedAt" || name === "acquiredAt" ? undefined : value;
+}
+
 const output: Scenario = async ({ connect, check, run, cluster }) => {
   await using client = await connect();
-  // `who` prints null for the times of a lock that is older than the node's first sample.
-  await eventually(async () => (await client.timeline()).length > 0, "a sample of the timeline");
   await client.put("/a/b", "1");
   await client.lock("/lock");
   for (const line of [
@@ -108,7 +110,9 @@ const output: Scenario = async ({ connect, check, run, cluster }) => {
     "member ls",
     "cluster level",
   ]) {
-    await check(line, async () => shapeOf(JSON.parse(await run([...line.split(" "), "-o", "json"]))));
+    await check(line, async () =>
+      shapeOf(JSON.parse(await run([...line.split(" "), "-o", "json"]), withoutTimes)),
+    );
   }
   await check("lock", () => run(["lock", "/job", "--", "sh", "-c", "echo $QUORATE_LOCK_KEY"]));
   await check("completions have descriptions", async () => {
