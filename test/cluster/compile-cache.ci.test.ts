@@ -21,7 +21,7 @@ function cacheHome(): string {
 
 /** Runs a node until it has served a write and `isDone`, and then kills it. */
 async function serve(home: string, isDone: () => boolean): Promise<void> {
-  const env = { XDG_CACHE_HOME: home, NODE_DISABLE_COMPILE_CACHE: "" };
+  const env = { XDG_CACHE_HOME: home, NODE_DISABLE_COMPILE_CACHE: undefined };
   await using cluster = await LocalCluster.start({ nodes: 1, env });
   await using client = await cluster.connect({ session: false });
   await eventually(isDone, "the node to write its cache");
