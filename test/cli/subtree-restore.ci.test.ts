@@ -46,7 +46,7 @@ it("a restored subtree repeats no ID, job or message, unless asked, and names wh
   await client.delete("/shop/gateway");
 
   const { code, stderr } = await quorate("import", file);
-  expect(code).toBe(0);
+  expect([code, stderr]).toEqual([1, expect.stringContaining("left 2 keys that may hold")]);
   expect(await textOf("/shop/gateway")).toBe("a");
   expect(await nextId()).toBe(21);
   expect(await textOf("/shop/nightly")).toBe("2027-01-02T03:00:00.000Z");

@@ -24,7 +24,7 @@ export const importCommand = defineCommand({
   name: "import",
   summary: "Import keys from the output of `quorate export`",
   details:
-    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if such a number or time may be a setting.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
@@ -105,6 +105,11 @@ export const importCommand = defineCommand({
       const pruned = deleted === undefined ? "" : `, and ${dryRun ? "delete" : "deleted"} ${deleted}`;
       return `${verb} ${count(created + overwritten, "key")} of ${taken}, ${created} of them new${pruned}\n`;
     });
+    if (dryRun || left.undecidedKeys === 0) return;
+    throw new CommandFailure(
+      exitCode.failed,
+      `import: left ${count(left.undecidedKeys, "key")} that may hold either a setting or the progress of a recipe. All other keys are imported. For each setting, repeat the import with --changed --recipes KEY`,
+    );
   },
 });
 

@@ -24,6 +24,11 @@ export class LeftAlone {
     return this.#keys;
   }
 
+  /** The number of keys that may be settings, which the user wanted back. */
+  get undecidedKeys(): number {
+    return this.#byReason.get("progress")?.keys ?? 0;
+  }
+
   add(reason: Reason, key: string): void {
     const left = this.#byReason.get(reason) ?? { keys: 0, named: [] };
     this.#byReason.set(reason, left);
