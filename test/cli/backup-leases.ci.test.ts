@@ -36,4 +36,19 @@ it("restores an expiring key that was overwritten after the backup's revision, a
   const entry = await next.get("/expiring");
   expect(entry?.text()).toBe("saved");
   expect(entry.ttlMs).toBeGreaterThan(3_000_000);
+  expect(await next.saveLeases()).toHaveLength(1);
+});
+
+it("exports a key from a backup with the time of its renewed lease", async () => {
+  await using source = await LocalCluster.start({ nodes: 1 });
+  await using client = await source.connect();
+  const ttlMs = 3_600_000;
+  const id = 1;
+  await client.restoreLease({ id, ttlMs, remainingMs: 600_000, user: "", endsWithKeys: true });
+  await client.put("/renewed", "1", { lease: id });
+  expect(await cli(["lease", "keep-alive", String(id), "--once"], source)).toMatchObject({ code: 0 });
+  const file = join(source.dir, "backup");
+  await cli(["backup", "create", file], source);
+  const { stdout } = await cli(["backup", "export", file], source);
+  expect(JSON.parse(stdout).remainingMs).toBeGreaterThan(3_000_000);
 });

@@ -65,7 +65,8 @@ export function exportRecord(key: string, value: ExportedValue, metadata: EntryM
 
 /**
  * The field that an export or a backup adds for a key with a TTL: the time that it has left at `nowMs`. The
- * key's lease knows that better, but it has ended if the key was deleted or overwritten.
+ * key's lease knows that better, but it has ended if the key was deleted or overwritten. `nowMs` should come
+ * from a node, because the key's time does.
  */
 export function remainingField(
   { ttlMs, timeMs }: Pick<EntryMetadata, "ttlMs" | "timeMs">,

@@ -37,6 +37,8 @@ export interface NodeStatus {
   readonly stateHash: string;
   /** The server's version. */
   readonly version: string;
+  /** The time on the node's clock, in milliseconds since 1970. Compare `Entry.timeMs` with this. */
+  readonly timeMs: number;
   readonly keyCount: number;
   /** The number of leases, including sessions. */
   readonly leaseCount: number;
@@ -100,6 +102,7 @@ export function nodeStatus(response: StatusResponse): NodeStatus {
     commitIndex: Number(response.commitIndex),
     stateHash: response.stateHash,
     version: response.version,
+    timeMs: Number(response.timeMs),
     keyCount: Number(response.keyCount),
     leaseCount: Number(response.leaseCount),
     logFirstIndex: Number(response.logFirstIndex),

@@ -35,7 +35,7 @@ export interface ArchiveSource {
   readonly node: Pick<Node, "machine" | "renewLeases">;
   /** The revision at which everything is read. */
   readonly revision: number;
-  /** In ISO 8601. */
+  /** In ISO 8601. Keys are saved with the time that they had left then, however long the backup takes. */
   readonly created: string;
   /** Whether the backup includes users, roles, and password and token hashes. */
   readonly withUsers: boolean;
@@ -60,7 +60,7 @@ export interface ArchiveCount {
  * @throws Error if the revision is compacted before the backup completes.
  */
 export async function* generateArchive(source: ArchiveSource, count: ArchiveCount): AsyncGenerator<string> {
-  const { node, revision, beforePiece, withUsers } = source;
+  const { revision, beforePiece, withUsers } = source;
   const checksum = new BackupChecksum();
   await beforePiece();
   const header = headerOf(source);
@@ -71,7 +71,7 @@ export async function* generateArchive(source: ArchiveSource, count: ArchiveCoun
     for (let from: Key | undefined = key; from !== undefined; ) {
       await beforePiece();
       const beganMs = performance.now();
-      const piece = pieceOf(node, revision, { key: from, end });
+      const piece = pieceOf(source, { key: from, end });
       from = piece.next;
       count.keys += piece.keys;
       const text = checksum.add(piece.text);
@@ -99,7 +99,7 @@ function headerOf({ node, revision, created, withUsers }: ArchiveSource): Return
 
 /**
  * Generates pages of all leases except sessions. Leases are not versioned, so these are the
- * current ones, and a restore omits the keys of any lease that ended after the backup's revision.
+ * current ones. If a lease ended after the backup's revision, a restore omits its keys, unless they have a TTL.
  */
 async function* generateLeases({ node, beforePiece }: ArchiveSource): AsyncGenerator<BackupLease[]> {
   const pageAfter = (id: LeaseId) => node.machine.leasesAfter(id, backupBounds.backupPageLeases);
@@ -133,7 +133,8 @@ interface Piece {
 }
 
 /** Reads the next piece of a backup: about a millisecond of work, or one large value. */
-function pieceOf({ machine }: ArchiveSource["node"], revision: number, { key, end }: KeyRange): Piece {
+function pieceOf({ node: { machine }, revision, created }: ArchiveSource, { key, end }: KeyRange): Piece {
+  const createdMs = Date.parse(created);
   let text = "";
   let keys = 0;
   for (let next = key; ; ) {
@@ -141,7 +142,7 @@ function pieceOf({ machine }: ArchiveSource["node"], revision: number, { key, en
     for (const { entry } of page.entries) {
       if (entry === undefined) continue;
       const isClientKey = end === clientKeyRange.end;
-      const line = isClientKey ? lineOf(entry) : savedLine(entry);
+      const line = isClientKey ? lineOf(entry, createdMs) : savedLine(entry);
       if (line !== undefined) text += `${line}\n`;
       if (isClientKey) keys += 1;
     }
@@ -165,11 +166,11 @@ function read(machine: StateMachine, range: KeyRange, revision: number): RangeRe
   return page;
 }
 
-function lineOf(entry: Entry): string {
+function lineOf(entry: Entry, createdMs: number): string {
   const { key, value, createRevision, modRevision, version, lease, queued } = entry;
   const metadata = { createRevision, modRevision, version, lease, ...(queued && { queued }) };
   return JSON.stringify(
-    Object.assign(exportRecord(pathOf(key), valueFields(value), metadata), remainingField(entry, Date.now())),
+    Object.assign(exportRecord(pathOf(key), valueFields(value), metadata), remainingField(entry, createdMs)),
   );
 }
 

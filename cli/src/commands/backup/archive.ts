@@ -30,10 +30,10 @@ const FOR_SNAPSHOTS = "use `quorate snapshot verify` or `quorate snapshot restor
 
 /**
  * Generates the lines of a backup: the header, the auth records, one line per key as in `quorate export`, and
- * the checksum.
+ * the checksum. Keys are saved with the time that they had left at `nodeTimeMs`, however long the backup takes.
  */
 export async function* generateBackupLines(
-  head: Omit<BackupHeader, "quorateBackup" | "auth">,
+  { nodeTimeMs, ...head }: Omit<BackupHeader, "quorateBackup" | "auth"> & { readonly nodeTimeMs: number },
   leases: AsyncIterable<readonly BackupLease[]>,
   { enabled, records }: { readonly enabled: boolean; readonly records: readonly string[] | undefined },
   entries: AsyncIterable<Entry>,
@@ -46,7 +46,7 @@ export async function* generateBackupLines(
   let keys = 0;
   let piece = "";
   for await (const entry of entries) {
-    piece += `${JSON.stringify(Object.assign(entryJson(entry), remainingField(entry, Date.now())))}\n`;
+    piece += `${JSON.stringify(Object.assign(entryJson(entry), remainingField(entry, nodeTimeMs)))}\n`;
     keys += 1;
     onKey();
     if (piece.length < PIECE_LENGTH) continue;
@@ -84,7 +84,8 @@ export interface SavedKey extends ExportedKey {
 }
 
 /**
- * Opens a backup file, or stdin if `file` is `-`. Calls `onLease` with each lease before it resolves.
+ * Opens a backup file, or stdin if `file` is `-`. Calls `onLease` with each lease that had not ended when it
+ * was saved, before it resolves.
  *
  * @throws CommandFailure when it cannot be read or is not a backup.
  */
@@ -97,7 +98,11 @@ export async function openBackup(
     new CommandFailure(exitCode.failed, `${file} is not a valid backup: ${why}`, { cause });
   const texts = decompress(file === "-" ? Readable.from(terminal.input()) : createReadStream(file), broken);
   const checksum = new BackupChecksum();
-  const { head, leases, after } = await readHeader(texts, checksum, onLease, broken);
+  const onSaved = (lease: BackupLease): void => {
+    // A key that is overwritten during a backup ends its lease, which nodes then list with their minimum of 1 ms.
+    if (!lease.endsWithKeys || lease.remainingMs > 1) onLease(lease);
+  };
+  const { head, leases, after } = await readHeader(texts, checksum, onSaved, broken);
   const lines = splitLines(after, texts);
   const next = async (): Promise<string | undefined> => (await lines.next()).value;
   const records: string[] = [];

@@ -1,3 +1,4 @@
+import type { LeaseId } from "@quorate/sdk";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -24,14 +25,22 @@ export const backupExport = defineCommand({
     ],
   ],
   async run({ file, path }, { terminal, output }) {
-    const { head, keys } = await openBackup(file, terminal);
+    // A key's own line does not know whether its lease was renewed.
+    const remaining = new Map<LeaseId, number>();
+    const { head, keys } = await openBackup(file, terminal, ({ id, remainingMs, endsWithKeys }) => {
+      if (endsWithKeys) remaining.set(id, remainingMs);
+    });
     const isWithin = subtreeOf(path ?? wholeStore);
     let exported = 0;
-    for await (const { key, line, leased } of keys) {
+    for await (const { key, line, leased, lease } of keys) {
       if (!isWithin(key)) continue;
       exported += 1;
       await output.event(
-        () => ({ ...JSON.parse(line), ...(leased && historyJson(head.history ?? undefined)) }),
+        () => ({
+          ...JSON.parse(line),
+          ...(remaining.has(lease) && { remainingMs: remaining.get(lease) }),
+          ...(leased && historyJson(head.history ?? undefined)),
+        }),
         () => "",
       );
     }

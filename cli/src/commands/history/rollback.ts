@@ -43,7 +43,9 @@ export const rollback = defineCommand({
         );
       }
       const { remainingMs = 0 } =
-        now === undefined && then !== undefined ? remainingField(then, Date.now()) : {};
+        now === undefined && then?.ttlMs !== undefined
+          ? remainingField(then, (await client.status()).timeMs)
+          : {};
       const lifetime = remainingMs > 0 ? { ttlMs: remainingMs } : keptLease(now);
       if (now === undefined && then !== undefined && then.lease !== 0 && remainingMs === 0) {
         throw new CommandFailure(

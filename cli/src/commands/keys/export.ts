@@ -42,11 +42,13 @@ export const exportCommand = defineCommand({
   async run(argv, context) {
     const exported = await withClient(context, { session: "none" }, async (client) => {
       const root = argv.path ?? (await allKeys(client, context.terminal, readOf(argv))).root;
+      const { timeMs } = await client.status();
+      const record = (entry: Entry): Promise<object> => recordOf(client, entry, argv.bare, timeMs);
       let keys = 0;
       for await (const entries of inGroups(client.walk(root, readOf(argv)))) {
-        for (const record of await Promise.all(entries.map((entry) => recordOf(client, entry, argv.bare)))) {
+        for (const each of await Promise.all(entries.map(record))) {
           await context.output.event(
-            () => record,
+            () => each,
             () => "",
           );
         }
@@ -73,11 +75,11 @@ async function* inGroups(entries: AsyncIterable<Entry>): AsyncGenerator<Entry[]>
   yield group;
 }
 
-async function recordOf(client: Quorate, entry: Entry, isBare: boolean): Promise<object> {
+async function recordOf(client: Quorate, entry: Entry, isBare: boolean, beganMs: number): Promise<object> {
   const record = isBare ? { key: entry.path, ...valueJson(entry.value) } : entryJson(entry);
   if (entry.lease === 0) return record;
   const history = isBare ? {} : historyJson(client.historyId);
   if (entry.ttlMs === undefined) return { ...record, ...history };
-  const { remainingMs } = (await readableLease(client, entry.lease)) ?? remainingField(entry, Date.now());
+  const { remainingMs } = (await readableLease(client, entry.lease)) ?? remainingField(entry, beganMs);
   return { ...record, ...history, remainingMs };
 }
