@@ -138,7 +138,10 @@ tests:
         eval_time: 1h
         exp_alerts:
           - { exp_labels: { job: quorate, severity: critical }, exp_annotations: *unreachable }
-          - { exp_labels: { job: shop/locks, namespace: shop, severity: critical }, exp_annotations: *unreachable }
+          - {
+              exp_labels: { job: shop/locks, namespace: shop, severity: critical },
+              exp_annotations: *unreachable,
+            }
 
   - name: a scrape that never found a target
     alert_rule_test:

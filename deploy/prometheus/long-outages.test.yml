@@ -20,7 +20,11 @@ tests:
     input_series:
       - { series: 'quorate_has_leader{job="q", instance="n1"}', values: 1 stale }
     promql_expr_test:
-      - { expr: *firing, eval_time: 10d, exp_samples: [{ labels: '{alertname="QuorateUnreachable"}', value: 1 }] }
+      - {
+          expr: *firing,
+          eval_time: 10d,
+          exp_samples: [{ labels: '{alertname="QuorateUnreachable"}', value: 1 }],
+        }
 
   - name: beside a cluster that is well, one is down for ten days, and one without targets is forgotten after a week
     interval: 6h

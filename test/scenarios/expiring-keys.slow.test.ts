@@ -135,7 +135,10 @@ it("keeps its place in the order of writes", () =>
 
 it.each([
   ["txn", (quorate) => quorate.txn({ then: [op.put("/key", "", { ttlMs: TTL_MS })] })],
-  ["a nested txn", (quorate) => quorate.txn({ then: [op.txn({ then: [op.put("/key", "", { ttlMs: TTL_MS })] })] })],
+  [
+    "a nested txn",
+    (quorate) => quorate.txn({ then: [op.txn({ then: [op.put("/key", "", { ttlMs: TTL_MS })] })] }),
+  ],
   ["transact", (quorate) => quorate.transact((tx) => tx.put("/key", "", { ttlMs: TTL_MS }))],
 ])("a key that is put in %s expires", (_, write) =>
   scenario(async (scene) => {

@@ -3,7 +3,13 @@
 import { isoTime } from "../iso-time.js";
 import { eachLimited } from "./each-limited.js";
 import { type Contender, minRevisionFor, type QueueLister, type QueueRead } from "./lock-contenders.js";
-import { acquisitionOf, detachedRemainingMs, type KeyChange, type LeaseFacts, type ListQueue } from "./lock-holders.js";
+import {
+  acquisitionOf,
+  detachedRemainingMs,
+  type KeyChange,
+  type LeaseFacts,
+  type ListQueue,
+} from "./lock-holders.js";
 import type { QueuedEntry } from "./lock-queues.js";
 
 /** Up to this many sessions are looked up one by one. For more, listing all sessions is cheaper. */
@@ -91,7 +97,9 @@ export async function withTimes<Each extends Contender>(
     const { path, createRevision, version, timeMs } = each.entry;
     const queuedMs = version === 1 ? timeMs : await timeMsOf({ path, revision: createRevision });
     const acquisition =
-      each.state === "holds" ? await acquisitionOf(path, revision, list).catch(unless("COMPACTED")) : undefined;
+      each.state === "holds"
+        ? await acquisitionOf(path, revision, list).catch(unless("COMPACTED"))
+        : undefined;
     const acquiredMs = acquisition && (acquisition.path === path ? queuedMs : await timeMsOf(acquisition));
     return { ...each, queuedAt: isoTime(queuedMs), acquiredAt: isoTime(acquiredMs) };
   });

@@ -32,7 +32,11 @@ export interface KeyChange {
  * of its last predecessor. Undefined means unknown. It takes one read for a holder that did not wait, and up
  * to about thirty for one that did. Rejects like `list` if the entry's revision was compacted.
  */
-export async function acquisitionOf(path: string, newest: number, list: ListQueue): Promise<KeyChange | undefined> {
+export async function acquisitionOf(
+  path: string,
+  newest: number,
+  list: ListQueue,
+): Promise<KeyChange | undefined> {
   const entry = parseSequentialPath(path);
   if (entry === undefined) return undefined;
   const { directory: queue, revision: created } = entry;
@@ -46,7 +50,8 @@ export async function acquisitionOf(path: string, newest: number, list: ListQueu
   const front = await list(queue, { ...atFirst, after });
   const rest = front.more ? (await list(queue, { ...atFirst, after: etcdStart(queue) })).nodes : [];
   // The search below relies on entry names being in queue order, which is not true of etcd clients' entries.
-  if ([...front.nodes, ...rest].some((node) => node.entry && isEtcdContender(queue, node.entry))) return undefined;
+  if ([...front.nodes, ...rest].some((node) => node.entry && isEtcdContender(queue, node.entry)))
+    return undefined;
   if (front.nodes[0]?.path === path) return { path, revision: created };
   const firstAt = async (revision: number): Promise<string | undefined> =>
     (await list(queue, { revision, after, limit: 1 })).nodes[0]?.path;

@@ -1,5 +1,12 @@
 import { BadArgument, unexpected } from "../arguments/bad-argument.js";
-import { condition, consistent, fieldsOf, type Misplaced, type OptionReader, optionsOf } from "../arguments/option-reader.js";
+import {
+  condition,
+  consistent,
+  fieldsOf,
+  type Misplaced,
+  type OptionReader,
+  optionsOf,
+} from "../arguments/option-reader.js";
 import { callOptions } from "../arguments/parameters.js";
 import {
   durationUpTo,
@@ -102,7 +109,9 @@ export const notInTxn: Misplaced = new Map([
 export const lifetime = { lease: leaseChoice, ttlMs: durationUpTo(bounds.keyTtlMaxMs) };
 
 /** Makes a reader of a put's options reject `ttlMs` together with `lease`. */
-export function withOneLease<Options extends PutFields>(reader: OptionReader<Options>): OptionReader<Options> {
+export function withOneLease<Options extends PutFields>(
+  reader: OptionReader<Options>,
+): OptionReader<Options> {
   return consistent(reader, ({ ttlMs, lease }) => {
     if (ttlMs !== undefined && lease !== undefined) {
       throw new BadArgument("give either `ttlMs` or `lease`, not both: a key has only one lease");

@@ -52,15 +52,15 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
     <div class="history">
       <ol aria-label={`Versions of ${path}`}>
         {value.map(({ revision, note, user, timeMs }, place) => (
-            <li key={revision}>
-              <button type="button" aria-pressed={place === at} onClick={() => setAt(place)}>
-                <span>
-                  <strong>{count(numberOf(revision))}</strong> {note}
-                  {user !== undefined && ` by ${user}`}
-                </span>
-                {timeMs !== undefined && <span class="hint">{moment(timeMs)}</span>}
-              </button>
-            </li>
+          <li key={revision}>
+            <button type="button" aria-pressed={place === at} onClick={() => setAt(place)}>
+              <span>
+                <strong>{count(numberOf(revision))}</strong> {note}
+                {user !== undefined && ` by ${user}`}
+              </span>
+              {timeMs !== undefined && <span class="hint">{moment(timeMs)}</span>}
+            </button>
+          </li>
         ))}
       </ol>
       <div>

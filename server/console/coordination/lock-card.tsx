@@ -61,11 +61,7 @@ export function LockCard({ lock, me, held, acquired, clientOf, changed }: LockCa
         {holders.map((holder) => (
           <li key={holder.entry.path}>
             <span class="badge leader">holder</span>
-            <Who
-              clientOf={clientOf}
-              contender={holder}
-              acquired={acquired(holder.entry.path)}
-            />
+            <Who clientOf={clientOf} contender={holder} acquired={acquired(holder.entry.path)} />
             {holder.detached && <span class="badge">{detachedText(holder.detached.remainingMs)}</span>}
             {holder.request !== undefined && (
               <span class="badge risky" title="The holder was notified, and decides when to release the lock">

@@ -33,7 +33,9 @@ export async function exported(
   const lines: string[] = [];
   let characters = 0;
   const add = async (entries: readonly Entry[]): Promise<void> => {
-    for (const line of await eachLimited(entries, async (entry) => lineOf(entry, await remainingMsOf(entry)))) {
+    for (const line of await eachLimited(entries, async (entry) =>
+      lineOf(entry, await remainingMsOf(entry)),
+    )) {
       characters += line.length;
       if (characters > FILE_CHARACTERS_MAX)
         throw new Error("The export is too large for the console. Use `quorate export`.");

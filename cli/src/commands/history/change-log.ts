@@ -1,5 +1,5 @@
-import { decodeValue } from "@quorate/common/text-encoding";
 import { isoTime } from "@quorate/common/iso-time";
+import { decodeValue } from "@quorate/common/text-encoding";
 import type { Entry, Quorate, WatchEvent } from "@quorate/sdk";
 import { isSelected } from "../../arguments/prefix.js";
 import type { CommandContext } from "../../command.js";
@@ -70,7 +70,11 @@ export async function printChanges(
  * The oldest revision that can be read. Warns if changes since the given time may have been compacted. All
  * later revisions must be searched, because a change can have an earlier time than its predecessor.
  */
-async function oldestRevision(client: Quorate, sinceMs: number, { terminal }: CommandContext): Promise<number> {
+async function oldestRevision(
+  client: Quorate,
+  sinceMs: number,
+  { terminal }: CommandContext,
+): Promise<number> {
   const [{ compactedRevision }, [oldest]] = await Promise.all([client.status(), client.timeline()]);
   if (compactedRevision > 0 && !(oldest !== undefined && oldest.timeMs <= sinceMs)) {
     terminal.error(

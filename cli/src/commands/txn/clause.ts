@@ -72,7 +72,9 @@ export function compareOf(clause: string, { compare }: Sdk): TxnCompare {
  */
 export function operationOf(clause: string, { op }: Sdk): TxnOp {
   const [, verb, ttl, path = "", rest] =
-    /^\s*(put|get|list|delete|del)\s+(?:(?<=put\s+)--ttl[\s=]+(\S+)\s+)?(\/\S*)(?:[ \t\u00a0](.*))?$/.exec(clause) ?? [];
+    /^\s*(put|get|list|delete|del)\s+(?:(?<=put\s+)--ttl[\s=]+(\S+)\s+)?(\/\S*)(?:[ \t\u00a0](.*))?$/.exec(
+      clause,
+    ) ?? [];
   const more = rest?.trim() ?? "";
   if (verb === "put" && rest !== undefined) {
     const expiry = ttl === undefined ? {} : { ttlMs: parseDurationMs("ttl", ttl, KEY_TTL_MS_MAX) };
