@@ -47,7 +47,7 @@ export class Entry {
    * When this version was written: Unix time in milliseconds, by the clock of the leader. A later change can
    * have an earlier time. Undefined for changes from before feature level 16, and for keys imported from etcd.
    */
-  readonly timeMs: number | undefined;
+  readonly timeMs?: number | undefined;
   /** For a key that was put with `ttlMs`: the milliseconds that this version had to live when it was written. */
   declare readonly ttlMs?: number;
   /**
