@@ -155,6 +155,7 @@ it("an operation that cannot be encoded fails without breaking the stream", asyn
           path: "/a",
           value,
           leaseId: 0n,
+          ttlMs: 0n,
           sequential: false,
           returnPrevious: false,
         },

@@ -15,6 +15,7 @@ function put(sequence: bigint, value: Uint8Array): Operation {
         path: "/a",
         value,
         leaseId: 0n,
+        ttlMs: 0n,
         sequential: false,
         returnPrevious: false,
       },

@@ -14,6 +14,8 @@ describe("HistoryCheck", () => {
   it("accepts a cached value only if it was written under the history ID that the cache reports", () => {
     const book = new HistoryCheck();
     expect(() => book.kept(old, "aa", "1/aa/7")).not.toThrow();
+    expect(() => book.kept(old, "bb", "2/bb/7")).toThrow("does not continue its own");
+    book.isContinued = true;
     expect(() => book.kept(old, "bb", "2/bb/7")).not.toThrow();
     expect(() => book.kept(old, "bb", "1/aa/7")).toThrow("HISTORY");
   });

@@ -103,7 +103,7 @@ it("evicts the limiters of idle addresses, but not those with requests in flight
   for (let i = 0; i < 9_998; i += 1) all.of("", `${i}:1`);
   expect(all.of("", "0:1")).toBe(first);
   vi.advanceTimersByTime(2_000);
-  for (let i = 0; i < 5; i += 1) all.of("", `later ${i}:1`);
+  for (let i = 0; i < 5; i += 1) all.of("", `later-${i}:1`);
   expect(all.of("", "0:1")).not.toBe(first);
   expect(all.of("", "busy:1")).toBe(busy);
 });
