@@ -15,6 +15,9 @@ it("without a quorum, commands that do not need one succeed, and the others repo
   await using cluster = await startQuietCluster({ flags: ["--election-timeout-ms", "1000"] });
   const { endpoints } = cluster;
   await cli(["put", "/app/db", "v1"], { endpoints });
+  await eventuallyPasses(async () =>
+    expect(await cli(["put", "/maintenance", "on", "--ttl", "1h"], { endpoints })).toMatchObject({ code: 0 }),
+  );
   await cluster.waitForAgreement();
 
   const line = {
@@ -61,6 +64,9 @@ it("without a quorum, commands that do not need one succeed, and the others repo
   expect(stale).toEqual({ code: 0, stdout: "v1", stderr: "" });
   const directory = await cli(["get", "/app", "--consistency", "serializable"], { endpoints });
   expect(directory).toMatchObject({ code: 1, stderr: expect.stringContaining("quorate ls /app") });
+  const saved = await cli(["export", "/maintenance", "--consistency", "serializable"], { endpoints });
+  expect(saved).toMatchObject({ code: 0, stderr: "" });
+  expect(JSON.parse(saved.stdout).remainingMs).toBeGreaterThan(3_000_000);
   await withGrowingTimeout(async (ms) => {
     const fresh = await cli(["get", "/app/db", "--timeout", `${ms}ms`], { endpoints });
     expect(fresh).toMatchObject({ code: 3, stdout: "" });

@@ -43,7 +43,9 @@ export const exportCommand = defineCommand({
     const exported = await withClient(context, { session: "none" }, async (client) => {
       const root = argv.path ?? (await allKeys(client, context.terminal, readOf(argv))).root;
       const { timeMs } = await client.status();
-      const record = (entry: Entry): Promise<object> => recordOf(client, entry, argv.bare, timeMs);
+      // Reading a lease needs a quorum.
+      const as = { isBare: argv.bare, readsLeases: argv.consistency !== "serializable", beganMs: timeMs };
+      const record = (entry: Entry): Promise<object> => recordOf(client, entry, as);
       let keys = 0;
       for await (const entries of inGroups(client.walk(root, readOf(argv)))) {
         for (const each of await Promise.all(entries.map(record))) {
@@ -75,11 +77,23 @@ async function* inGroups(entries: AsyncIterable<Entry>): AsyncGenerator<Entry[]>
   yield group;
 }
 
-async function recordOf(client: Quorate, entry: Entry, isBare: boolean, beganMs: number): Promise<object> {
+interface RecordOptions {
+  readonly isBare: boolean;
+  /** Whether a key's remaining time comes from its lease, which knows about renewals. */
+  readonly readsLeases: boolean;
+  readonly beganMs: number;
+}
+
+async function recordOf(
+  client: Quorate,
+  entry: Entry,
+  { isBare, readsLeases, beganMs }: RecordOptions,
+): Promise<object> {
   const record = isBare ? { key: entry.path, ...valueJson(entry.value) } : entryJson(entry);
   if (entry.lease === 0) return record;
   const history = isBare ? {} : historyJson(client.historyId);
   if (entry.ttlMs === undefined) return { ...record, ...history };
-  const { remainingMs } = (await readableLease(client, entry.lease)) ?? remainingField(entry, beganMs);
+  const lease = readsLeases ? await readableLease(client, entry.lease) : undefined;
+  const { remainingMs } = lease ?? remainingField(entry, beganMs);
   return { ...record, ...history, remainingMs };
 }
