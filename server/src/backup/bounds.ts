@@ -9,6 +9,8 @@ const values = {
    * which an import pauses.
    */
   backupSettleMs: 10_000,
+  /** The longest wait for that, in milliseconds. A longer import gets a further backup when it has finished. */
+  backupSettleMsMax: 120_000,
   /**
    * Number of keys that a backup reads per page. Low enough to fit in memory even if all values are large and
    * read from disk.

@@ -23,3 +23,13 @@ it("counts slow growth once for each doubling, and keys that come and go only on
   expect(fillings((second) => 10 + Math.floor(second / 30))).toEqual([340, 1_000, 2_320]);
   expect(fillings((second) => (second % 60 < 30 ? 0 : 100))).toEqual([40]);
 });
+
+it("does not wait for applications that keep adding keys after a restore", () => {
+  const keysAt = (second) => (second < 50 ? 0 : 10_000 + second);
+  expect(fillings(keysAt, (second) => (second < 50 ? [] : ["a"]))).toEqual([60]);
+});
+
+it("waits two minutes at most for a store that keeps growing, and still notices when it stops", () => {
+  expect(fillings((second) => (second < 50 ? 0 : 10_000 + second))).toEqual([170]);
+  expect(fillings((second) => 1_000 * Math.min(second, 200))).toEqual([121, 210]);
+});

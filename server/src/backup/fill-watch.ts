@@ -10,30 +10,43 @@ interface Contents {
  * Notices that a restore, an import or any other program has filled the store, which outdates the earlier
  * backups long before the next one is due.
  *
- * A store has been filled if its keys have more than doubled, or if it continues a further history, and it has
- * then stopped growing. A growing store therefore causes one additional backup for each doubling at most.
+ * A store has been filled if its keys have more than doubled, and it has then stopped growing. Applications may
+ * add keys for ever, so the wait for that is limited. A further history marks the end of a restore.
  */
 export class FillWatch {
   /** When the latest filling was over, in Unix milliseconds; 0 if there was none. */
   filledMs = 0;
-  /** The contents after the latest filling, or at the start. */
-  #known: { readonly keys: number; readonly histories: string };
-  #peak: { readonly keys: number; readonly histories: string; readonly atMs: number };
+  /** The number of keys after the latest filling, or at the start. */
+  #knownKeys: number;
+  #histories: string;
+  #peak: { readonly keys: number; readonly atMs: number };
+  /** Whether the store has grown without a pause since it was filled. */
+  #isFilling = false;
+  /** When a filling counts as over although the store still grows. */
+  #latestMs: number | undefined;
 
   constructor({ keyCount, continuedHistories }: Contents) {
-    this.#peak = { keys: keyCount, histories: continuedHistories.join(), atMs: 0 };
-    this.#known = this.#peak;
+    this.#knownKeys = keyCount;
+    this.#histories = continuedHistories.join();
+    this.#peak = { keys: keyCount, atMs: 0 };
   }
 
   /** Call it periodically, also on followers. Returns true if it has changed `filledMs`. */
   observe({ keyCount, continuedHistories }: Contents, nowMs: number): boolean {
+    const { backupSettleMs, backupSettleMsMax } = backupBounds;
     const histories = continuedHistories.join();
-    if (keyCount > this.#peak.keys || histories !== this.#peak.histories)
-      this.#peak = { keys: keyCount, histories, atMs: nowMs };
-    const { keys, atMs } = this.#peak;
-    const isFilled = keys > 2 * this.#known.keys || histories !== this.#known.histories;
-    if (!isFilled || Math.abs(nowMs - atMs) < backupBounds.backupSettleMs) return false;
-    this.#known = this.#peak;
+    const isRestored = histories !== this.#histories;
+    this.#histories = histories;
+    if (keyCount > this.#peak.keys || isRestored) this.#peak = { keys: keyCount, atMs: nowMs };
+    if (isRestored) this.#latestMs = nowMs + backupSettleMs;
+    else if (keyCount > 2 * this.#knownKeys) this.#latestMs ??= nowMs + backupSettleMsMax;
+    this.#isFilling ||= this.#latestMs !== undefined;
+    if (!this.#isFilling) return false;
+    const hasSettled = Math.abs(nowMs - this.#peak.atMs) >= backupSettleMs;
+    if (!hasSettled && nowMs < (this.#latestMs ?? Number.POSITIVE_INFINITY)) return false;
+    this.#isFilling = !hasSettled;
+    this.#latestMs = undefined;
+    this.#knownKeys = this.#peak.keys;
     // File names have whole seconds, so a backup that begins now may be dated up to a second earlier.
     this.filledMs = nowMs - 1_000;
     return true;
