@@ -143,6 +143,15 @@ tests:
               exp_annotations: *unreachable,
             }
 
+  - name: one target of another job with a similar name is down
+    interval: 1m
+    input_series:
+      - { series: 'quorate_has_leader{job="quorate", instance="n1"}', values: 1x10 }
+      - { series: 'up{job="quorate-hosts", instance="h1"}', values: 1x10 }
+      - { series: 'up{job="quorate-hosts", instance="h2"}', values: 0x10 }
+    alert_rule_test:
+      - { alertname: QuorateUnreachable, eval_time: 10m }
+
   - name: a scrape that never found a target
     alert_rule_test:
       - alertname: QuorateUnreachable

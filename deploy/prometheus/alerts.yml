@@ -8,7 +8,9 @@ groups:
         expr: >-
           (
             group by (job, namespace) (
-              up{job=~".*quorate.*"} == 0 or up{container="quorate"} == 0 or present_over_time(quorate_has_leader[7d])
+              max by (job, namespace) (up{job=~".*quorate.*"}) == 0
+              or up{container="quorate"} == 0
+              or present_over_time(quorate_has_leader[7d])
             )
             unless on (job, namespace) quorate_has_leader
           )
