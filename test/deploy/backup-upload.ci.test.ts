@@ -147,6 +147,16 @@ describe("the systemd unit", () => {
     await succeeds(site.type(`rclone --config rclone.conf cat backups:${name} | cmp - ${BACKUPS}/${name}`));
   });
 
+  it("does not overwrite an uploaded backup with a file that was damaged since", async ({ skip }) => {
+    using site = await installed(skip);
+    const name = addBackup(site, 24);
+    addBackup(site, 0);
+    await succeeds(site.runUnit(UNIT));
+    writeFileSync(site.path(BACKUPS, name), "");
+    await succeeds(site.runUnit(UNIT));
+    await succeeds(site.type(`rclone --config rclone.conf cat backups:${name} | quorate backup verify -`));
+  });
+
   it("fails if the bucket has no recent backup, or rejects the upload", async ({ skip }) => {
     using site = await installed(skip);
     addBackup(site, 14);
