@@ -13,7 +13,7 @@ import {
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { LocalCluster } from "../cluster/local-cluster.js";
 import { withGrowingTimeout } from "../eventually.js";
-import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js";
+import { changesNoData, changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js";
 
 /** One byte over the value size limit. */
 const TOO_LONG_VALUE = new Uint8Array(1_572_865);
@@ -271,7 +271,7 @@ describe("a malformed or oversized request", () => {
   const cases = [...pathCases(), ...otherCases];
 
   it("a malformed or oversized request gets a typed error and changes nothing", async () => {
-    await changesNothing(cluster, async () => {
+    await changesNoData(cluster, async () => {
       for (const { what, call, error, says } of cases) {
         const failure = await failureOf(() => call(plain));
         expect.soft(failure, what).toBeInstanceOf(error);

@@ -39,6 +39,29 @@ export async function changesNothing(cluster: LocalCluster, act: () => Promise<u
   expect(await stateOf(cluster)).toEqual(before);
 }
 
+async function dataOf(cluster: LocalCluster): Promise<object> {
+  await cluster.waitForAgreement();
+  const { revision, compactedRevision, keyCount, leaseCount } = await cluster.answer(0);
+  await using client = await cluster.connect({ session: false });
+  const leases = (await client.saveLeases()).map(({ id, ttlMs }) => ({ id, ttlMs }));
+  const [space, quotas, members] = await Promise.all([
+    client.stat("/"),
+    client.quota.list(),
+    client.members(),
+  ]);
+  return { revision, compactedRevision, keyCount, leaseCount, leases, space, quotas, members };
+}
+
+/**
+ * Like {@link changesNothing}, for requests that are rejected only when their log entry is applied. Every entry
+ * advances the cluster's elapsed time, which is part of the state hash.
+ */
+export async function changesNoData(cluster: LocalCluster, act: () => Promise<unknown>): Promise<void> {
+  const before = await dataOf(cluster);
+  await act();
+  expect(await dataOf(cluster)).toEqual(before);
+}
+
 /** Checks that all nodes are running, ready and consistent, and that the cluster accepts a write. */
 export async function expectHealthy(cluster: LocalCluster): Promise<void> {
   for (let i = 0; i < cluster.size; i++) {

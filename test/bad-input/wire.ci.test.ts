@@ -21,7 +21,7 @@ import {
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { LocalCluster } from "../cluster/local-cluster.js";
 import { RawClient, Refusal } from "./raw-client.js";
-import { changesNothing, startQuietCluster } from "./unchanged.js";
+import { changesNoData, changesNothing, startQuietCluster } from "./unchanged.js";
 
 const kv = grpcServiceDefinition(KVService);
 const leases = grpcServiceDefinition(LeaseService);
@@ -154,7 +154,7 @@ describe("a client that does not use the SDK", () => {
   });
 
   it("each kind of rejection has its own error code on the wire", async () => {
-    await changesNothing(cluster, async () => {
+    await changesNoData(cluster, async () => {
       const revoke = client.unary(leases.revoke, create(RevokeRequestSchema, { leaseId: NO_LEASE }));
       expect(await refusalOf(revoke)).toMatchObject({ status: "NOT_FOUND", code: "LEASE_NOT_FOUND" });
 
