@@ -11,6 +11,8 @@ const values = {
   backupSettleMs: 10_000,
   /** The longest wait for that, in milliseconds. A longer import gets a further backup when it has finished. */
   backupSettleMsMax: 120_000,
+  /** A store counts as emptied if it once had more than this many times its present number of keys. */
+  backupEmptiedFactor: 10,
   /**
    * Number of keys that a backup reads per page. Low enough to fit in memory even if all values are large and
    * read from disk.

@@ -2,12 +2,13 @@ import { expect, it } from "vitest";
 import { FillWatch } from "./fill-watch.js";
 
 /** The seconds at which a store counts as filled, if it has `keysAt(second)` keys. */
-function fillings(keysAt, historiesAt = (_) => []) {
+function fillings(keysAt, historiesAt = (_) => [], backupSecond = -1) {
   const at = (second) => ({ keyCount: keysAt(second), continuedHistories: historiesAt(second) });
   const watch = new FillWatch(at(0));
-  return Array.from({ length: 3_600 }, (_, second) => second).filter((second) =>
-    watch.observe(at(second), 1_000 * second),
-  );
+  return Array.from({ length: 3_600 }, (_, second) => second).filter((second) => {
+    if (second === backupSecond) watch.backingUp(at(second), 1_000 * second);
+    return watch.observe(at(second), 1_000 * second);
+  });
 }
 
 it("waits for the end of an import", () => {
@@ -22,6 +23,13 @@ it("notices a restore that adds few keys", () => {
 it("counts slow growth once for each doubling, and keys that come and go only once", () => {
   expect(fillings((second) => 10 + Math.floor(second / 30))).toEqual([340, 1_000, 2_320]);
   expect(fillings((second) => (second % 60 < 30 ? 0 : 100))).toEqual([40]);
+});
+
+it("notices an import that refills the store, if a backup was made while it was emptied", () => {
+  const fallingTo = (keys) => (second) => (second < 100 || second >= 200 ? 1_000 : keys);
+  expect(fillings(fallingTo(20), undefined, 150)).toEqual([210]);
+  expect(fillings(fallingTo(20), undefined, 50)).toEqual([]);
+  expect(fillings(fallingTo(200), undefined, 150)).toEqual([]);
 });
 
 it("does not wait for applications that keep adding keys after a restore", () => {

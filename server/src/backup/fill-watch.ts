@@ -16,7 +16,7 @@ interface Contents {
 export class FillWatch {
   /** When the latest filling was over, in Unix milliseconds; 0 if there was none. */
   filledMs = 0;
-  /** The number of keys after the latest filling, or at the start. */
+  /** The number of keys after the latest filling, at the start, or in a backup of the emptied store. */
   #knownKeys: number;
   #histories: string;
   #peak: { readonly keys: number; readonly atMs: number };
@@ -29,6 +29,16 @@ export class FillWatch {
     this.#knownKeys = keyCount;
     this.#histories = continuedHistories.join();
     this.#peak = { keys: keyCount, atMs: 0 };
+  }
+
+  /**
+   * Call it when a backup begins. If the store has been emptied, the import that undoes this must count as a
+   * filling. A smaller loss is ignored, or else keys that come and go would use up the backups that are kept.
+   */
+  backingUp({ keyCount }: Contents, nowMs: number): void {
+    if (keyCount * backupBounds.backupEmptiedFactor >= this.#knownKeys) return;
+    this.#knownKeys = keyCount;
+    this.#peak = { keys: keyCount, atMs: nowMs };
   }
 
   /** Call it periodically, also on followers. Returns true if it has changed `filledMs`. */

@@ -134,6 +134,7 @@ export class ScheduledBackups {
     await this.#confirmLeadership();
     await node.entryApplied();
     const { revision } = node.machine;
+    this.#fills.backingUp(node.machine, beganMs);
     const release = node.heldHistory.hold(revision);
     const count = { keys: 0 };
     let pieces = 0;
