@@ -67,7 +67,7 @@ tests:
       - { series: 'quorate_has_leader{job="q", instance="n2"}', values: 1x10 }
       - { series: 'quorate_has_leader{job="q", instance="n3"}', values: 1 stale }
     alert_rule_test:
-      - { alertname: QuorateNodeDown, eval_time: 2m45s }
+      - { alertname: QuorateNodeDown, eval_time: 2m15s }
       - alertname: QuorateNodeDown
         eval_time: 3m
         exp_alerts: &oneNodeDown
@@ -75,6 +75,19 @@ tests:
             exp_annotations:
               summary: No metrics from 1 of the members
               description: "`quorate status` shows which node is down, and the end of its log why. If all respond, Prometheus does not scrape them all. With three nodes, the cluster stops if another one fails."
+
+  - name: five nodes restart without a pause, each for half a minute
+    interval: 15s
+    input_series:
+      - { series: 'quorate_members{job="q", instance="n1"}', values: 5 stale _ 5x17 }
+      - { series: 'quorate_members{job="q", instance="n2"}', values: 5x2 stale _ 5x15 }
+      - { series: 'quorate_has_leader{job="q", instance="n1"}', values: 1 stale _ 1x17 }
+      - { series: 'quorate_has_leader{job="q", instance="n2"}', values: 1x2 stale _ 1x15 }
+      - { series: 'quorate_has_leader{job="q", instance="n3"}', values: 1x4 stale _ 1x13 }
+      - { series: 'quorate_has_leader{job="q", instance="n4"}', values: 1x6 stale _ 1x11 }
+      - { series: 'quorate_has_leader{job="q", instance="n5"}', values: 1x8 stale _ 1x9 }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[5m])', eval_time: 5m, exp_samples: [] }
 
   - name: a pod that is replaced by one that crashes
     interval: 1m

@@ -12,7 +12,10 @@ import { PrometheusProcess, type Series } from "./prometheus-process.js";
 
 const alerts = readFileSync(deployed("prometheus/alerts.yml"), "utf8");
 /** The shipped alerts with reduced durations and thresholds. alerts.test.yml tests the real values. */
-const quick = alerts.replace(/for: \w+/g, "for: 1s").replace("> 10000", "> 100");
+const quick = alerts
+  .replace(/for: \w+/g, "for: 1s")
+  .replace("[90s]", "[3s]")
+  .replace("> 10000", "> 100");
 const installed = outputOf("prometheus", ["--version"]) !== undefined;
 
 let cluster: LocalCluster;
