@@ -50,7 +50,7 @@ export const importCommand = defineCommand({
     dryRun: {
       type: "boolean",
       describe:
-        "Check the file and print what would be written, without writing; add --changed to list each key that would change",
+        "Check the file, without writing; add --changed to compare it with the cluster, and list each key that would change or be left",
     },
     ...fenceOptions,
   },
