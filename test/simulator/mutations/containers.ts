@@ -38,7 +38,7 @@ export const containerMutations: readonly Mutation[] = [
       {
         file: "server/src/node/bootstrap/enrollment-gate.ts",
         find: "await this.#verify(member, incarnation);",
-        replace: "await this.#verify(member, incarnation).catch(() => undefined);",
+        replace: "await this.#verify(member, incarnation).catch(() => ({ restored: false }));",
       },
     ],
   },

@@ -63,6 +63,13 @@ it("replaces no member unless the leader runs with --auto-replace", async () => 
   expect(await outcome({ autoReplace: false })).toContain("quorate member replace n2");
 });
 
+it("a restored node replaces no member, because its restore would be lost unnoticed", async () => {
+  const found = { restored: true };
+  for (const id of [2, memberIdOf(9, "n2")])
+    expect(await outcome({ id, found })).toContain("would discard this node's snapshot");
+  expect(await outcome({ id: 3, found })).toBe("admits as 3");
+});
+
 it("adds a node only if it is listed, and says at its listed address that it was restored", async () => {
   const request = { name: "n3" };
   const found = { name: "n3", restored: true };

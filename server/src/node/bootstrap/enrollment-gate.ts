@@ -48,9 +48,15 @@ export class EnrollmentGate {
     const member = memberList.peersOf(memberList.applied.configuration).find((each) => each.name === name);
     if (member === undefined) throw new Error(await this.#addIfRestored(request));
     this.#checkOldData(request);
-    await this.#verify(member, incarnation);
+    const { restored } = await this.#verify(member, incarnation);
     const bound = memberList.incarnationOf(member.id) ?? incarnation;
     if (bound === incarnation && !isFirstMember(clusterId, member.id, name)) return await claim(request);
+    // The member is older than the restore, so this is not the cluster that the restore has started.
+    if (restored) {
+      throw new Error(
+        `the cluster there had the member ${name} before this restore, so joining it would discard this node's snapshot. Stop all nodes and restore each of them. To rejoin that cluster instead, stop this node, empty its directory, and start it again`,
+      );
+    }
     if (!autoReplace)
       throw new Error(`the leader runs without --auto-replace: run \`quorate member replace ${name}\``);
     const obstacle = replace(member.id);
