@@ -100,3 +100,23 @@ it("the founder of a cluster that has grown from one node forms no second one af
   rmSync(grown.path("n1/data"), { recursive: true });
   await grown.start("n1", founding).says(/this node has no data, and the cluster continues on n2/);
 });
+
+it("neither does that founder if its cluster was restored from a snapshot before it grew", async () => {
+  await using grown = await InitCluster.write(2);
+  const peer = (name: string): string => grown.address(name, "peer");
+  const founding = ["--initial-cluster", `n1=${peer("n1")}`];
+  const snapshot = grown.path("saved.snapshot");
+  grown.start("n1", founding);
+  await eventuallyPasses(() => succeeds(grown.admin("snapshot", "save", snapshot)));
+  await grown.stop("n1");
+  const place = ["--to", grown.path("n1/data"), "--in-place", "--name", "n1", "--peer-address", peer("n1")];
+  await succeeds(cli(["snapshot", "restore", snapshot, ...place]));
+  grown.start("n1", founding);
+  await succeeds(grown.admin("member", "add", "n2", peer("n2")));
+  grown.start("n2", [...founding, "--added-members", `n2=${peer("n2")}`]);
+  await eventuallyPasses(() => succeeds(grown.admin("member", "promote", "n2")));
+
+  await grown.stop("n1");
+  rmSync(grown.path("n1/data"), { recursive: true });
+  await grown.start("n1", founding).says(/this node has no data, and the cluster continues on n2/);
+});
