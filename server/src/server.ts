@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import type { Server as HttpServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Server as GrpcServer, setLogger } from "@grpc/grpc-js";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import type { Logger } from "pino";
@@ -12,6 +13,7 @@ import { ClientServices } from "./client-services.js";
 import type { BackupReport } from "./node/backup-report.js";
 import { Enrollment, needsEnrollment } from "./node/bootstrap/enrollment.js";
 import { establishIdentity, loadIdentity, recordStart, withNewStart } from "./node/bootstrap/identity.js";
+import { rivalReason } from "./node/bootstrap/restored-start.js";
 import type { Node } from "./node/node.js";
 import type { NodeOptions, WatchedHeap } from "./node/node-options.js";
 import { NodeStartup } from "./node/node-startup.js";
@@ -41,6 +43,9 @@ import type { FramedService } from "./transport/frames/framed-service.js";
 import { addInspectionService } from "./transport/inspect-call.js";
 import { peerChannelOptions } from "./transport/peer-channel.js";
 import { VERSION } from "./version.js";
+
+/** Milliseconds between two rounds of asking whether the other nodes still run another cluster. */
+const RIVAL_POLL_MS = 1_000;
 
 /** A running server. */
 export interface RunningServer {
@@ -123,6 +128,7 @@ class Server implements RunningServer {
   #frames: FramedService | undefined;
   #firstAdministrator: FirstAdministrator | undefined;
   #clients: ClientServices | undefined;
+  #console: ClientServices["console"] | undefined;
   #backups: Backups | undefined;
   #checklist: Checklist | undefined;
   #measured: (Measured & Reported) | undefined;
@@ -143,7 +149,7 @@ class Server implements RunningServer {
           await this.#node?.entryApplied();
           return this.#measured && renderMetrics?.(this.#measured);
         },
-        console: () => this.#clients?.console.serve,
+        console: () => this.#console?.serve,
       },
       ports.http,
     );
@@ -151,7 +157,7 @@ class Server implements RunningServer {
   }
 
   async start(): Promise<void> {
-    const { options, logger, ports } = this.#parts;
+    const { options, logger, ports, backUp } = this.#parts;
     const directory = this.#directory;
     try {
       await listenHttp(this.#http, options.httpListen);
@@ -185,6 +191,11 @@ class Server implements RunningServer {
       addInspectionService(this.#peerServer, node.peerCalls.admission, clients.inspect);
       await node.openFiles();
       await this.#listenForPeers(node, identity);
+      // A sole voter leads as soon as it is open, so nothing may use the node before this returns.
+      if (identity.restored !== undefined) await this.#outwaitRivals(node);
+      this.#console = clients.console;
+      this.#backups = backUp?.(node);
+      this.#measured &&= { ...this.#measured, backups: this.#backups };
       await clients.listen();
       this.#checklist?.start();
       this.#joinCluster(node, identity);
@@ -267,7 +278,7 @@ class Server implements RunningServer {
   }
 
   #buildServices(node: Node, { clusterId }: Identity): ClientServices {
-    const { options, logger, ports, auditSink, issuer, tracer, logLevels, turns, backUp } = this.#parts;
+    const { options, logger, ports, auditSink, issuer, tracer, logLevels, turns } = this.#parts;
     const identity = {
       clusterId,
       version: VERSION,
@@ -291,7 +302,6 @@ class Server implements RunningServer {
     const { operations, guard, sessions, streamWatches } = clients;
     this.#clients = clients;
     ports.onClientConnection(() => operations.scheduler.connectionAccepted());
-    this.#backups = backUp?.(node);
     // With a root token, a new cluster turns authentication on before it is ready. A node that is joining
     // does not know yet, and serves nobody.
     const isAuthOn = (): boolean =>
@@ -327,7 +337,6 @@ class Server implements RunningServer {
       streamWatches,
       tracer,
       turns,
-      backups: this.#backups,
     };
     return clients;
   }
@@ -349,12 +358,23 @@ class Server implements RunningServer {
     });
   }
 
+  /** Waits while other nodes of the installation run another cluster. */
+  async #outwaitRivals(node: Node): Promise<void> {
+    const { options, logger, ports } = this.#parts;
+    for (let logged = ""; ; await sleep(RIVAL_POLL_MS)) {
+      const reason = await rivalReason(options, ports.peers.dialling);
+      if (reason === undefined) return;
+      node.setWaitReason(reason);
+      if (reason !== logged) logger.warn(reason);
+      logged = reason;
+    }
+  }
+
   #joinCluster(node: Node, identity: Identity): void {
     const { options, logger, ports, onFatal } = this.#parts;
     const dialling = options.peerFrames === "on" ? ports.peers.dialling : withoutFrames(ports.peers.dialling);
     this.#membership = new NodeStartup(node, identity, this.#directory, logger, dialling);
-    const begun = this.#membership.begin(onFatal, options);
-    begun.catch(async (error: unknown) => {
+    this.#membership.begin(onFatal).catch(async (error: unknown) => {
       // The cluster rejected the node before it took part, so the directory is left as it was found.
       if (error instanceof UnusableDataDirectory && identity.standing === "fresh") {
         await this.#cleanUp(() => emptyDataDirectory(this.#directory, identity));

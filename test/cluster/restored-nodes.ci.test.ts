@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { eventuallyPasses } from "../eventually.js";
@@ -23,6 +23,7 @@ async function restore(name: string, ...flags: string[]): Promise<void> {
   await succeeds(cli(["snapshot", "restore", cluster.path("saved.snapshot"), ...target(name), ...flags]));
 }
 
+const isBackup = (file): boolean => file.endsWith(".quorate");
 const stopAll = () => Promise.all(cluster.names.map((name) => cluster.stop(name)));
 const voters = async () =>
   (await succeeds(cluster.admin("member", "list"))).match(/^n\d(?=.*\b(?:voter|leader)\b)/gm)?.sort();
@@ -40,7 +41,12 @@ it("nodes that are restored one after the other wait for the old cluster to stop
   const { historyId } = old;
   await old.close();
   await restore("n1");
+  const backups = () => readdirSync(cluster.path("n1/data"), { recursive: true }).filter(isBackup);
+  const oldBackups = backups();
   await cluster.start("n1").says(/waiting for n2, n3 to stop/);
+  const atWaiting = ["--endpoints", cluster.address("n1", "client"), "--timeout", "5s"];
+  expect((await cluster.admin("put", "/b", "second cluster", ...atWaiting)).code).toBe(3);
+  expect(backups()).toEqual(oldBackups);
   expect(await succeeds(cluster.admin("get", "/a"))).toContain("later");
 
   await restore("n3");

@@ -1,16 +1,11 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "pino";
 import type { DataDirectory } from "../storage/data-directory.js";
 import type { Identity } from "../storage/identity/identity-file.js";
 import type { Dialling } from "../transport/dialling.js";
 import { Peers } from "../transport/peers.js";
 import { ClusterBootstrap } from "./bootstrap/cluster-bootstrap.js";
-import { type InstallationOptions, rivalReason } from "./bootstrap/restored-start.js";
 import { survivorCheck } from "./bootstrap/survivor-check.js";
 import type { Node } from "./node.js";
-
-/** Milliseconds between two rounds of asking whether the other nodes still run another cluster. */
-const RIVAL_POLL_MS = 1_000;
 
 /**
  * Starts a node's participation in its cluster. The node has already opened its log and listens for peers,
@@ -19,8 +14,7 @@ const RIVAL_POLL_MS = 1_000;
  * 1. An initial member (one of `founders`) whose data directory is still `fresh` waits until every other
  *    initial member has recorded the directory's random ID, its incarnation. The directory may be new because
  *    a disk was lost, and a member that has forgotten its votes must not vote again. A peer that knows
- *    another incarnation therefore fails the start. Members that were added later skip this step. A restored
- *    or recovered node instead waits, at its first start, while other nodes run another cluster.
+ *    another incarnation therefore fails the start. Members that were added later skip this step.
  * 2. A `fresh` directory is durably marked `formed`. This follows step 1, so that a node that crashes there
  *    repeats it. It precedes the first vote, because a `fresh` directory is assumed to hold nothing of value.
  * 3. `survivorCheck` is installed. Step 1 also succeeds if all initial members have lost their data, and they
@@ -49,10 +43,9 @@ export class NodeStartup {
 
   /**
    * Resolves once the node participates in Raft, or is stopped first. Peers must be able to reach its port.
-   * `installation` lists the other nodes that the operator has configured, if any.
    * @throws UnusableDataDirectory if the cluster has recorded a different data directory for this member.
    */
-  async begin(onFatal: (error: unknown) => void, installation?: InstallationOptions): Promise<void> {
+  async begin(onFatal: (error: unknown) => void): Promise<void> {
     const node = this.#node;
     const identity = this.#identity;
     const logger = this.#logger;
@@ -78,11 +71,8 @@ export class NodeStartup {
       if (this.#stopped) return;
       if (founders.length > 1) logger.info("all members of the new cluster have connected");
     }
-    if (identity.restored !== undefined) {
-      if (installation !== undefined) await this.#outwaitRivals(installation);
-      if (this.#stopped) return;
+    if (identity.restored !== undefined)
       this.#directory.identityFile.write({ ...identity, restored: undefined });
-    }
     if (standing === "fresh") {
       // Mark the directory as in use after creating the log and before the first vote. From now on, a missing
       // log means data loss.
@@ -120,15 +110,5 @@ export class NodeStartup {
   stop(): void {
     this.#stopped = true;
     this.#bootstrap?.stop();
-  }
-
-  async #outwaitRivals(options: InstallationOptions): Promise<void> {
-    for (let logged = ""; !this.#stopped; await sleep(RIVAL_POLL_MS)) {
-      const reason = await rivalReason(options, this.#dialling);
-      if (reason === undefined) return;
-      this.#node.setWaitReason(reason);
-      if (reason !== logged) this.#logger.warn(reason);
-      logged = reason;
-    }
   }
 }

@@ -14,7 +14,7 @@ import { discover } from "../../transport/enrollment-calls.js";
 import { installationOf, mismatchOf } from "./installation.js";
 
 /** The options that list the nodes of an installation. */
-export type InstallationOptions = Pick<
+type InstallationOptions = Pick<
   ServerOptions,
   "name" | "clusterToken" | "clusterScope" | "initialCluster" | "addedMembers"
 >;
