@@ -6,7 +6,7 @@ import { dataDirectoryAt } from "../repair/node-folder.js";
 import { translateErrors } from "../repair/server-errors.js";
 import { readPieces, withSourceInErrors } from "./snapshot-input.js";
 
-const OTHER_NODES = `Or restore the snapshot on them too: with --auto-replace, they then join by themselves.
+const OTHER_NODES = `Or restore the snapshot on them too, and keep --initial-cluster on all: with --auto-replace, they then join by themselves.
 Only the node whose name sorts first starts the cluster, unless you pass --only-node.
 `;
 

@@ -76,7 +76,7 @@ export function nextStepOfRestored(
   if (old.length > 0) {
     return {
       kind: "wait",
-      reason: `the cluster that made this node's snapshot still runs on ${old.join(", ")}. Stop it and restore its nodes too, or empty this node's directory to rejoin it. Also, ${surplus}`,
+      reason: `the cluster that made this node's snapshot still runs on ${old.join(", ")}. Stop it and restore its nodes too, or stop this node and empty its directory to rejoin it. Also, ${surplus}`,
     };
   }
   const step = nextStep(contacts, false);

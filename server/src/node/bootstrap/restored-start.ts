@@ -32,7 +32,7 @@ export function surplusReason(
   const [first = name] = names.toSorted();
   if (first === name && join.length === 0) return undefined;
   const starter = first === name ? "a node without --join" : first;
-  return `only ${starter} starts a cluster from a snapshot, so that restoring it on several nodes cannot make several clusters. To start it from ${name} instead, repeat \`quorate snapshot restore\` here with --in-place --only-node`;
+  return `only ${starter} starts a cluster from a snapshot, so that restoring it on several nodes cannot make several clusters. To start it from ${name} instead, stop this node, repeat \`quorate snapshot restore\` here with --in-place --only-node, and start it again`;
 }
 
 /** Returns why a restored node must not begin to serve now; undefined if it may. */
@@ -49,5 +49,5 @@ export async function rivalReason(
     node?.formed === true && mismatchOf(installation, node) === undefined ? node.name : [],
   );
   if (rivals.length === 0) return undefined;
-  return `waiting for ${rivals.join(", ")} to stop: this node was restored or recovered, and would serve as a second cluster. Stop the other nodes and move their data away, or empty this node's directory to keep their cluster. For a drill beside that cluster, give this node a --cluster-scope of its own`;
+  return `waiting for ${rivals.join(", ")} to stop: this node was restored or recovered, and would serve as a second cluster. Stop the other nodes and move their data away, or stop this node and empty its directory to keep their cluster. For a drill beside that cluster, give this node a --cluster-scope of its own`;
 }
