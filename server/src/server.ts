@@ -133,6 +133,7 @@ class Server implements RunningServer {
   #checklist: Checklist | undefined;
   #measured: (Measured & Reported) | undefined;
   #membership: NodeStartup | undefined;
+  #hasRivals = false;
   /** What the server waits for while it has no node. */
   #waiting = "joining a cluster";
 
@@ -351,6 +352,7 @@ class Server implements RunningServer {
       dialling: ports.peers.dialling,
       directory: this.#directory,
       isFounding: standing === "fresh" && founders.length > 0,
+      hasRivals: () => this.#hasRivals,
     });
     this.#frames = frames;
     await listenGrpc(this.#peerServer, ports.peers, options.peerListen, "--peer-listen", {
@@ -363,6 +365,7 @@ class Server implements RunningServer {
     const { options, logger, ports } = this.#parts;
     for (let logged = ""; ; await sleep(RIVAL_POLL_MS)) {
       const reason = await rivalReason(options, ports.peers.dialling);
+      this.#hasRivals = reason !== undefined;
       if (reason === undefined) return;
       node.setWaitReason(reason);
       if (reason !== logged) logger.warn(reason);

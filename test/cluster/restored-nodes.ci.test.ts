@@ -88,6 +88,25 @@ it("a recovered node does not serve beside another one, except as a drill in a s
   expect(await succeeds(cluster.admin("get", "/a", ...at("n2")))).toContain("saved");
 });
 
+it("nodes that were left with the old data exit, instead of serving beside the restored one", async () => {
+  await using left = await InitCluster.serving(3);
+  const snapshot = left.path("saved.snapshot");
+  await succeeds(left.admin("snapshot", "save", snapshot));
+  await succeeds(left.admin("put", "/a", "later"));
+  await Promise.all(left.names.map((name) => left.stop(name)));
+  const place = ["--to", left.path("n1/data"), "--name", "n1", "--peer-address", left.address("n1", "peer")];
+  await succeeds(cli(["snapshot", "restore", snapshot, "--in-place", ...place]));
+  await left.start("n1").says(/serving/);
+  await Promise.all(
+    ["n2", "n3"].map((name) => left.start(name).says(/n1 at \S+ serves a cluster that was restored/)),
+  );
+
+  // The refusal changes nothing, so the operator can still return to the old cluster.
+  await Promise.all(left.names.map((name) => left.stop(name)));
+  for (const name of ["n2", "n3"]) left.start(name);
+  expect(await succeeds(left.admin("get", "/a"))).toContain("later");
+});
+
 it("the founder of a cluster that has grown from one node forms no second one after it has lost its disk", async () => {
   await using grown = await InitCluster.write(2);
   const peer = (name: string): string => grown.address(name, "peer");

@@ -4,6 +4,7 @@ import type { Identity } from "../storage/identity/identity-file.js";
 import type { Dialling } from "../transport/dialling.js";
 import { Peers } from "../transport/peers.js";
 import { ClusterBootstrap } from "./bootstrap/cluster-bootstrap.js";
+import { checkNoSuccessor } from "./bootstrap/successor-check.js";
 import { survivorCheck } from "./bootstrap/survivor-check.js";
 import type { Node } from "./node.js";
 
@@ -22,6 +23,7 @@ import type { Node } from "./node.js";
  *    calls it, and still has a leader.
  * 4. The node dials its peers and starts Raft's clock. Its calls carry its incarnation and its lineage (the
  *    process starts on the directory), by which peers detect a lost or copied directory.
+ * 5. `checkNoSuccessor` asks the other members whether a restore has replaced this cluster.
  */
 export class NodeStartup {
   readonly #node: Node;
@@ -42,8 +44,9 @@ export class NodeStartup {
   }
 
   /**
-   * Resolves once the node participates in Raft, or is stopped first. Peers must be able to reach its port.
-   * @throws UnusableDataDirectory if the cluster has recorded a different data directory for this member.
+   * Makes the node participate in Raft, unless it is stopped first. Peers must be able to reach its port.
+   * @throws UnusableDataDirectory if the cluster has recorded a different data directory for this member, or
+   * a restore has replaced the cluster.
    */
   async begin(onFatal: (error: unknown) => void): Promise<void> {
     const node = this.#node;
@@ -105,6 +108,7 @@ export class NodeStartup {
         onDisowned: (peer, details) => node.peerCalls.disowned(peer, details),
       }),
     );
+    await checkNoSuccessor(node, scope, dialling);
   }
 
   stop(): void {

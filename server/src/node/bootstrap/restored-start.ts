@@ -6,7 +6,8 @@
 //    options alone, so the order and timing of their starts do not matter. The others join its cluster. An
 //    operator can choose another node, as `quorate recover` always does.
 // 2. That node does not begin while another node of its installation responds with the data of a cluster.
-//    It listens before it asks, so of two such nodes at least one finds the other.
+//    It listens before it asks, so of two such nodes at least one finds the other. Old nodes that start
+//    later stop themselves: see successor-check.ts.
 import type { ServerOptions } from "../../options/server-options.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 import type { Dialling } from "../../transport/dialling.js";

@@ -31,6 +31,9 @@ export function readDiscoverRequest(r: WireReader, end: number): DiscoverRequest
 
 export function writeDiscoverResponse(w: WireWriter, m: Written<DiscoverResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.continues.length - 1; i >= 0; i--) {
+    w.string(m.continues[i]!, 90);
+  }
   if (m.restored !== false) {
     w.bool(m.restored, 80);
   }
@@ -78,6 +81,7 @@ export function readDiscoverResponse(r: WireReader, end: number): DiscoverRespon
     leaderAddress: "",
     start: "",
     restored: false,
+    continues: [],
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -110,6 +114,9 @@ export function readDiscoverResponse(r: WireReader, end: number): DiscoverRespon
         break;
       case 80:
         m.restored = r.bool();
+        break;
+      case 90:
+        m.continues.push(r.string(end));
         break;
       default:
         r.leave();

@@ -1,0 +1,18 @@
+import { expect, it } from "vitest";
+import { replaces } from "./successor-check.js";
+
+/** A history, followed by those that it continues. */
+const history = ([historyId, ...continues]: string) => ({ historyId, continues });
+
+it.each([
+  ["BA", "A", true, "its successor"],
+  ["CBA", "A", true, "a later successor"],
+  ["CA", "BA", true, "another restore of the same snapshot"],
+  ["BA", "BA", false, "its own cluster"],
+  ["BA", "CBA", false, "a cluster that its own has replaced"],
+  ["A", "BA", false, "the cluster that made its snapshot"],
+  ["YX", "A", false, "an unrelated restore"],
+  ["B", "A", false, "a cluster that was not restored, or cannot serve"],
+])("%s replaces %s: %s, for %s", (other, own, expected) => {
+  expect(replaces(history(other), history(own))).toBe(expected);
+});

@@ -1,0 +1,35 @@
+// After a restore or recovery on one node, a majority of the others may still have their old data. If they
+// were started on it, they would serve beside the new cluster.
+//
+// Invariants:
+// 1. A node stops only at its start, so a restore never disturbs nodes that are running.
+// 2. It stops only for a cluster that can serve, and never for one that its own has replaced.
+// 3. It does not wait for the answers, which a dead member would delay. One that runs responds long before
+//    the first election.
+import type { DiscoverResponse } from "@quorate/proto";
+import { UnusableDataDirectory } from "../../storage/errors.js";
+import type { Dialling } from "../../transport/dialling.js";
+import { discover } from "../../transport/enrollment-calls.js";
+import type { Node } from "../node.js";
+
+type History = Pick<DiscoverResponse, "historyId"> & { readonly continues: readonly string[] };
+
+/** Whether `other` was restored from `own`, or from a history that `own` was restored from too. */
+export function replaces(other: History, own: History): boolean {
+  const ownLine = [own.historyId, ...own.continues];
+  return !ownLine.includes(other.historyId) && other.continues.some((id) => ownLine.includes(id));
+}
+
+/** @throws UnusableDataDirectory if a member's address leads to a cluster that replaces this node's. */
+export async function checkNoSuccessor(node: Node, scope: string, dialling: Dialling): Promise<void> {
+  const { memberList, machine } = node;
+  const own = { historyId: machine.historyId, continues: machine.continuedHistories };
+  const checks = memberList.peersOf(memberList.applied.configuration).map(async ({ name, address }) => {
+    const found = await discover(address, dialling).catch(() => undefined);
+    if (found?.name !== name || found.scope !== scope || !replaces(found, own)) return;
+    throw new UnusableDataDirectory(
+      `${name} at ${address} serves a cluster that was restored or recovered, and this node has the old cluster's data. To join the new cluster, empty this node's directory and add the node with \`quorate member add\`. To keep the old cluster, stop ${name} and start this node again`,
+    );
+  });
+  await Promise.all(checks);
+}
