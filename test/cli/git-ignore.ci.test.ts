@@ -82,9 +82,10 @@ it("hides a file of contexts once it has a token", async () => {
 it("hides backups and snapshots in a repository, and adds no file elsewhere", async () => {
   await using withoutUsers = await LocalCluster.start({ nodes: 1 });
   const [dir, elsewhere] = [repository(), folder()];
-  await run("backup", "create", join(dir, "first backup"));
-  await run("snapshot", "save", join(dir, "first.snapshot"), "--endpoints", withoutUsers.endpoints.join());
-  await run("backup", "create", join(elsewhere, "nightly"));
+  const at = ["--endpoints", withoutUsers.endpoints.join()];
+  await run("backup", "create", join(dir, "first backup"), ...at);
+  await run("snapshot", "save", join(dir, "first.snapshot"), ...at);
+  await run("backup", "create", join(elsewhere, "nightly"), ...at);
   expect(staged(dir)).toEqual([".gitignore"]);
   expect(existsSync(join(elsewhere, ".gitignore"))).toBe(false);
 });
