@@ -128,3 +128,21 @@ it("without any free space, older deleted segments are closed first", async () =
   await log.committing;
   expect(repairs.lostIndex).toBe(12);
 });
+
+it("the segments stay small until the deleted one is closed, however much is written", async () => {
+  await using folder = new TemporaryFolder();
+  const { log, repairs } = await nodeIn(folder, 10, 11, 16 * MIB);
+  const write = (index) => log.write(undefined, [{ ...entry(index), data: Buffer.alloc(0.4 * MIB, 1) }]);
+  const largest = () => Math.max(...segmentsIn(folder).map((file) => statSync(file).size));
+  for (const file of segmentsIn(folder)) rmSync(file);
+  repairs.tick(0);
+  await log.committing;
+  for (const index of [13, 14, 15, 16, 17]) write(index);
+  await log.idle;
+  expect(largest()).toBe(MIB);
+
+  expect(repairs.finish()).toBeUndefined();
+  expect(largest()).toBeLessThan(3 * MIB);
+  write(18);
+  expect(largest()).toBe(16 * MIB);
+});

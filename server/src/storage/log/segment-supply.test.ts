@@ -5,7 +5,7 @@ import { SegmentFolder } from "./segment-file.js";
 import { SegmentSupply } from "./segment-supply.js";
 
 function* take(supply: SegmentSupply, number: number): DiskWork {
-  expect(yield* supply.take(number, 0)).toBe(SMALL_SEGMENT_BYTES);
+  expect(yield* supply.take(number, 0, false)).toBe(SMALL_SEGMENT_BYTES);
 }
 
 it("a failed segment preallocation is retried only when the segment is needed", async () => {

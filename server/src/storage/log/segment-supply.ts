@@ -12,6 +12,7 @@ import type { Need, SegmentFolder } from "./segment-file.js";
 export class SegmentSupply {
   readonly #folder: SegmentFolder;
   readonly #segmentBytes: number;
+  readonly #smallBytes: number;
   /** Number of the segment that is being created, or whose creation failed. */
   #making: number | undefined;
   /** Number of the preallocated segment that is ready for use. */
@@ -24,6 +25,7 @@ export class SegmentSupply {
   constructor(folder: SegmentFolder, segmentBytes: number) {
     this.#folder = folder;
     this.#segmentBytes = segmentBytes;
+    this.#smallBytes = Math.min(segmentBytes, storageBounds.logRepairSegmentBytes);
   }
 
   /** Starts creating a segment in the background, unless already started. If that fails, `take` retries. */
@@ -46,12 +48,12 @@ export class SegmentSupply {
   }
 
   /** Makes sure that a segment of at least `bytesMin` bytes exists durably. Returns its size. */
-  *take(number: number, bytesMin: number): DiskWork<number> {
-    const fits = bytesMin <= this.#segmentBytes;
+  *take(number: number, bytesMin: number, isSmall: boolean): DiskWork<number> {
+    const fits = !isSmall && bytesMin <= this.#segmentBytes;
     if (fits) yield* this.#waitFor(number);
     const isReady = fits && this.#isReady(number);
     this.stop();
-    const bytes = Math.max(this.#segmentBytes, bytesMin);
+    const bytes = Math.max(isSmall ? this.#smallBytes : this.#segmentBytes, bytesMin);
     if (isReady) return bytes;
     const folder = this.#folder;
     yield {
@@ -68,7 +70,7 @@ export class SegmentSupply {
    */
   *tryTakeSmall(number: number): DiskWork<number | undefined> {
     const folder = this.#folder;
-    const bytes = Math.min(this.#segmentBytes, storageBounds.logRepairSegmentBytes);
+    const bytes = this.#smallBytes;
     if ((freeBytesOf(folder.path) ?? 0) < 2 * bytes) return undefined;
     this.stop();
     let made: number | undefined;

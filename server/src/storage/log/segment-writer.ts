@@ -70,6 +70,8 @@ export class SegmentWriter {
   #offset: number;
   /** Number of the oldest segment. */
   #first: number;
+  /** Number of the last segment that was left because it was lost; 0 if there is none. */
+  #left = 0;
 
   /**
    * Opens the log in a folder, creating it if necessary, and syncs anything that a previous process left
@@ -177,6 +179,7 @@ export class SegmentWriter {
    */
   *leaveLostSegment(): DiskWork {
     if (this.#file.presence.check() === "intact") return;
+    this.#left = this.#file.number;
     for (const number of [this.#file.number + 1, this.#file.number + 2]) {
       const bytes = yield* this.#supply.tryTakeSmall(number);
       if (bytes === undefined) return;
@@ -194,12 +197,22 @@ export class SegmentWriter {
   *#reserve(extent: number): DiskWork {
     if (this.#offset + extent + END_BYTES > this.#bytes)
       yield* this.#switchSegment(extent, this.image.checkpoint, false);
-    else if (this.#offset > this.#bytes / 2) this.#supply.prepare(this.#file.number + 1);
+    else if (this.#offset > this.#bytes / 2 && !this.#isRepairing)
+      this.#supply.prepare(this.#file.number + 1);
+  }
+
+  /** Whether a lost segment is still open, and so keeps the space that a whole new one may need. */
+  get #isRepairing(): boolean {
+    return this.#first <= this.#left;
   }
 
   /** Ends this segment, and begins the next one, with room for a group of `extent` bytes. */
   *#switchSegment(extent: number, checkpoint: Checkpoint, isReset: boolean): DiskWork {
-    const bytes = yield* this.#supply.take(this.#file.number + 1, CHECKPOINT_BYTES + extent + END_BYTES);
+    const bytes = yield* this.#supply.take(
+      this.#file.number + 1,
+      CHECKPOINT_BYTES + extent + END_BYTES,
+      this.#isRepairing,
+    );
     yield* this.#enterNextSegment(bytes, checkpoint, isReset);
   }
 
