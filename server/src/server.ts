@@ -13,7 +13,8 @@ import { ClientServices } from "./client-services.js";
 import type { BackupReport } from "./node/backup-report.js";
 import { Enrollment, needsEnrollment } from "./node/bootstrap/enrollment.js";
 import { establishIdentity, loadIdentity, recordStart, withNewStart } from "./node/bootstrap/identity.js";
-import { rivalReason } from "./node/bootstrap/restored-start.js";
+import { installationOf } from "./node/bootstrap/installation.js";
+import { mayHaveRivals, rivalReason } from "./node/bootstrap/restored-start.js";
 import type { Node } from "./node/node.js";
 import type { NodeOptions, WatchedHeap } from "./node/node-options.js";
 import { NodeStartup } from "./node/node-startup.js";
@@ -193,7 +194,8 @@ class Server implements RunningServer {
       await node.openFiles();
       await this.#listenForPeers(node, identity);
       // A sole voter leads as soon as it is open, so nothing may use the node before this returns.
-      if (identity.restored !== undefined) await this.#outwaitRivals(node);
+      if (mayHaveRivals(options, identity, node.memberList.members()))
+        await this.#outwaitRivals(node, identity);
       this.#console = clients.console;
       this.#backups = backUp?.(node);
       this.#measured &&= { ...this.#measured, backups: this.#backups };
@@ -361,10 +363,10 @@ class Server implements RunningServer {
   }
 
   /** Waits while other nodes of the installation run another cluster. */
-  async #outwaitRivals(node: Node): Promise<void> {
+  async #outwaitRivals(node: Node, identity: Identity): Promise<void> {
     const { options, logger, ports } = this.#parts;
     for (let logged = ""; ; await sleep(RIVAL_POLL_MS)) {
-      const reason = await rivalReason(options, ports.peers.dialling);
+      const reason = await rivalReason(options, identity, ports.peers.dialling);
       this.#hasRivals = reason !== undefined;
       if (reason === undefined) return;
       node.setWaitReason(reason);
@@ -377,7 +379,8 @@ class Server implements RunningServer {
     const { options, logger, ports, onFatal } = this.#parts;
     const dialling = options.peerFrames === "on" ? ports.peers.dialling : withoutFrames(ports.peers.dialling);
     this.#membership = new NodeStartup(node, identity, this.#directory, logger, dialling);
-    this.#membership.begin(onFatal).catch(async (error: unknown) => {
+    const begun = this.#membership.begin(onFatal, installationOf(options, identity.clusterId));
+    begun.catch(async (error: unknown) => {
       // The cluster rejected the node before it took part, so the directory is left as it was found.
       if (error instanceof UnusableDataDirectory && identity.standing === "fresh") {
         await this.#cleanUp(() => emptyDataDirectory(this.#directory, identity));

@@ -107,6 +107,69 @@ it("nodes that were left with the old data exit, instead of serving beside the r
   expect(await succeeds(left.admin("get", "/a"))).toContain("later");
 });
 
+it("nodes of the empty cluster that formed after a loss of all data do not serve beside the restored one", async () => {
+  await using lost = await InitCluster.serving(3);
+  const snapshot = lost.path("saved.snapshot");
+  const stop = () => Promise.all(lost.names.map((name) => lost.stop(name)));
+  await succeeds(lost.admin("snapshot", "save", snapshot));
+  await stop();
+  for (const name of lost.names) rmSync(lost.path(name, "data"), { recursive: true });
+  for (const name of lost.names) lost.start(name);
+  await lost.ready();
+  await stop();
+  const place = ["--to", lost.path("n1/data"), "--name", "n1", "--peer-address", lost.address("n1", "peer")];
+  await succeeds(cli(["snapshot", "restore", snapshot, "--in-place", ...place]));
+  await lost.start("n1").says(/serving/);
+  await lost.start("n2").says(/n1 at \S+ serves a cluster that was restored/);
+});
+
+it("a restored node that is still the only voter waits after a restart, if the old cluster has come back", async () => {
+  await using left = await InitCluster.serving(3);
+  const snapshot = left.path("saved.snapshot");
+  await succeeds(left.admin("snapshot", "save", snapshot));
+  await Promise.all(left.names.map((name) => left.stop(name)));
+  const place = ["--to", left.path("n1/data"), "--name", "n1", "--peer-address", left.address("n1", "peer")];
+  await succeeds(cli(["snapshot", "restore", snapshot, "--in-place", ...place]));
+  await left.start("n1").says(/"serving"/);
+  await left.stop("n1");
+
+  await Promise.all(["n2", "n3"].map((name) => left.start(name).says(/"serving"/)));
+  const restarted = left.start("n1");
+  await restarted.says(/waiting for n2, n3 to stop/);
+  // One old node has no quorum.
+  await left.stop("n3");
+  await restarted.says(/"serving"/);
+});
+
+it("the restored founder of a grown cluster waits for members that its options do not list", async () => {
+  await using grown = await InitCluster.write(2);
+  const peer = (name: string): string => grown.address(name, "peer");
+  const founding = ["--auto-replace", "off", "--initial-cluster", `n1=${peer("n1")}`];
+  const snapshot = grown.path("saved.snapshot");
+  grown.start("n1", founding);
+  await succeeds(grown.admin("member", "add", "n2", peer("n2")));
+  grown.start("n2", [
+    "--auto-replace",
+    "off",
+    "--initial-cluster",
+    "",
+    "--join",
+    grown.address("n1", "client"),
+  ]);
+  await eventuallyPasses(() => succeeds(grown.admin("member", "promote", "n2")));
+  await succeeds(grown.admin("snapshot", "save", snapshot));
+  const restoreAt = async (address: string) => {
+    await grown.stop("n1");
+    const place = ["--to", grown.path("n1/data"), "--name", "n1", "--peer-address", address];
+    await succeeds(cli(["snapshot", "restore", snapshot, "--in-place", ...place]));
+    return grown.start("n1", founding);
+  };
+  await (await restoreAt(peer("n1"))).says(/waiting for n2 to stop/);
+
+  // At an address that no member had, it is a drill.
+  await (await restoreAt(`127.0.0.1:${await unusedPort()}`)).says(/"serving"/);
+});
+
 it("the founder of a cluster that has grown from one node forms no second one after it has lost its disk", async () => {
   await using grown = await InitCluster.write(2);
   const peer = (name: string): string => grown.address(name, "peer");

@@ -4,6 +4,7 @@ import type { Identity } from "../storage/identity/identity-file.js";
 import type { Dialling } from "../transport/dialling.js";
 import { Peers } from "../transport/peers.js";
 import { ClusterBootstrap } from "./bootstrap/cluster-bootstrap.js";
+import type { Installation } from "./bootstrap/installation.js";
 import { checkNoSuccessor } from "./bootstrap/successor-check.js";
 import { survivorCheck } from "./bootstrap/survivor-check.js";
 import type { Node } from "./node.js";
@@ -45,10 +46,11 @@ export class NodeStartup {
 
   /**
    * Makes the node participate in Raft, unless it is stopped first. Peers must be able to reach its port.
+   * `installation` is given if the node's options identify one.
    * @throws UnusableDataDirectory if the cluster has recorded a different data directory for this member, or
    * a restore has replaced the cluster.
    */
-  async begin(onFatal: (error: unknown) => void): Promise<void> {
+  async begin(onFatal: (error: unknown) => void, installation?: Installation): Promise<void> {
     const node = this.#node;
     const identity = this.#identity;
     const logger = this.#logger;
@@ -108,7 +110,7 @@ export class NodeStartup {
         onDisowned: (peer, details) => node.peerCalls.disowned(peer, details),
       }),
     );
-    await checkNoSuccessor(node, scope, dialling);
+    await checkNoSuccessor(node, installation ?? { clusterIds: [], scope }, dialling);
   }
 
   stop(): void {

@@ -6,6 +6,7 @@ import { clusterIdOf, newMemberId } from "../node/members/first-members.js";
 import { newFirstLeaseId } from "../node/requests/first-lease-id.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { isDeltaFull } from "../node/state/state-flusher.js";
+import type { MemberAddress } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { encodeConfiguration, idText, type LogPosition } from "../raft/index.js";
 import { type CommandBody, inheritedUsersKey, StateMachine } from "../state-machine/index.js";
@@ -37,6 +38,8 @@ type Renew = (
 interface FirstState extends Pick<Recovered, "revision" | "keys" | "leases" | "authentication"> {
   readonly begin: LogPosition;
   readonly record: RecoveryRecord;
+  /** The members of the old cluster. */
+  readonly members: readonly MemberAddress[];
 }
 
 /** Fills an empty directory with a survivor's state, after applying every entry in its log. */
@@ -50,7 +53,9 @@ export function makeDirectory(
     // Read the state back as the node will, so that any error surfaces now rather than at startup.
     const state = readState(directory.stateFile);
     if (state === undefined) throw new Error(`${directory.stateFile} holds no state`);
-    return { ...state.report, authentication: state.machine.auth.isOn, begin, record: recordOf(survivor) };
+    const members = survivor.members.map(({ name, peerAddress }) => ({ name, address: peerAddress }));
+    const authentication = state.machine.auth.isOn;
+    return { ...state.report, authentication, begin, record: recordOf(survivor), members };
   });
 }
 
@@ -74,11 +79,12 @@ export async function foundCluster(
   });
   const history = newHistoryId();
   const made = await makeState(renewal(encoded, history));
-  const { begin, record, revision, keys, leases, authentication } = made;
+  const { begin, record, members, revision, keys, leases, authentication } = made;
   await beginLog(directory.logFolder, incarnation, begin);
   writeDurably(join(directory.path, RECOVERY_FILE), `${JSON.stringify(record, undefined, 2)}\n`);
   const identity = { clusterId, memberId, name, incarnation, standing: "formed", founders: [] } as const;
-  const restored = { history: record.history ?? "", members: record.members, isChosen: isOnlyNode };
+  const peers = members.some(({ address }) => address === peerAddress) ? members : [];
+  const restored = { history: record.history ?? "", members: record.members, peers, isChosen: isOnlyNode };
   directory.identityFile.write({ ...identity, starts: 0, nonces: [], restored });
   syncDirectory(dirname(directory.path));
   return {

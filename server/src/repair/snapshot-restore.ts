@@ -52,6 +52,7 @@ export async function restoreSnapshot(
         return {
           begin,
           record,
+          members: members.map(({ name, address }) => ({ name, address })),
           revision,
           keys: machine.keyCount,
           leases: machine.leaseCount,

@@ -1,5 +1,5 @@
 // A restore or recovery makes the directory of a cluster with one member, so two such directories would serve
-// as two clusters. These rules apply until a directory has served for the first time.
+// as two clusters. The first two rules apply until a directory has served for the first time.
 //
 // Invariants:
 // 1. Of the nodes that were restored from snapshots, only the first may serve. Its name follows from the
@@ -8,7 +8,11 @@
 // 2. That node does not begin while another node of its installation responds with the data of a cluster.
 //    It listens before it asks, so of two such nodes at least one finds the other. Old nodes that start
 //    later stop themselves: see successor-check.ts.
+// 3. They cannot while it is down. So until it has a second voter, it also waits at later starts, but only for
+//    nodes that can serve: one old machine that returns stops nobody.
+
 import type { ServerOptions } from "../../options/server-options.js";
+import type { Member } from "../../raft/index.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 import type { Dialling } from "../../transport/dialling.js";
 import { discover } from "../../transport/enrollment-calls.js";
@@ -36,19 +40,38 @@ export function surplusReason(
   return `only ${starter} starts a cluster from a snapshot, so that restoring it on several nodes cannot make several clusters. To start it from ${name} instead, stop this node, repeat \`quorate snapshot restore\` here with --in-place --only-node, and start it again`;
 }
 
+/** Whether a node must ask for {@link rivalReason} before it serves. */
+export function mayHaveRivals(
+  options: InstallationOptions,
+  { restored, clusterId, memberId }: Identity,
+  members: readonly Member[],
+): boolean {
+  if (restored !== undefined) return true;
+  // A restore or recovery gives the cluster an ID besides the one that follows from the options.
+  const wasRestored = installationOf(options, clusterId).clusterIds.length > 1;
+  const voters = members.filter(({ role }) => role === "voter");
+  return wasRestored && voters.length === 1 && voters[0]?.id === memberId;
+}
+
 /** Returns why a restored node must not begin to serve now; undefined if it may. */
 export async function rivalReason(
   options: InstallationOptions,
+  { restored, clusterId }: Identity,
   dialling: Dialling,
 ): Promise<string | undefined> {
   const installation = installationOf(options);
-  const others = [...options.initialCluster, ...options.addedMembers].filter(
-    ({ name }) => name !== options.name,
+  const listed = [...(restored?.peers ?? []), ...options.initialCluster, ...options.addedMembers];
+  // The options take precedence over the addresses in the old data.
+  const others = new Map(listed.map(({ name, address }) => [name, address]));
+  others.delete(options.name);
+  const found = await Promise.all(
+    [...others.values()].map((address) => discover(address, dialling).catch(() => {})),
   );
-  const found = await Promise.all(others.map(({ address }) => discover(address, dialling).catch(() => {})));
-  const rivals = found.flatMap((node) =>
-    node?.formed === true && mismatchOf(installation, node) === undefined ? node.name : [],
-  );
-  if (rivals.length === 0) return undefined;
-  return `waiting for ${rivals.join(", ")} to stop: this node was restored or recovered, and would serve as a second cluster. Stop the other nodes and move their data away, or stop this node and empty its directory to keep their cluster. For a drill beside that cluster, give this node a --cluster-scope of its own`;
+  const rivals = found
+    .flatMap((node) => (node?.formed === true && mismatchOf(installation, node) === undefined ? node : []))
+    .filter(({ clusterIds }) => !clusterIds.includes(BigInt(clusterId)));
+  const canServe = 2 * rivals.length > others.size + 1 || rivals.some(({ leader }) => leader !== "");
+  if (rivals.length === 0 || (restored === undefined && !canServe)) return undefined;
+  const names = rivals.map(({ name }) => name).toSorted();
+  return `waiting for ${names.join(", ")} to stop: this node was restored or recovered, and would serve as a second cluster. Stop the other nodes and move their data away, or stop this node and empty its directory to keep their cluster. For a drill beside that cluster, give this node a --cluster-scope of its own`;
 }

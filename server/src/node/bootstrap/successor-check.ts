@@ -11,22 +11,33 @@ import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Dialling } from "../../transport/dialling.js";
 import { discover } from "../../transport/enrollment-calls.js";
 import type { Node } from "../node.js";
+import { type Installation, mismatchOf } from "./installation.js";
 
 type History = Pick<DiscoverResponse, "historyId"> & { readonly continues: readonly string[] };
 
-/** Whether `other` was restored from `own`, or from a history that `own` was restored from too. */
-export function replaces(other: History, own: History): boolean {
+/**
+ * Whether `other` was restored from `own`, or from a history that `own` was restored from too. Within one
+ * installation any restore counts: the cluster that forms after a loss of all data shares no history with it.
+ */
+export function replaces(other: History, own: History, isSameInstallation: boolean): boolean {
   const ownLine = [own.historyId, ...own.continues];
-  return !ownLine.includes(other.historyId) && other.continues.some((id) => ownLine.includes(id));
+  // A new member does not know its history yet.
+  if (own.historyId === "" || ownLine.includes(other.historyId)) return false;
+  return other.continues.some((id) => isSameInstallation || ownLine.includes(id));
 }
 
 /** @throws UnusableDataDirectory if a member's address leads to a cluster that replaces this node's. */
-export async function checkNoSuccessor(node: Node, scope: string, dialling: Dialling): Promise<void> {
+export async function checkNoSuccessor(
+  node: Node,
+  installation: Installation,
+  dialling: Dialling,
+): Promise<void> {
   const { memberList, machine } = node;
   const own = { historyId: machine.historyId, continues: machine.continuedHistories };
   const checks = memberList.peersOf(memberList.applied.configuration).map(async ({ name, address }) => {
     const found = await discover(address, dialling).catch(() => undefined);
-    if (found?.name !== name || found.scope !== scope || !replaces(found, own)) return;
+    if (found?.name !== name || found.scope !== installation.scope) return;
+    if (!replaces(found, own, mismatchOf(installation, found) === undefined)) return;
     throw new UnusableDataDirectory(
       `${name} at ${address} serves a cluster that was restored or recovered, and this node has the old cluster's data. To join the new cluster, empty this node's directory and add the node with \`quorate member add\`. To keep the old cluster, stop ${name} and start this node again`,
     );

@@ -42,6 +42,8 @@ export interface Restored {
   readonly history: string;
   /** The names of the members of the cluster that the data came from. */
   readonly members: readonly string[];
+  /** Those members with their peer addresses, if this node has the address of one. Otherwise it may be a drill. */
+  readonly peers?: readonly Omit<Founder, "id">[];
   /** Whether the operator has chosen this node to start the new cluster. */
   readonly isChosen: boolean;
 }
@@ -172,15 +174,15 @@ function isRestored(value: unknown): value is Restored {
     isText(value.history) &&
     Array.isArray(value.members) &&
     value.members.every(isText) &&
+    (value.peers === undefined || (Array.isArray(value.peers) && value.peers.every(isPeer))) &&
     typeof value.isChosen === "boolean"
   );
 }
 
+function isPeer(value: unknown): boolean {
+  return isRecord(value) && isText(value.name) && isText(value.address);
+}
+
 function isFounder(value: unknown): value is Founder {
-  return (
-    isRecord(value) &&
-    Number.isSafeInteger(value.id) &&
-    typeof value.name === "string" &&
-    typeof value.address === "string"
-  );
+  return isRecord(value) && Number.isSafeInteger(value.id) && isPeer(value);
 }
