@@ -132,8 +132,12 @@ it("recovery from one survivor keeps acknowledged writes, notifies old clients, 
   expect(await watched[survivor]).toBeInstanceOf(HistoryChanged);
   await Promise.all(watchers.map((client) => client.close()));
 
-  // The old member finds no peer of its own cluster, and the new cluster rejects it.
   cluster.launch(lost, ["--data-dir", returning]);
+  expect(await cluster.waitForEnd(lost)).toBe(2);
+  expect(cluster.log(lost)).toMatch(/serves a cluster that was restored or recovered/);
+
+  // An old member that does not recognize the new cluster keeps running, and is rejected.
+  cluster.launch(lost, ["--data-dir", returning, "--cluster-scope", "old"]);
   await eventually(
     () => /rejected a call on the peer port/.test(cluster.log(survivor)),
     "the new cluster to refuse the old member",
