@@ -7,11 +7,18 @@
 // 3. It does not wait for the answers, which a dead member would delay. One that runs responds long before
 //    the first election.
 import type { DiscoverResponse } from "@quorate/proto";
+import type { StateMachine } from "../../state-machine/index.js";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Dialling } from "../../transport/dialling.js";
 import { discover } from "../../transport/enrollment-calls.js";
-import type { Node } from "../node.js";
+import type { MemberList } from "../members/member-list.js";
 import { type Installation, mismatchOf } from "./installation.js";
+
+/** What a node knows of its cluster. */
+interface Cluster {
+  readonly memberList: Pick<MemberList, "applied" | "peersOf">;
+  readonly machine: Pick<StateMachine, "historyId" | "continuedHistories">;
+}
 
 type History = Pick<DiscoverResponse, "historyId"> & { readonly continues: readonly string[] };
 
@@ -28,11 +35,10 @@ export function replaces(other: History, own: History, isSameInstallation: boole
 
 /** @throws UnusableDataDirectory if a member's address leads to a cluster that replaces this node's. */
 export async function checkNoSuccessor(
-  node: Node,
+  { memberList, machine }: Cluster,
   installation: Installation,
   dialling: Dialling,
 ): Promise<void> {
-  const { memberList, machine } = node;
   const own = { historyId: machine.historyId, continues: machine.continuedHistories };
   const checks = memberList.peersOf(memberList.applied.configuration).map(async ({ name, address }) => {
     const found = await discover(address, dialling).catch(() => undefined);
