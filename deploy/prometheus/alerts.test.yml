@@ -89,6 +89,17 @@ tests:
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertstate="firing"}[5m])', eval_time: 5m, exp_samples: [] }
 
+  - name: a node stays down while another pod is replaced
+    interval: 15s
+    input_series:
+      - { series: 'quorate_members{job="q", instance="n1"}', values: 3x40 }
+      - { series: 'quorate_has_leader{job="q", instance="n1"}', values: 1x40 }
+      - { series: 'quorate_has_leader{job="q", instance="n2"}', values: 1x19 stale }
+      - { series: 'quorate_has_leader{job="q", instance="new n2"}', values: _x20 1x20 }
+    alert_rule_test:
+      - { alertname: QuorateNodeDown, eval_time: 4m, exp_alerts: *oneNodeDown }
+      - { alertname: QuorateNodeDown, eval_time: 6m, exp_alerts: *oneNodeDown }
+
   - name: a pod that is replaced by one that crashes
     interval: 1m
     input_series:
