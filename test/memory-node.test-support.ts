@@ -88,7 +88,10 @@ export async function startMemoryNode(historyId: string): Promise<MemoryNode> {
     },
   });
   await services.listen();
-  await new NodeStartup(node, identity, directory, logger, plainDialling).begin(onFatal);
+  await new NodeStartup(node, identity, directory, logger, plainDialling).begin(
+    { clusterIds: [], scope: "" },
+    onFatal,
+  );
   while (!node.readiness.ready) await new Promise(setImmediate);
   // A node that ticks proposes these itself.
   const { memberId, name, incarnation } = identity;

@@ -379,7 +379,7 @@ class Server implements RunningServer {
     const { options, logger, ports, onFatal } = this.#parts;
     const dialling = options.peerFrames === "on" ? ports.peers.dialling : withoutFrames(ports.peers.dialling);
     this.#membership = new NodeStartup(node, identity, this.#directory, logger, dialling);
-    const begun = this.#membership.begin(onFatal, installationOf(options, identity.clusterId));
+    const begun = this.#membership.begin(installationOf(options, identity.clusterId), onFatal);
     begun.catch(async (error: unknown) => {
       // The cluster rejected the node before it took part, so the directory is left as it was found.
       if (error instanceof UnusableDataDirectory && identity.standing === "fresh") {

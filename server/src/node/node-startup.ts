@@ -46,11 +46,10 @@ export class NodeStartup {
 
   /**
    * Makes the node participate in Raft, unless it is stopped first. Peers must be able to reach its port.
-   * `installation` is given if the node's options identify one.
    * @throws UnusableDataDirectory if the cluster has recorded a different data directory for this member, or
    * a restore has replaced the cluster.
    */
-  async begin(onFatal: (error: unknown) => void, installation?: Installation): Promise<void> {
+  async begin(installation: Installation, onFatal: (error: unknown) => void): Promise<void> {
     const node = this.#node;
     const identity = this.#identity;
     const logger = this.#logger;
@@ -110,7 +109,7 @@ export class NodeStartup {
         onDisowned: (peer, details) => node.peerCalls.disowned(peer, details),
       }),
     );
-    await checkNoSuccessor(node, installation ?? { clusterIds: [], scope }, dialling);
+    await checkNoSuccessor(node, installation, dialling);
   }
 
   stop(): void {

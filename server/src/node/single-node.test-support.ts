@@ -47,8 +47,9 @@ export async function startSingleNode(
   });
   try {
     recordStart(directory, read, identity);
-    await new NodeStartup(node, identity, directory, logger, plainDialling).begin((error) =>
-      fatal.push(error),
+    await new NodeStartup(node, identity, directory, logger, plainDialling).begin(
+      { clusterIds: [], scope: "" },
+      (error) => fatal.push(error),
     );
   } catch (error) {
     await node.stop();

@@ -10,7 +10,6 @@
 //    later stop themselves: see successor-check.ts.
 // 3. They cannot while it is down. So until it has a second voter, it also waits at later starts, but only for
 //    nodes that can serve: one old machine that returns stops nobody.
-
 import type { ServerOptions } from "../../options/server-options.js";
 import type { Member } from "../../raft/index.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
