@@ -1,7 +1,7 @@
 import { Compacted, op } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { eventually } from "../eventually.js";
-import { changesNothing, startQuietCluster } from "./unchanged.js";
+import { changesNoData, startQuietCluster } from "./unchanged.js";
 
 it("get, list and watch reject a compacted revision, and report the oldest readable one", async () => {
   await using cluster = await startQuietCluster({ flags: ["--history-revisions-kept", "100"] });
@@ -12,7 +12,7 @@ it("get, list and watch reject a compacted revision, and report the oldest reada
     async () => ((await client.status()).compactedRevision ?? 0) > 1,
     "history to be compacted",
   );
-  await changesNothing(cluster, async () => {
+  await changesNoData(cluster, async () => {
     const oldest = (await client.status()).compactedRevision;
     for (const call of [
       () => client.get("/first", { revision: 1 }),

@@ -183,7 +183,9 @@ it("a registration follows a new history with the last usable certificate", asyn
   const registration = await app.register("/service", "a:1");
   tls = { ...valid, key: "half written" };
   await cluster.kill(0);
-  rmSync(cluster.node(0).dataDir, { recursive: true });
+  const { dataDir, name, peerPort } = cluster.node(0);
+  const place = ["--to", dataDir, "--in-place", "--name", name, "--peer-address", `127.0.0.1:${peerPort}`];
+  expect(await cli(["recover", "--from", dataDir, "--yes", ...place])).toMatchObject({ code: 0 });
   cluster.launch(0);
   await using operator = await cluster.connect();
   await registration.update({ load: 1 });

@@ -33,7 +33,7 @@ function corrupt(file: string, older: Buffer): void {
 function metaChecksum(db: InstanceType<typeof Database>): number {
   const numbers = db
     .prepare<[], number[]>(
-      "SELECT applied_index, applied_term, revision, compacted_revision, last_seq, next_lease_id, configuration_index FROM meta",
+      "SELECT applied_index, applied_term, revision, compacted_revision, last_seq, next_lease_id, configuration_index, elapsed_ms, term_start_ms FROM meta, meta_extension",
     )
     .raw()
     .get();

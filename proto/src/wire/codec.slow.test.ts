@@ -162,6 +162,7 @@ describe("an encoded message", () => {
       path: "/a",
       value,
       leaseId: 5n,
+      ttlMs: 0n,
     } as proto.PutRequest;
     const request = { ...message, sequential: false, returnPrevious: true };
     const read = fromBinary(proto.PutRequestSchema, codecOf(proto.PutRequestSchema).encode(request));
