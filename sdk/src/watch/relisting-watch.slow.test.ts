@@ -7,6 +7,7 @@ import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import type { Quorate } from "../client/quorate.js";
+import { op } from "../kv/op.js";
 import type { Watch, WatchEvent, WatchOptions } from "./watch-event.js";
 
 steadyClock();
@@ -127,6 +128,18 @@ describe("a watch that relists", () => {
     });
     expect(await put).toEqual([["put", "/a/new", true]]);
     expect(await deleted).toEqual([["delete", "/a/gone", true]]);
+  });
+
+  it("a watch for deletes has passed a revision with its last delete, although puts follow in it", async () => {
+    const { client } = await start();
+    for (const path of ["/a/1", "/a/2"]) await client.put(path, "");
+    const then = [op.delete("/a/1"), op.put("/a/3", ""), op.delete("/a/2"), op.put("/a/4", "")];
+    const { revision } = await client.txn({ then });
+    await using watch = client.watch("/a", { ...relist, events: ["delete"], fromRevision: revision });
+    expect(await take(watch, 1)).toEqual([["delete", "/a/1", false]]);
+    expect(watch.revision).toBe(revision - 1);
+    expect(await take(watch, 1)).toEqual([["delete", "/a/2", false]]);
+    expect(watch.revision).toBe(revision);
   });
 
   it("a relist restarts its read after compaction, without duplicates", async () => {

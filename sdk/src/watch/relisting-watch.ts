@@ -46,6 +46,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   #known: KnownKeys;
   #position: number | undefined;
   #inner: Watch<Delivered> | undefined;
+  /** A delete that was taken from `#inner`, and has not been delivered yet. */
+  #heldBack: WatchEvent | undefined;
   #history: string | undefined;
   #hasLeft = false;
 
@@ -70,6 +72,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   }
 
   get revision(): number | undefined {
+    if (this.#heldBack !== undefined) return this.#heldBack.revision - 1;
     return this.#inner === undefined ? this.#position : (this.#inner.revision ?? this.#position);
   }
 
@@ -185,13 +188,31 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
       for await (const event of watch) {
         if (event.kind === "put") this.#remember(event.path, event.entry?.modRevision ?? event.revision);
         else if (event.kind === "delete") this.#known.delete(event.path);
-        if (event.kind === "progress" || this.#wants(event.kind)) yield event;
+        if (event.kind === "progress" || this.#wants("put")) yield event;
+        else yield* this.#withoutPuts(event, watch.revision);
       }
     } finally {
       this.#position = watch.revision ?? this.#position;
       this.#history = watch.history ?? this.#history;
       this.#inner = undefined;
     }
+  }
+
+  /**
+   * Yields each delete once the puts that follow it in its revision have been taken. Otherwise `revision`
+   * would lag after the last delete, and a watch that resumed from there would repeat it. `takenRevision` is
+   * the revision of the inner watch.
+   */
+  *#withoutPuts(event: WatchEvent, takenRevision = 0): Generator<WatchEvent, void, undefined> {
+    if (event.kind === "delete") {
+      const earlier = this.#heldBack;
+      this.#heldBack = event;
+      if (earlier !== undefined) yield earlier;
+    }
+    const last = this.#heldBack;
+    if (last === undefined || takenRevision < last.revision) return;
+    this.#heldBack = undefined;
+    yield last;
   }
 
   /**
