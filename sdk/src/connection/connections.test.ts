@@ -320,3 +320,20 @@ describe("the spare", () => {
     expect([network.dials.length, network.open.size]).toEqual([3, 2]);
   });
 });
+
+it("stops waiting for a held ping once its node serves the session, since the node may have lost power", async () => {
+  const { network, connections, get } = owner();
+  network.healthOf = () => "partitioned";
+  const [same, other] = MEMBERS.map((endpoint) => get(endpoint, traffic.applicationWatches));
+  await run(10);
+  for (const connection of [same, other]) {
+    connection.rejected(new NoQuorum("no leader"));
+    const calls = vi.spyOn(connection.channel, "makeUnaryRequest");
+    void connection.ping();
+    await run(0);
+    calls.mock.results[0].value.emit("metadata");
+  }
+  connections.pool.setSession({ endpoint: NODE, isLeader: false });
+  await run(2_000 + connections.pool.patience.silenceMs);
+  expect([same.isSilent, other.isSilent]).toEqual([true, false]);
+});
