@@ -8,7 +8,7 @@ const inProcess = {
   pool: "forks",
   restoreMocks: true,
   // Each project would otherwise transform the same sources again.
-  experimental: { fsModuleCache: true },
+  fsModuleCache: true,
   // Tests reach no other machine, and reading these certificates slows the start of every process.
   env: { NODE_EXTRA_CA_CERTS: "" },
   // Node.js loads compiled files much faster than vitest transforms them. Mocks of `node:fs` do not reach
@@ -86,7 +86,7 @@ export default defineConfig({
   test: {
     reporters: ["./test/ci/quiet-reporter.ts"],
     silent: "passed-only",
-    globalSetup: ["scripts/sqlite.mjs", "test/ci/state-worker.setup.ts"],
+    globalSetup: ["test/ci/state-worker.setup.ts"],
     projects: [...projects, exclusive].map((test) => ({ test, ssr })),
   },
 });

@@ -9,11 +9,7 @@ updates:
         dependency-type: development
         update-types: [minor, patch]
     ignore:
-      # Their next major versions do not support Node.js 20.
-      - dependency-name: better-sqlite3
-        update-types: ["version-update:semver-major"]
-      - dependency-name: vitest
-        update-types: ["version-update:semver-major"]
+      # Its major version is that of the oldest supported Node.js.
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
   - package-ecosystem: github-actions

@@ -1,18 +1,14 @@
 // Makes a clean clone ready to run: checks Node, installs the dependencies when package-lock.json changed,
 // compiles. Plain JavaScript without dependencies, because it runs before there are any.
-import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { chmodSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { leadsTo, linkParts } from "./parts.mjs";
-import { buildSqlite, isSqliteReady } from "./sqlite.mjs";
 import { say, step } from "./steps.mjs";
 
-/** The minimum supported Node.js version. Must match "engines" in package.json. */
-const nodeMinimum = [20, 19];
-const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+/** The oldest supported major version of Node.js. Must match "engines" in package.json. */
+const nodeMinimum = 26;
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const modules = join(root, "node_modules");
@@ -22,19 +18,13 @@ const windows = process.platform === "win32";
 checkNode();
 const lock = readFileSync(join(root, "package-lock.json"));
 if (!installed(lock)) await install(lock);
-// Windows runs no node that needs SQLite.
-const needsSqlite = !windows && !isSqliteReady();
-const [hasSqlite, isCompiled] = await Promise.all([!needsSqlite || buildSqlite(), compile()]);
-if (!hasSqlite)
-  fail(`better-sqlite3 could not be built for Node ${process.versions.node}.${toolchainHint()}`);
-if (!isCompiled) process.exit(1);
+if (!(await compile())) process.exit(1);
 if (!windows) linkCommands();
 linkParts(root);
 
 function checkNode() {
-  const [needMajor = 0, needMinor = 0] = nodeMinimum;
-  if (major > needMajor || (major === needMajor && minor >= needMinor)) return;
-  fail(`Quorate needs Node ${nodeMinimum.join(".")} or newer; this is Node ${process.versions.node}.`);
+  if (Number.parseInt(process.versions.node, 10) >= nodeMinimum) return;
+  fail(`Quorate needs Node.js ${nodeMinimum} or newer; this is Node.js ${process.versions.node}.`);
 }
 
 /**
@@ -42,8 +32,8 @@ function checkNode() {
  * record.
  */
 function installed(lock) {
-  // npm leaves this package out under Node.js 20, which may have installed the others.
-  if (major >= 22 && !existsSync(join(modules, "better-sqlite3-13"))) return false;
+  // npm leaves this package out if it runs install scripts on a machine without make or Python.
+  if (!existsSync(join(modules, "better-sqlite3"))) return false;
   // After a manual `npm install`, the stamp file may be stale although everything is installed.
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === sha256(lock)) return true;
   const record = join(modules, ".package-lock.json");
@@ -60,7 +50,7 @@ function installed(lock) {
 }
 
 /**
- * No dependency needs its install script. From a lock file, npm would run node-gyp for better-sqlite3 13, and
+ * No dependency needs its install script. From a lock file, npm would run node-gyp for better-sqlite3, and
  * drop that package on a machine without make or Python.
  */
 async function install(lock) {
@@ -73,15 +63,12 @@ async function install(lock) {
 
 /** Compiles and bundles whatever has changed, and resolves with whether that succeeded. */
 async function compile() {
-  // SQLite takes longest and can use only one core, so TypeScript's compiler, a Go program, leaves it one.
-  const limit = needsSqlite ? { GOMAXPROCS: String(Math.max(1, availableParallelism() - 1)) } : {};
-  const options = { cwd: root, env: { ...limit, ...process.env } };
   const steps = [
     { name: "compiling TypeScript", args: [join(modules, "typescript", "bin", "tsc"), "-b"] },
     { name: "bundling the server and the command line", args: [join(root, "scripts", "bundle.mjs")] },
   ];
   for (const { name, args } of steps) {
-    if (await step({ name }, (run) => run(process.execPath, args, options))) continue;
+    if (await step({ name }, (run) => run(process.execPath, args, { cwd: root }))) continue;
     say(`${name} failed; the errors are above.`);
     return false;
   }
@@ -105,30 +92,6 @@ function linkCommands() {
       symlinkSync(relative(dirname(link), target), link);
     }
   }
-}
-
-/** Returns a hint if the tools needed to compile better-sqlite3 are missing, otherwise "". */
-function toolchainHint() {
-  const groups = [
-    { name: "a C++ compiler", commands: ["c++", "g++", "clang++"] },
-    { name: "make", commands: ["make", "gmake"] },
-    { name: "Python 3", commands: ["python3", "python"] },
-  ];
-  const missing = groups
-    .filter(
-      ({ commands }) => !commands.some((c) => spawnSync(c, ["--version"], { stdio: "ignore" }).status === 0),
-    )
-    .map(({ name }) => name);
-  if (missing.length === 0) return "";
-  return [
-    "",
-    `better-sqlite3 is compiled from source, and this machine lacks: ${missing.join(", ")}.`,
-    "  Debian, Ubuntu:  apt-get install -y g++ make python3",
-    "  Fedora:          dnf install -y gcc-c++ make python3",
-    "  Alpine:          apk add g++ make python3",
-    "  macOS:           xcode-select --install",
-    "Then run the same command again. Node.js 22.14 and newer usually need none of these.",
-  ].join("\n");
 }
 
 function sha256(bytes) {

@@ -16,7 +16,7 @@ if (process.env.npm_lifecycle_event !== "prepare" || process.env.npm_package_res
   build();
   rmSync(target, { recursive: true, force: true });
   for (const [name, folder] of Object.entries(parts)) copy(join(root, folder), join(target, name));
-  announce("compiled. If npm also compiles SQLite, that takes a few more minutes.");
+  announce("compiled.");
 }
 
 /**

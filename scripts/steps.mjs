@@ -5,35 +5,29 @@ import { spawn } from "node:child_process";
 const progressIntervalMs = process.stderr.isTTY ? 1_000 : 30_000;
 const clearLine = process.stderr.isTTY ? "\r\x1b[K" : "";
 
-/** The start time of each running step, by name. */
-const running = new Map();
-setInterval(showProgress, progressIntervalMs).unref();
-
 /** Prints one line on stderr, which leaves stdout to the program that runs after the build. */
 export function say(message) {
   process.stderr.write(`${clearLine}prepare: ${message}\n`);
 }
 
 /**
- * Runs a step, and resolves with whether it succeeded. Steps may run concurrently. `work` receives a function
- * that runs a program and resolves with whether it exited with 0.
+ * Runs a step, and resolves with whether it succeeded. `work` receives a function that runs a program and
+ * resolves with whether it exited with 0.
  */
 export async function step({ name, note }, work) {
   say(note === undefined ? name : `${name} (${note})`);
-  running.set(name, performance.now());
+  const progress = setInterval(showProgress, progressIntervalMs, name, performance.now());
   const output = [];
   const succeeded = await work((command, args, options) => run(command, args, options, output));
-  running.delete(name);
+  clearInterval(progress);
   process.stderr.write(clearLine);
   // The caller exits after a failure, which would drop whatever a slow pipe has not taken.
   if (!succeeded) await new Promise((resolve) => process.stderr.write(Buffer.concat(output), resolve));
   return succeeded;
 }
 
-function showProgress() {
-  if (running.size === 0) return;
-  const elapsed = (startMs) => `${Math.round((performance.now() - startMs) / 1_000)} s`;
-  const line = `  ${[...running].map(([name, startMs]) => `${name}: ${elapsed(startMs)}`).join(", ")}`;
+function showProgress(name, startMs) {
+  const line = `  ${name}: ${Math.round((performance.now() - startMs) / 1_000)} s`;
   // A line that wraps cannot be overwritten.
   const width = (process.stderr.columns || 80) - 1;
   process.stderr.write(process.stderr.isTTY ? `${clearLine}${line.slice(0, width)}` : `${line}\n`);

@@ -15,16 +15,12 @@ concurrency:
 
 jobs:
   test:
-    name: Node.js ${{ matrix.node }}
+    name: Linux
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24]
     container:
       # The tests use Debian's packages. Some mount a small file system or trace a process, which needs privileges.
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     steps:
       - uses: actions/checkout@v5
@@ -40,7 +36,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-results-${{ matrix.node }}
+          name: test-results
           path: test-results
           if-no-files-found: ignore
 
@@ -54,6 +50,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       # The other stages use Debian's packages.
       - run: .ci/run test

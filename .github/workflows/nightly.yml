@@ -14,7 +14,7 @@ jobs:
     timeout-minutes: 120
     container:
       # The same environment as in ci.yml.
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     steps:
       - uses: actions/checkout@v5
@@ -44,11 +44,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
-      - if: matrix.job == 'installs'
-        uses: mamba-org/setup-micromamba@v3
-        with:
-          init-shell: none
+          node-version: 26
       - if: matrix.job == 'kubernetes'
         uses: helm/kind-action@v1
         with:

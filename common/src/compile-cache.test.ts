@@ -8,6 +8,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import module from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
@@ -17,6 +18,8 @@ let home: string;
 
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), "quorate-cache-"));
+  vi.spyOn(module, "enableCompileCache").mockReturnValue(undefined);
+  vi.spyOn(module, "flushCompileCache").mockReturnValue(undefined);
 });
 
 afterEach(() => {
@@ -26,8 +29,8 @@ afterEach(() => {
 
 /** Returns the cache directory that is passed to Node.js for these environment variables. */
 function folderIn(env: NodeJS.ProcessEnv): string | undefined {
-  const enable = vi.fn<(folder: string) => void>();
-  enableCompileCache(env, { enableCompileCache: enable });
+  const enable = vi.mocked(module.enableCompileCache).mockClear();
+  enableCompileCache(env);
   return enable.mock.lastCall?.[0];
 }
 
@@ -39,26 +42,18 @@ it("the compile cache uses a private folder in the user's cache directory", () =
 
 it("saving the compile cache removes the temporary files of failed writes", () => {
   const folder = join(home, "quorate");
-  const save = enableCompileCache(
-    { XDG_CACHE_HOME: home },
-    {
-      enableCompileCache: () => undefined,
-      getCompileCacheDir: () => folder,
-      flushCompileCache: () => {
-        for (const name of ["0104f89a", "5747b32b.QePo1w"]) writeFileSync(join(folder, name), "");
-      },
-    },
-  );
-  save();
+  vi.spyOn(module, "getCompileCacheDir").mockReturnValue(folder);
+  vi.mocked(module.flushCompileCache).mockImplementation(() => {
+    for (const name of ["0104f89a", "5747b32b.QePo1w"]) writeFileSync(join(folder, name), "");
+  });
+  enableCompileCache({ XDG_CACHE_HOME: home })();
   expect(readdirSync(folder)).toEqual(["0104f89a"]);
 });
 
 it("saving the compile cache deletes nothing in a directory that the user chose", () => {
   writeFileSync(join(home, "notes.txt"), "");
-  enableCompileCache(
-    { XDG_CACHE_HOME: home },
-    { enableCompileCache: () => undefined, getCompileCacheDir: () => home },
-  )();
+  vi.spyOn(module, "getCompileCacheDir").mockReturnValue(home);
+  enableCompileCache({ XDG_CACHE_HOME: home })();
   expect(readdirSync(home)).toContain("notes.txt");
 });
 

@@ -3,13 +3,6 @@ import module from "node:module";
 import { join } from "node:path";
 import { makePrivateDirectory } from "./make-directory.js";
 
-/** The functions of `node:module` that Node.js 22 added. */
-interface Runtime extends Partial<Pick<typeof module, "builtinModules">> {
-  readonly enableCompileCache?: (folder: string) => unknown;
-  readonly flushCompileCache?: () => void;
-  readonly getCompileCacheDir?: () => string | undefined;
-}
-
 /** The write permissions of the group and of all users. */
 const WRITABLE_BY_OTHERS = 0o022;
 
@@ -21,14 +14,14 @@ const saveNothing = (): void => {};
  *
  * Returns the function that writes the cache. A later call includes more of the lazily compiled functions.
  */
-export function enableCompileCache(env: NodeJS.ProcessEnv, runtime: Runtime = module): () => void {
+export function enableCompileCache(env: NodeJS.ProcessEnv): () => void {
   const base = env.XDG_CACHE_HOME || env.HOME || env.USERPROFILE;
-  if (runtime.enableCompileCache === undefined || !base || env.NODE_DISABLE_COMPILE_CACHE) return saveNothing;
+  if (!base || env.NODE_DISABLE_COMPILE_CACHE) return saveNothing;
   try {
     const folder = privateFolder(base, env.XDG_CACHE_HOME ? ["quorate"] : [".cache", "quorate"]);
     if (folder === undefined) return saveNothing;
-    runtime.enableCompileCache(folder);
-    return () => flush(runtime, folder);
+    module.enableCompileCache(folder);
+    return () => flush(folder);
   } catch {
     // Programs work without the cache.
     return saveNothing;
@@ -39,9 +32,9 @@ export function enableCompileCache(env: NodeJS.ProcessEnv, runtime: Runtime = mo
  * Writes the cache. On a full disk, Node.js leaves a temporary file for each module, so a node that keeps
  * restarting would use up the inodes. Only those files have a dot in their names.
  */
-function flush(runtime: Runtime, own: string): void {
-  runtime.flushCompileCache?.();
-  const folder = runtime.getCompileCacheDir?.();
+function flush(own: string): void {
+  module.flushCompileCache();
+  const folder = module.getCompileCacheDir();
   // NODE_COMPILE_CACHE takes precedence, and its directory belongs to the user.
   if (folder === undefined || !folder.startsWith(own)) return;
   try {

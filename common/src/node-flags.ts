@@ -4,7 +4,7 @@ import { totalmem } from "node:os";
 const SMALL_MEMORY_BYTES = 1024 ** 3;
 
 const HEAP_SIZE_FLAGS = [
-  // Node.js 24 allows 64 MiB, which adds 100 MiB to a node and no measurable throughput.
+  // V8 allows 64 MiB, which adds 100 MiB to a node and no measurable throughput.
   "--max-semi-space-size=16",
   // V8 lets a large heap grow by up to 300% between full collections. Less than 70% costs throughput.
   "--heap-growing-percent=70",

@@ -1,7 +1,6 @@
 #!/usr/bin/env node
 import "@quorate/common/debugger-signal";
 import "@quorate/common/lost-terminal";
-import "./process/native-base64.js";
 import { enableCompileCache } from "@quorate/common/compile-cache";
 import { requireDescriptors } from "./process/spare-descriptors.js";
 

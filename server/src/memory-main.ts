@@ -2,7 +2,6 @@
 // The entry point of a server that keeps its state in memory.
 import "@quorate/common/debugger-signal";
 import "@quorate/common/lost-terminal";
-import "./process/native-base64.js";
 
 // A dynamic import, so that signals are handled while the server loads: see main.ts.
 void import("./process/memory-server.js");

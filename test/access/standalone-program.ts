@@ -10,7 +10,7 @@ export async function standaloneProgram(path: string): Promise<string> {
   const bundle = await rolldown({
     input: join(root, path),
     platform: "node",
-    transform: { target: "node20", define: { __dirname: '"/program"' } },
+    transform: { target: "node26", define: { __dirname: '"/program"' } },
   });
   const { output } = await bundle.generate({ format: "esm", codeSplitting: false, minify: true });
   await bundle.close();

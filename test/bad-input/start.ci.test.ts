@@ -108,15 +108,15 @@ describe("startup errors", () => {
     });
   }
 
-  it("refuses to start with a better-sqlite3 built for another Node.js, and does not report corruption", async () => {
-    const hook = join(dir, "another-node.cjs");
-    const said = "was compiled against a different Node.js version using\nNODE_MODULE_VERSION 1.";
+  it("refuses to start with a binary of SQLite that does not load, and does not report corruption", async () => {
+    const hook = join(dir, "old-glibc.cjs");
+    const said = "version `GLIBC_2.34' not found";
     writeFileSync(
       hook,
       `process.dlopen = () => { throw Object.assign(new Error(${JSON.stringify(said)}), { code: "ERR_DLOPEN_FAILED" }); };`,
     );
     const end = await runServer(sound, { NODE_OPTIONS: `--require ${hook}` });
-    expectRefusal(end, /compiled for another version of Node\.js.*npm run build-release --prefix /);
+    expectRefusal(end, /GLIBC_2\.34.*npm run build-release --prefix /);
     expect(end.log).toContain('"level":"fatal"');
     expect(end.log).toContain("npm run build-release");
   });
@@ -170,7 +170,6 @@ describe("startup errors", () => {
 
 describe("unusable data directories", () => {
   it("rejects a data directory below /dev/null or /proc", async () => {
-    // In Node.js 20, a recursive mkdir below /proc never returns.
     for (const path of ["/dev/null/x", ...(existsSync("/proc") ? ["/proc/x"] : [])]) {
       const end = await runServer(withFlags(sound, { "data-dir": path }));
       expectRefusal(end, new RegExp(`cannot create the data directory ${path}`));

@@ -1,6 +1,5 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import module from "node:module";
 import { TwoMachines } from "../access/two-machines.js";
 import { hasLess, hasShell, hasTmux } from "../cli/screen.js";
 import { SmallDisk } from "../cluster/small-disk.js";
@@ -12,7 +11,6 @@ import { postgresPrograms } from "../gate/postgres-programs.js";
 import { findEngine } from "../jepsen/engine.js";
 import { proxyProgram } from "../proxies/proxy-programs.js";
 import { FAKETIME } from "../runbooks/needed-tool.js";
-import { hasNativeLocks } from "../web-locks/native-runtime.js";
 
 /** A tool that some tests require but that may not be installed. */
 export interface OptionalTool {
@@ -79,8 +77,6 @@ export const optionalTools: readonly OptionalTool[] = [
   ...(["nginx", "haproxy"] as const).map((name) =>
     tool(name, () => proxyProgram(name) !== undefined, { path: "test/proxies/", title: name }),
   ),
-  // This Node.js has `navigator.locks`, or micromamba can install version 24.
-  tool("navigator.locks", hasNativeLocks, { path: "test/web-locks/", title: "navigator.locks" }),
   // Docker or Podman, with an image named quorate.
   tool("image", () => findEngine() !== undefined, { path: "test/jepsen/containers.nightly.test.ts" }),
 
@@ -126,10 +122,6 @@ export const optionalTools: readonly OptionalTool[] = [
     { path: "test/cluster/disk-faults.ci.test.ts" },
   ),
   tool("network-namespaces", () => TwoMachines.isPossible, { path: "test/access/shipped-setups.ci.test.ts" }),
-  tool("compile-cache", () => "enableCompileCache" in module, {
-    path: "test/cluster/compile-cache.ci.test.ts",
-    title: "writes its compile cache",
-  }),
   tool("/proc", () => existsSync("/proc/self/fd"), {
     path: "server/src/storage/background-freeing.ci.test.ts",
   }),

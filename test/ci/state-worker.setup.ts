@@ -11,6 +11,7 @@ const server = fileURLToPath(new URL("../../server", import.meta.url));
  * Type errors are printed, and do not keep the tests from running.
  */
 export async function setup(): Promise<void> {
+  if (process.platform === "win32") throw new Error("the tests need nodes on disk: on Windows, use WSL");
   const tsc = fileURLToPath(new URL("../../node_modules/typescript/bin/tsc", import.meta.url));
   spawnSync(process.execPath, [tsc, "-b", server], { stdio: ["ignore", 2, 2] });
   await bundleStateWorker();

@@ -1,5 +1,4 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import module from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { it, onTestFinished } from "vitest";
@@ -28,18 +27,14 @@ async function serve(home: string, isDone: () => boolean): Promise<void> {
   await client.put("/a", "1");
 }
 
-// Node.js 20 has no compile cache.
-it.runIf("enableCompileCache" in module)(
-  "a node writes its compile cache while it runs, and replaces a damaged one",
-  async () => {
-    const home = cacheHome();
-    await serve(home, () => cacheFiles(home).length > 0);
-    const [file = ""] = cacheFiles(home);
-    const damaged = readFileSync(file).fill(0xff, 100_000, 200_000);
-    writeFileSync(file, damaged);
-    await serve(home, () => !readFileSync(file).equals(damaged));
-  },
-);
+it("a node writes its compile cache while it runs, and replaces a damaged one", async () => {
+  const home = cacheHome();
+  await serve(home, () => cacheFiles(home).length > 0);
+  const [file = ""] = cacheFiles(home);
+  const damaged = readFileSync(file).fill(0xff, 100_000, 200_000);
+  writeFileSync(file, damaged);
+  await serve(home, () => !readFileSync(file).equals(damaged));
+});
 
 it("a node serves without a place for its compile cache", async () => {
   const home = cacheHome();

@@ -1,4 +1,4 @@
 import { sqliteDriver } from "../../server/src/storage/sqlite-driver.js";
 
-/** The version of better-sqlite3 that the server uses with this Node.js. */
+/** better-sqlite3, as the server loads it. */
 export const Database: ReturnType<typeof sqliteDriver> = sqliteDriver();

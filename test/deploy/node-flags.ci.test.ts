@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { nodeFlags } from "@quorate/common/node-flags";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { NodeProcess } from "../../cli/src/commands/dev/node-process.js";
-import { runServer, SERVER } from "../cluster/server-run.js";
+import { SERVER } from "../cluster/server-run.js";
 import { deployed } from "./program.js";
 
 // `NodeProcess` preloads a file beside itself, which exists only in compiled form.
@@ -124,15 +124,6 @@ it.each(["helm/quorate/templates/_node-pod.tpl", "kubernetes/base/nodes.yaml", "
 
 it("the manual explains each flag", () => {
   for (const flag of nodeFlags({})) expect(textOf("../docs/deployment.md")).toContain(`| \`${flag}\` |`);
-});
-
-it("a node warns when it starts on a version of Node.js that the manual advises against", async () => {
-  const hook = join(folder, "version.cjs");
-  writeFileSync(hook, 'Object.defineProperty(process.versions, "node", { value: "24.16.0" })');
-  // The data directory is a file, so the node exits.
-  const flags = ["--name", "n1", "--initial-cluster", "n1=127.0.0.1:1", "--data-dir", hook];
-  const { log } = await runServer(flags, { NODE_OPTIONS: `--require ${hook}` });
-  expect(log).toContain("Node.js 24.16.0 has a memory error");
 });
 
 it("the systemd unit also starts a `quorate` that is a wrapper script", () => {

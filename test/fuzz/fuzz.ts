@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LocalCluster } from "../cluster/local-cluster.js";
 import { type Answer, FuzzClient } from "./fuzz-client.js";
 import type { Input, Surface } from "./surfaces.js";
@@ -57,7 +57,7 @@ export async function fuzz(
   const answers = new Map<string, number>();
   const found: Finding[] = [];
   for (let done = 0; done < inputs && found.length === 0; done += BATCH) {
-    const batch = fc.sample(surface.inputs, {
+    const batch = await fc.sample(surface.inputs, {
       seed: seed + done,
       numRuns: Math.min(BATCH, inputs - done),
     });

@@ -6,7 +6,7 @@ import {
   ScalarType,
   toBinary,
 } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Maximum nesting of messages: transactions may contain transactions. */
 const DEPTH_MAX = 4;

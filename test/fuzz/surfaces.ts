@@ -9,7 +9,7 @@ import {
   SpaceService,
   WatchService,
 } from "@quorate/proto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bytesOf, damagedBytesOf } from "./messages.js";
 
 /** Metadata of a call. */

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { installQuorate } from "../packages/quorate-package.js";
-import { sqlitePackages } from "../packages/sqlite.js";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-own-code-"));
 const installed = join(dir, "node_modules/quorate/packages/jepsen-style");
@@ -12,7 +11,7 @@ const jepsen = join(installed, "dist/main.js");
 const node = (args: string[], env = {}) =>
   spawnSync(process.execPath, args, { cwd: dir, env: { ...process.env, ...env }, encoding: "utf8" });
 
-beforeAll(() => installQuorate(dir, sqlitePackages));
+beforeAll(() => installQuorate(dir, ["better-sqlite3"]));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 it.each([

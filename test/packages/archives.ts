@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { copyCompiledSqlite } from "./sqlite.js";
+import { ownRuntime } from "./runtimes.js";
 import { use } from "./usage.js";
 
 const run = promisify(execFile);
@@ -33,8 +33,7 @@ export async function tryArchives(
     const bin = (command: string): string => join(folder, "node_modules/.bin", command);
     const here = { cwd: folder };
 
-    const runtime = { version: process.version, env: process.env };
-    await use(runtime, { server: bin("quorate"), command: bin("quorate"), programs: folder, sdk });
+    await use(ownRuntime, { server: bin("quorate"), command: bin("quorate"), programs: folder, sdk });
     for (const command of ["quorate", "quorate-server", "quorate-jepsen"]) {
       const { stdout } = await run(bin(command), ["--version"], here);
       if (!stdout.includes(version)) throw new Error(`${command} --version prints ${stdout}, not ${version}`);
@@ -46,10 +45,8 @@ export async function tryArchives(
   }
 }
 
-/** Installs archives with the checkout's SQLite binary; `npm run installs` tests compiling it. */
 async function install(folder: string, files: readonly string[]): Promise<void> {
   mkdirSync(folder);
   writeFileSync(join(folder, "package.json"), '{ "private": true }');
   await run("npm", ["install", "--ignore-scripts", "--no-audit", "--no-fund", ...files], { cwd: folder });
-  copyCompiledSqlite(folder);
 }

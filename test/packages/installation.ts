@@ -1,13 +1,5 @@
 import { execFile } from "node:child_process";
-import {
-  chmodSync,
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  writeFileSync,
-} from "node:fs";
+import { lstatSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Runtime } from "./runtimes.js";
@@ -21,8 +13,6 @@ export interface Installation {
   readonly seconds: number;
   /** CPU time. */
   readonly processorSeconds: number;
-  /** CPU time of each SQLite compilation. */
-  readonly compilationSeconds: readonly number[];
   readonly megabytes: number;
 }
 
@@ -35,39 +25,26 @@ export async function install(
 ): Promise<Installation> {
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, "package.json"), '{ "private": true }');
-  const compilations = join(folder, "compilations");
-  const make = join(folder, "make");
-  writeFileSync(make, `#!/bin/sh\n${env.MAKE ?? "make"} "$@" && times >> '${compilations}'\n`);
-  chmodSync(make, 0o755);
   const started = performance.now();
   const script = `{\n${commands}\n} >&2; times`;
   const { stdout } = await run("sh", ["-ec", script, "sh", ...args], {
     cwd: folder,
-    env: { ...env, MAKE: make, npm_config_audit: "false", npm_config_fund: "false" },
+    env: { ...env, npm_config_audit: "false", npm_config_fund: "false" },
   });
   return {
     folder,
     seconds: (performance.now() - started) / 1000,
-    processorSeconds: secondsIn(stdout)[0] ?? 0,
-    compilationSeconds: existsSync(compilations) ? secondsIn(readFileSync(compilations, "utf8")) : [],
+    processorSeconds: secondsIn(stdout),
     megabytes: bytesIn(folder) / 1_000_000,
   };
 }
 
-/**
- * Parses the child CPU time from each output of the shell's `times`: its second line, such as `1m2.5s
- * 0m0.3s`.
- */
-function secondsIn(times: string): number[] {
-  const lines = times.trim().split("\n");
-  return lines
-    .filter((_, index) => index % 2 === 1)
-    .map((line) =>
-      [...line.matchAll(/(\d+)m([\d.]+)s/g)].reduce(
-        (sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds),
-        0,
-      ),
-    );
+/** Parses the child CPU time from the output of the shell's `times`: its last line, such as `1m2.5s 0m0.3s`. */
+function secondsIn(times: string): number {
+  const line = times.trim().split("\n").at(-1) ?? "";
+  return line
+    .matchAll(/(\d+)m([\d.]+)s/g)
+    .reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
 }
 
 function bytesIn(folder: string): number {

@@ -20,7 +20,6 @@ import {
 import { readmeExample } from "../readme/readme-example.js";
 import { loaders } from "./loaders.js";
 import { installQuorate } from "./quorate-package.js";
-import { sqlitePackages } from "./sqlite.js";
 
 // Uses the packed package `quorate` in one project, in every way that it can be loaded. The servers come from
 // that package too.
@@ -39,12 +38,10 @@ const startNode = () =>
 
 beforeAll(async () => {
   await installQuorate(project, [
-    ...["@types/node", "valibot", "@opentelemetry/api", "@opentelemetry/sdk-trace-base"],
+    ...["@types/node", "valibot", "@opentelemetry/api", "@opentelemetry/sdk-trace"],
     ...["@openfeature/core", "@openfeature/flagd-core", "@openfeature/server-sdk"],
   ]);
-  for (const name of sqlitePackages) {
-    symlinkSync(join(root, "node_modules", name), join(project, "node_modules", name));
-  }
+  symlinkSync(join(root, "node_modules/better-sqlite3"), join(project, "node_modules/better-sqlite3"));
   writeFileSync(join(project, "package.json"), '{ "private": true }');
   // This creates the links in `node_modules/.bin`.
   await run("npm", ["rebuild", "quorate", "--ignore-scripts", "--offline"], { cwd: project });

@@ -4,30 +4,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import yargs from "yargs";
-import { hideBin } from "yargs/helpers";
 import { codeBlocks } from "../readme/code-block.js";
 import { type Installation, install } from "./installation.js";
-import { findRuntime, type Runtime, withoutCompiler, withPackageManager } from "./runtimes.js";
+import { ownRuntime, type Runtime, withoutCompiler, withPackageManager } from "./runtimes.js";
 import { use } from "./usage.js";
 
-// `npm run installs`: installs and uses the packages in empty folders, under several versions of Node.js. It
-// is not part of `npm test`, because it needs a registry and a POSIX shell, and compiles SQLite on
-// Node.js 20.
+// `npm run installs`: installs and uses the packages in empty folders, on a PATH without a compiler. A git URL
+// installs the last commit. It is not part of `npm test`, because it needs a registry and a POSIX shell.
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const run = promisify(execFile);
 const NPM_INSTALL = 'npm install "$@"';
-
-const { _: given } = await yargs(hideBin(process.argv))
-  .scriptName("npm run installs --")
-  .usage(
-    "$0 [versions..]\n\nInstalls Quorate in empty folders, in each way there is, and uses it, under these versions of Node.js (default: 20 22 24). What it installs from the git URL is the last commit. Versions other than the one that runs it come from conda-forge, by micromamba.",
-  )
-  .example("$0 22 24", "only these")
-  .strictOptions()
-  .version(false)
-  .parse();
 
 /** Runs `npm pack`. Returns a function that maps an unscoped package name to its archive. */
 async function pack(folder: string): Promise<(name: string) => string> {
@@ -47,30 +34,37 @@ function printedCommands(page: string, source: string): string {
   return block.code.replace(source, '"$@"').replace(/^npx .*$/gm, "");
 }
 
-/**
- * Tries every installation method on one version of Node.js, checks that the installations interoperate, and
- * prints a row for each. Only Node.js 20 gets a compiler.
- */
-async function tryOut(packed: (name: string) => string, folder: string, node: Runtime): Promise<void> {
-  const major = Number.parseInt(node.version.slice(1), 10);
-  const machine = major === 20 ? node : await withoutCompiler(node, join(folder, "bin"));
-  const npm = major >= 24 ? "npm@12" : "npm@11";
+function show(manager: string, what: string, { seconds, processorSeconds, megabytes }: Installation): void {
+  const figures = `${seconds.toFixed(0)} s | ${processorSeconds.toFixed(0)} s | ${megabytes.toFixed(0)} MB`;
+  console.log(`| ${what} | ${manager} | ${figures} |`);
+}
+
+function command(project: string): string {
+  return join(project, "node_modules/.bin/quorate");
+}
+
+/** Uses the package `quorate` of an installation. */
+function useWhole(runtime: Runtime, { folder: project }: Installation): Promise<void> {
+  return use(runtime, {
+    server: command(project),
+    command: command(project),
+    programs: project,
+    sdk: "quorate",
+  });
+}
+
+/** Tries every installation method with one version of npm, and checks that the installations interoperate. */
+async function tryNpm(
+  npm: string,
+  packed: (name: string) => string,
+  folder: string,
+  machine: Runtime,
+): Promise<void> {
   const runtime = await withPackageManager(machine, npm, join(folder, "npm"));
-  const show = (what: string, { compilationSeconds, ...took }: Installation, manager = npm): void => {
-    const [seconds, processor, megabytes] = [took.seconds, took.processorSeconds, took.megabytes].map(
-      (figure) => figure.toFixed(0),
-    );
-    const sqlite = compilationSeconds.map((each) => `${each.toFixed(0)} s`).join(", ") || "–";
-    console.log(
-      `| ${runtime.version} | ${what}, with ${manager} | ${seconds} s | ${processor} s | ${sqlite} | ${megabytes} MB |`,
-    );
-  };
-  const command = (installed: string): string => join(installed, "node_modules/.bin/quorate");
 
   const clientFiles = ["quorate-proto", "quorate-sdk", "quorate-cli"].map(packed);
   const client = await install(runtime, join(folder, "client"), NPM_INSTALL, clientFiles);
-  if (client.compilationSeconds.length > 0) throw new Error("a client alone has compiled something");
-  show("SDK and command, from their archives", client);
+  show(npm, "SDK and command, from their archives", client);
 
   const server = await install(
     runtime,
@@ -80,27 +74,16 @@ async function tryOut(packed: (name: string) => string, folder: string, node: Ru
   );
   const programs = { programs: client.folder, sdk: "@quorate/sdk" };
   await use(runtime, { server: command(server.folder), command: command(client.folder), ...programs });
-  show("server and command, from their archives", server);
-
-  const useWhole = ({ folder: project }: Installation): Promise<void> =>
-    use(runtime, { server: command(project), command: command(project), programs: project, sdk: "quorate" });
+  show(npm, "server and command, from their archives", server);
 
   const fromGit = printedCommands("README.md", "git+file:///path/to/quorate");
   const cloned = await install(runtime, join(folder, "git"), fromGit, [`git+${pathToFileURL(root).href}`]);
-  await useWhole(cloned);
-  show("`quorate`, from a git URL", cloned);
+  await useWhole(runtime, cloned);
+  show(npm, "`quorate`, from a git URL", cloned);
 
   const unpacked = await install(runtime, join(folder, "archive"), NPM_INSTALL, [packed("quorate")]);
-  await useWhole(unpacked);
-  show("`quorate`, from its archive", unpacked);
-
-  if (major >= 24) {
-    const withPnpm = await withPackageManager(machine, "pnpm@12", join(folder, "pnpm"));
-    const add = printedCommands("docs/installation.md", "../quorate/quorate-[0-9]*.tgz");
-    const added = await install(withPnpm, join(folder, "added"), add, [packed("quorate")]);
-    await useWhole(added);
-    show("`quorate`, from its archive", added, "pnpm@12");
-  }
+  await useWhole(runtime, unpacked);
+  show(npm, "`quorate`, from its archive", unpacked);
 
   const home = join(folder, "global");
   const everywhere = await install(runtime, home, NPM_INSTALL, [
@@ -111,22 +94,26 @@ async function tryOut(packed: (name: string) => string, folder: string, node: Ru
   ]);
   const known = join(home, "bin/quorate");
   await use(runtime, { server: known, command: known, ...programs });
-  show("`quorate`, from its archive, globally", everywhere);
+  show(npm, "`quorate`, from its archive, globally", everywhere);
+}
+
+async function tryPnpm(packed: (name: string) => string, folder: string, machine: Runtime): Promise<void> {
+  const pnpm = "pnpm@12";
+  const runtime = await withPackageManager(machine, pnpm, join(folder, "pnpm"));
+  const add = printedCommands("docs/installation.md", "../quorate/quorate-[0-9]*.tgz");
+  const added = await install(runtime, join(folder, "added"), add, [packed("quorate")]);
+  await useWhole(runtime, added);
+  show(pnpm, "`quorate`, from its archive", added);
 }
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-installs-"));
 try {
   const packed = await pack(join(folder, "packed"));
-  console.log("| Node.js | Installed | Time | Processor time | Of that, each compilation of SQLite | Size |");
-  console.log("| --- | --- | --- | --- | --- | --- |");
-  for (const version of given.length === 0 ? ["20", "22", "24"] : given.map(String)) {
-    const runtime = await findRuntime(version, folder).catch((error: unknown) => {
-      console.log(
-        `| ${version} | not tried: ${error instanceof Error ? error.message : error} | – | – | – | – |`,
-      );
-    });
-    if (runtime !== undefined) await tryOut(packed, join(folder, runtime.version), runtime);
-  }
+  const machine = await withoutCompiler(ownRuntime, join(folder, "bin"));
+  console.log("| Installed | With | Time | Processor time | Size |");
+  console.log("| --- | --- | --- | --- | --- |");
+  for (const npm of ["npm@11", "npm@12"]) await tryNpm(npm, packed, join(folder, npm), machine);
+  await tryPnpm(packed, join(folder, "pnpm"), machine);
 } catch (error) {
   console.error(String(error));
   process.exitCode = 1;

@@ -148,21 +148,20 @@ describe("the package quorate", () => {
     expect(resolved.sort()).toEqual([command, join(installed, "packages/server/bundle/main.js")]);
   });
 
-  it("prints advice when SQLite could be neither downloaded nor compiled", async () => {
+  it("prints advice when SQLite is not installed", async () => {
     const args = ["dev", "--nodes", "1", "--port", "0", "--data-dir", join(folder, "refused")];
     const refused = await run(process.execPath, [command, ...args]).catch((error: unknown) => Object(error));
     expect(refused).toMatchObject({
       code: 2,
       stderr: expect.stringMatching(
-        /SQLite.*--omit=optional.*npm install \S*better-sqlite3@1[23].*quorate dev --memory/,
+        /SQLite.*--omit=optional.*npm install better-sqlite3@13.*quorate dev --memory/,
       ),
       // No usage hints are printed, since no cluster started.
       stdout: expect.not.stringContaining("In another terminal"),
     });
-    // The advice names these versions.
+    // The advice names this version.
     expect(manifestOf("").optionalDependencies).toEqual({
-      "better-sqlite3": expect.stringMatching(/^12\./),
-      "better-sqlite3-13": expect.stringMatching(/^npm:better-sqlite3@13\./),
+      "better-sqlite3": expect.stringMatching(/^13\./),
     });
   });
 

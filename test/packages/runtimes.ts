@@ -11,34 +11,8 @@ export interface Runtime {
   readonly env: NodeJS.ProcessEnv;
 }
 
-/**
- * Finds a Node.js version. Uses the current runtime if it matches, and otherwise installs conda-forge's build
- * into `folder` with micromamba.
- * @throws Error with the reason if the version is unavailable.
- */
-export async function findRuntime(wanted: string, folder: string): Promise<Runtime> {
-  if (`${process.versions.node}.`.startsWith(`${wanted}.`))
-    return { version: process.version, env: process.env };
-  const home = join(folder, `node-${wanted}`);
-  await run("micromamba", ["create", "-y", "-q", "-p", home, "-c", "conda-forge", `nodejs=${wanted}`]).catch(
-    (error: NodeJS.ErrnoException) => {
-      throw new Error(
-        error.code === "ENOENT"
-          ? "this is another version, and there is no micromamba to fetch it with"
-          : `micromamba cannot fetch it: ${error.message.trim().split("\n").at(-1)}`,
-        { cause: error },
-      );
-    },
-  );
-  const env = {
-    ...process.env,
-    PATH: [join(home, "bin"), home, process.env.PATH].join(delimiter),
-    // Compile better-sqlite3 12 against the headers included with this Node.js.
-    npm_config_nodedir: home,
-  };
-  const { stdout } = await run("node", ["--version"], { env });
-  return { version: stdout.trim(), env };
-}
+/** The Node.js that runs this process. */
+export const ownRuntime: Runtime = { version: process.version, env: process.env };
 
 /** The programs that installations and the launchers of commands use, apart from compilers. */
 const BASIC_PROGRAMS = ["node", "sh", "git", "sed", "dirname", "basename", "uname", "readlink"];
@@ -59,7 +33,6 @@ export async function withPackageManager(
   manager: string,
   folder: string,
 ): Promise<Runtime> {
-  // Without --force, npm refuses to install a version of itself that needs a newer Node.js than this one.
-  await run("npm", ["install", "--global", "--force", "--prefix", folder, manager]);
+  await run("npm", ["install", "--global", "--prefix", folder, manager]);
   return { version, env: { ...env, PATH: [join(folder, "bin"), env.PATH].join(delimiter) } };
 }

@@ -5,7 +5,6 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Sdk from "@quorate/sdk";
 import { root } from "../cli/cli-run.js";
-import { copyCompiledSqlite } from "../packages/sqlite.js";
 import { unpack } from "./released.js";
 
 const git = (...args: string[]): string => execFileSync("git", args, { cwd: root, encoding: "utf8" });
@@ -42,7 +41,6 @@ export function checkoutOf(version: string): string {
   const run = (program: string, ...args: string[]) =>
     execFileSync(program, args, { cwd: folder, stdio: ["ignore", 2, 2] });
   run("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund");
-  copyCompiledSqlite(folder);
   run(process.execPath, "scripts/prepare.mjs");
   return folder;
 }

@@ -8,7 +8,6 @@ import { hasTmux } from "../cli/screen.js";
 import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { unusedPort } from "../free-ports.js";
 import { installQuorate } from "../packages/quorate-package.js";
-import { sqlitePackages } from "../packages/sqlite.js";
 import { examplesOf } from "../readme/code-block.js";
 import { Reader } from "./reader.js";
 import { stepsOf } from "./transcript.js";
@@ -19,7 +18,7 @@ const dir = mkdtempSync(join(tmpdir(), "quorate-walkthrough-"));
 const installed = join(dir, "node_modules/quorate");
 
 beforeAll(async () => {
-  await installQuorate(dir, sqlitePackages);
+  await installQuorate(dir, ["better-sqlite3"]);
   mkdirSync(join(dir, "node_modules/.bin"));
   const { bin } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
   for (const [name, path] of Object.entries<string>(bin)) {

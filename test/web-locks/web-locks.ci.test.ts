@@ -8,7 +8,6 @@ import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../eventually.js";
 import { volume } from "../volume.js";
-import { hasNativeLocks, nativeRuntime } from "./native-runtime.js";
 import { runProgram } from "./program.js";
 
 const run = promisify(execFile);
@@ -33,39 +32,19 @@ async function temporaryFolder(): Promise<string> {
   return folder;
 }
 
-it.runIf(hasNativeLocks())(
-  "random programs have the same grants and results as on navigator.locks of Node.js",
-  async () => {
-    const seeds = Array.from(
-      { length: volume(10, 40) },
-      (_, at) => at + Number(process.env.QUORATE_SEED ?? 1),
-    );
-    const { env } = await nativeRuntime(await temporaryFolder());
-    const main = join(root, "test/dist/web-locks/native-main.js");
-    const { stdout } = await run("node", [main, ...seeds.map(String)], {
-      env,
-      maxBuffer: 2 ** 26,
-      timeout: 120_000,
-    });
-    for (const word of [
-      "done",
-      "unavailable",
-      "SyntaxError",
-      "URIError",
-      "RangeError",
-      "NotSupportedError",
-    ]) {
-      expect(stdout).toContain(word);
-    }
-    const expected = JSON.parse(stdout);
-    for (const [at, seed] of seeds.entries()) {
-      const managers = [one, two].map((client) => client.lockManager(`/programs/${seed}`));
-      const record = await runProgram(managers, seed);
-      expect(record, `seed ${seed}`).toEqual(expected[at]);
-    }
-  },
-  600_000,
-);
+it("random programs have the same grants and results as on navigator.locks of Node.js", async () => {
+  const seeds = Array.from({ length: volume(10, 40) }, (_, at) => at + Number(process.env.QUORATE_SEED ?? 1));
+  const expected = [];
+  for (const seed of seeds) expected.push(await runProgram([navigator.locks, navigator.locks], seed));
+  for (const word of ["done", "unavailable", "SyntaxError", "URIError", "RangeError", "NotSupportedError"]) {
+    expect(JSON.stringify(expected)).toContain(word);
+  }
+  for (const [at, seed] of seeds.entries()) {
+    const managers = [one, two].map((client) => client.lockManager(`/programs/${seed}`));
+    const record = await runProgram(managers, seed);
+    expect(record, `seed ${seed}`).toEqual(expected[at]);
+  }
+}, 600_000);
 
 it("the manager is assignable to TypeScript's LockManager", async () => {
   const file = join(await temporaryFolder(), "program.mts");

@@ -1,7 +1,7 @@
 import stringWidth from "string-width";
 import { escapeLine } from "./control-characters.js";
 
-/** Longer text wraps in any terminal, and Node.js 20 takes quadratic time to measure it. */
+/** Longer text wraps in any terminal, and is slow to measure. */
 const MEASURED_LENGTH_MAX = 256;
 
 const GAP = "  ";

@@ -9,9 +9,8 @@ import { isSameFile } from "./same-file.js";
  * Returns if no flag is missing, or if the process cannot be replaced safely.
  */
 export function replaceProcessWithFlags(mainFile: string): void {
-  // Node.js has `execve` from 22.15 on, and its permission model may forbid it.
-  if (!("execve" in process) || typeof process.execve !== "function") return;
-  if (process.permission?.has("child") === false) return;
+  // Windows has no `execve`, and the permission model may forbid it.
+  if (process.execve === undefined || process.permission?.has("child") === false) return;
   const { argv, argv0, env, execArgv, execPath } = process;
   // A script that imports the command line would run twice.
   if (!isSameFile(argv[1], mainFile)) return;

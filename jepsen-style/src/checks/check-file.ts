@@ -88,7 +88,7 @@ export async function checkFile(request: CheckRequest, options: FileCheckOptions
               break;
           }
         });
-        worker.on("error", (error) => {
+        worker.on("error", (error: Error) => {
           if (!("code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY")) reject(error);
           else finish(refuted ?? givenUp(request, "the memory limit was reached", progress[index]));
         });

@@ -104,8 +104,6 @@ export async function runLoadAndFaults(
     signal,
   }: Experiment,
 ): Promise<ClientWait[]> {
-  // Not AbortSignal.timeout: Node.js 20 may garbage-collect such a signal if only AbortSignal.any refers to
-  // it.
   const ending = new AbortController();
   const end = (): void => ending.abort();
   const startedAt = performance.now();

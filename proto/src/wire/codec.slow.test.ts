@@ -8,7 +8,7 @@ import {
 } from "@bufbuild/protobuf";
 import { FeatureSet_FieldPresence } from "@bufbuild/protobuf/wkt";
 import * as proto from "@quorate/proto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 
 const { codecOf } = proto;
@@ -95,8 +95,8 @@ const schemas = Object.entries(proto).flatMap(([name, value]) => {
 });
 
 describe("an encoded message", () => {
-  it.each(schemas)("the codec for %s matches the protobuf library", (_, desc) => {
-    fc.assert(
+  it.each(schemas)("the codec for %s matches the protobuf library", async (_, desc) => {
+    await fc.assert(
       fc.property(messageOf(desc), (message) => {
         const expected = toBinary(desc, message);
         expect(Buffer.compare(codecOf(desc).encode(message), expected)).toBe(0);
@@ -111,7 +111,7 @@ describe("an encoded message", () => {
     );
   });
 
-  it("accepts or rejects a corrupt message exactly as the protobuf library does", () => {
+  it("accepts or rejects a corrupt message exactly as the protobuf library does", async () => {
     const desc = proto.SessionRequestSchema;
     const outcome = (read: () => unknown): unknown => {
       try {
@@ -120,7 +120,7 @@ describe("an encoded message", () => {
         return "refused";
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(messageOf(desc), fc.nat(), fc.nat({ max: 255 }), (message, place, byte) => {
         const bytes = Buffer.from(toBinary(desc, message as proto.SessionRequest));
         bytes[place % (bytes.length + 1)] = byte;

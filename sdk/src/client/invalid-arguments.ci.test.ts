@@ -1,5 +1,5 @@
 import assert from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as v from "valibot";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { allowWarnings } from "../../../test/warnings.js";
@@ -399,7 +399,7 @@ describe("argument validation of public calls", () => {
       withNullPrototype: true,
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...places),
         fc.oneof(anything, fc.string({ unit: "binary" })),
         async (at, value) => {

@@ -36,12 +36,9 @@ it("transferring a value cannot detach the message buffer that it shares", () =>
   const [first, second] = halves.map((value) => new Entry(create(EntrySchema, { path: "/a", value })));
   const { buffer } = first?.value ?? new Uint8Array();
   const { port1, port2 } = new MessageChannel();
-  try {
-    port1.postMessage(buffer, [Object(buffer)]);
-  } catch (error) {
-    // Node.js 20 and earlier copy the buffer instead of throwing.
-    expect(error).toMatchObject({ name: "DataCloneError" });
-  }
+  expect(() => port1.postMessage(buffer, [Object(buffer)])).toThrow(
+    expect.objectContaining({ name: "DataCloneError" }),
+  );
   for (const port of [port1, port2]) port.close();
   expect([first?.value[0], second?.value[0]]).toEqual([7, 7]);
 });

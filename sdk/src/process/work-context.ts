@@ -9,14 +9,13 @@ interface Frame {
 
 const NONE: readonly never[] = [];
 const storage = new AsyncLocalStorage<readonly Frame[]>();
-let markerCount = 0;
 
 /**
  * Runs an application's function. Until it settles, `enclosingMarkers` includes `marker` in all code that it
- * starts. Before Node.js 24, that slows every promise in the process, so it is on only while a function runs.
+ * starts.
  *
  * If the function rejects with an error that `keepsMarker` accepts, the tasks that it leaves behind keep the
- * marker, and the tracking stays on. Another function that such a task runs does not inherit the marker.
+ * marker. Another function that such a task runs does not inherit the marker.
  */
 export async function runMarked<Result>(
   marker: object,
@@ -25,7 +24,6 @@ export async function runMarked<Result>(
 ): Promise<Awaited<Result>> {
   const frame: Frame = { marker, isSettled: false };
   let isKept = false;
-  markerCount += 1;
   try {
     return await storage.run([...unsettled(storage.getStore()), frame], work);
   } catch (error) {
@@ -33,11 +31,7 @@ export async function runMarked<Result>(
     throw error;
   } finally {
     frame.isSettled = true;
-    if (!isKept) {
-      frame.marker = undefined;
-      markerCount -= 1;
-      if (markerCount === 0) storage.disable();
-    }
+    if (!isKept) frame.marker = undefined;
   }
 }
 
@@ -53,17 +47,12 @@ export function enclosingMarkers(): readonly object[] {
  */
 export function inCurrentContext<Event>(listener: (event: Event) => void): (event: Event) => void {
   const frames = unsettled(storage.getStore());
-  return (event) => runIn(frames, () => listener(event));
+  return (event) => storage.run(frames, listener, event);
 }
 
 /** Runs code that belongs to no function, whichever one caused it to run. */
 export function outsideWork<Result>(action: () => Result): Result {
-  return runIn(NONE, action);
-}
-
-function runIn<Result>(frames: readonly Frame[], action: () => Result): Result {
-  // `run` would turn the tracking on.
-  return markerCount === 0 ? action() : storage.run(frames, action);
+  return storage.run(NONE, action);
 }
 
 function unsettled(frames: readonly Frame[] = NONE): Frame[] {

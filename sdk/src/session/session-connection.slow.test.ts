@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { PutRequestSchema } from "@quorate/proto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { Connections } from "../connection/connections.js";
@@ -82,7 +82,7 @@ async function play(network: ScriptedNetwork, script: Script): Promise<void> {
 }
 
 it("limits its connections and the rate of its dials for any sequence of faults", async () => {
-  const property = fc.asyncProperty(setups, scripts, async (setup, script) => {
+  const property = fc.property(setups, scripts, async (setup, script) => {
     // In a smaller fleet, keepalives dial too.
     const { network } = await opened({ ...setup, sessions: Math.max(300, setup.sessions) });
     await play(network, script);
@@ -109,7 +109,7 @@ it("does not pause between the dials of an only address, which may each reach an
 });
 
 it("closes every connection with the client, and dials no more", async () => {
-  const property = fc.asyncProperty(setups, scripts, scripts, async (setup, open, closing) => {
+  const property = fc.property(setups, scripts, scripts, async (setup, open, closing) => {
     const { network, connections, session } = await opened(setup);
     await play(network, open);
     void session.close().then(() => connections.close());
@@ -124,7 +124,7 @@ it("closes every connection with the client, and dials no more", async () => {
 });
 
 it("reconnects after a random sequence of node faults ends", async () => {
-  const property = fc.asyncProperty(setups, scripts, async (setup, script) => {
+  const property = fc.property(setups, scripts, async (setup, script) => {
     fc.pre(script.every(([, [, ...others]]) => !others.includes("foreign")));
     const { network, session } = await opened(setup);
     await play(network, script);
@@ -140,7 +140,7 @@ it("reconnects after a random sequence of node faults ends", async () => {
 });
 
 it("renews the session within its TTL when its own node and one other fail in any way", async () => {
-  const property = fc.asyncProperty(setups, fault, fault, fc.nat(20_000), async (setup, own, other, atMs) => {
+  const property = fc.property(setups, fault, fault, fc.nat(20_000), async (setup, own, other, atMs) => {
     const { session, fail } = await opened(setup);
     await run(atMs);
     fail(own, other);
@@ -151,7 +151,7 @@ it("renews the session within its TTL when its own node and one other fail in an
 });
 
 it("finds a node within a second once its own has failed, plus 2 ms for each session, whatever the TTL", async () => {
-  const property = fc.asyncProperty(setups, fault, fc.nat(20_000), async (setup, other, atMs) => {
+  const property = fc.property(setups, fault, fc.nat(20_000), async (setup, other, atMs) => {
     const { network, fail, third } = await opened({ ...setup, latencyMs: 20 });
     await run(atMs);
     fail("hung", other);

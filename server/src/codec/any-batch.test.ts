@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { CommandBatchSchema } from "@quorate/proto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Command } from "../state-machine/command.js";
 import { del } from "../state-machine/machine.test-support.js";
@@ -72,8 +72,8 @@ const batch: fc.Arbitrary<CommandBatchData> = fc.record(
   plain,
 );
 
-it("any batch encodes to the same bytes as with the protobuf library, and round-trips", () => {
-  fc.assert(
+it("any batch encodes to the same bytes as with the protobuf library, and round-trips", async () => {
+  await fc.assert(
     fc.property(batch, (given) => {
       const bytes = encodeBatch(given);
       expect(Buffer.compare(toBinary(CommandBatchSchema, fromBinary(CommandBatchSchema, bytes)), bytes)).toBe(

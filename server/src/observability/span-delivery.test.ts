@@ -1,5 +1,5 @@
 import { type ExportResult, ExportResultCode } from "@opentelemetry/core";
-import { BasicTracerProvider, type ReadableSpan } from "@opentelemetry/sdk-trace-base";
+import { type ReadableSpan, TracerProvider } from "@opentelemetry/sdk-trace";
 import { expect, it } from "vitest";
 import { SpanDelivery } from "./span-delivery.js";
 
@@ -8,10 +8,10 @@ it("bounds the span queue for a hung exporter, counts dropped spans, and reports
   const problems: string[] = [];
   const delivery = new SpanDelivery(
     { export: (spans, done) => void batches.push({ spans, done }), shutdown: async () => undefined },
-    10,
+    { maxQueueSize: 10 },
     (problem) => problems.push(problem),
   );
-  const tracer = new BasicTracerProvider({ spanProcessors: [delivery] }).getTracer("test");
+  const tracer = new TracerProvider({ spanProcessors: [delivery] }).getTracer("test");
   const end = (count: number): void => {
     for (let i = 0; i < count; i++) tracer.startSpan("s").end();
   };

@@ -1,12 +1,13 @@
 import { ExportResultCode } from "@opentelemetry/core";
-import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from "@opentelemetry/sdk-trace-base";
+import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from "@opentelemetry/sdk-trace";
+import type { Batching } from "./trace-settings.js";
 
 /** A span processor, as the SDK calls it. */
 type Processor = Pick<BatchSpanProcessor, "onStart" | "onEnd" | "forceFlush" | "shutdown">;
 
 /**
- * Sends finished spans to an exporter in batches. If the exporter is down or slow, at most `waitingMax` spans
- * are buffered. Further spans, and batches that the exporter rejects, are dropped and counted.
+ * Sends finished spans to an exporter in batches. If the exporter is down or slow, at most `maxQueueSize`
+ * spans are buffered. Further spans, and batches that the exporter rejects, are dropped and counted.
  */
 export class SpanDelivery implements Processor {
   readonly #batches: BatchSpanProcessor;
@@ -18,10 +19,10 @@ export class SpanDelivery implements Processor {
   #failing = false;
 
   /** `onFailure` is called when the exporter begins to fail, not for every batch. */
-  constructor(exporter: SpanExporter, waitingMax: number, onFailure: (problem: string) => void) {
-    this.#waitingMax = waitingMax;
+  constructor(exporter: SpanExporter, batching: Batching, onFailure: (problem: string) => void) {
+    this.#waitingMax = batching.maxQueueSize;
     this.#onFailure = onFailure;
-    this.#batches = new BatchSpanProcessor({
+    const counting: SpanExporter = {
       export: (spans, done) =>
         exporter.export(spans, (result) => {
           this.#waiting -= spans.length;
@@ -32,7 +33,8 @@ export class SpanDelivery implements Processor {
           done(result);
         }),
       shutdown: () => exporter.shutdown(),
-    });
+    };
+    this.#batches = new BatchSpanProcessor({ ...batching, exporter: counting });
   }
 
   get dropped(): number {

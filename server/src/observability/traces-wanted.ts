@@ -6,8 +6,8 @@ export type TracesWanted = "yes" | "no" | { readonly problem: string };
 
 /**
  * Reads OTEL_SDK_DISABLED, OTEL_TRACES_EXPORTER, OTEL_EXPORTER_OTLP_ENDPOINT and OTEL_EXPORTER_OTLP_PROTOCOL,
- * the last two also in their variants for traces. Without any of them, no traces are sent. The libraries read
- * all other variables once they are loaded.
+ * the last two also in their variants for traces. Without any of them, no traces are sent. All other variables
+ * are read once the libraries are loaded.
  */
 export function tracesWanted(environment: NodeJS.ProcessEnv): TracesWanted {
   const read = (name: string): string => environment[name]?.trim() ?? "";

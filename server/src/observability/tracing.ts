@@ -11,15 +11,16 @@ import {
   SpanStatusCode,
   trace,
 } from "@opentelemetry/api";
-import { getNumberFromEnv, setGlobalErrorHandler, W3CTraceContextPropagator } from "@opentelemetry/core";
+import { setGlobalErrorHandler, W3CTraceContextPropagator } from "@opentelemetry/core";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-proto";
 import {
   defaultResource,
   detectResources,
-  envDetector,
+  resourceAttributesEnvDetector,
   resourceFromAttributes,
+  serviceNameEnvDetector,
 } from "@opentelemetry/resources";
-import { BasicTracerProvider } from "@opentelemetry/sdk-trace-base";
+import { TracerProvider } from "@opentelemetry/sdk-trace";
 import {
   ATTR_ERROR_TYPE,
   ATTR_RPC_METHOD,
@@ -35,6 +36,11 @@ import type { Logger } from "pino";
 import type { Span, TraceParent, Tracer } from "../node/traces/tracer.js";
 import { observabilityBounds } from "./bounds.js";
 import { SpanDelivery } from "./span-delivery.js";
+import {
+  batchingFromEnvironment,
+  samplerFromEnvironment,
+  spanLimitsFromEnvironment,
+} from "./trace-settings.js";
 
 /**
  * gRPC statuses that are server errors by OpenTelemetry's conventions for RPC: all others are the client's.
@@ -61,8 +67,7 @@ export function startTracing(node: string, version: string, logger: Logger): Tra
   diag.setLogger({ error: log, warn: log, info: log, debug: log, verbose: log }, DiagLogLevel.WARN);
   // Silence the global handler: failed exports are already counted, and reported once.
   setGlobalErrorHandler(() => undefined);
-  const waitingMax = getNumberFromEnv("OTEL_BSP_MAX_QUEUE_SIZE") ?? observabilityBounds.spansWaitingMax;
-  const delivery = new SpanDelivery(new OTLPTraceExporter(), waitingMax, (problem) =>
+  const delivery = new SpanDelivery(new OTLPTraceExporter(), batchingFromEnvironment(), (problem) =>
     logger.warn({ problem }, "traces cannot be delivered and are dropped: see OTEL_EXPORTER_OTLP_ENDPOINT"),
   );
   const named = resourceFromAttributes({
@@ -72,8 +77,13 @@ export function startTracing(node: string, version: string, logger: Logger): Tra
   });
   const resource = defaultResource()
     .merge(named)
-    .merge(detectResources({ detectors: [envDetector] }));
-  const provider = new BasicTracerProvider({ resource, spanProcessors: [delivery] });
+    .merge(detectResources({ detectors: [resourceAttributesEnvDetector, serviceNameEnvDetector] }));
+  const provider = new TracerProvider({
+    resource,
+    sampler: samplerFromEnvironment(),
+    spanLimits: spanLimitsFromEnvironment(),
+    spanProcessors: [delivery],
+  });
   const spans = new Spans(provider.getTracer("@quorate/server", version));
   return {
     serve: (method, path, parent) => spans.serve(method, path, parent),

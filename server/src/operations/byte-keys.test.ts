@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { keyOfBytes } from "./byte-keys.js";
 import { keyOf, pathOf } from "./path.js";
@@ -10,8 +10,8 @@ const bytes = fc
   })
   .map((codes) => String.fromCharCode(...codes));
 
-it("any byte key round-trips through its name", () => {
-  fc.assert(
+it("any byte key round-trips through its name", async () => {
+  await fc.assert(
     fc.property(bytes, (given) => {
       const key = keyOfBytes(given);
       expect(keyOf(pathOf(key))).toBe(key);

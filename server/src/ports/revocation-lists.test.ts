@@ -27,8 +27,8 @@ it("a certificate is revoked if its issuer is", () => {
 
 it("a certificate is valid if any of its possible issuers is not revoked", () => {
   // Simulates a CA that was renewed with the same key.
-  const renewed = new Proxy(certificate(between.signer), {
-    get: (target, key) => (key === "raw" ? certificate(two.ann).raw : Reflect.get(target, key, target)),
+  const renewed = Object.defineProperty(certificate(between.signer), "raw", {
+    value: certificate(two.ann).raw,
   });
   const authorities = [certificate(between.authority), certificate(between.signer), renewed];
   const ann = certificate(between.cay);

@@ -25,7 +25,6 @@ import { CorruptData, SqliteMissing, UnsupportedPlatform, UnusableDataDirectory 
 import type { NodeStorage } from "../storage/node-storage.js";
 import { SystemFailure } from "../storage/system-failure.js";
 import { VERSION } from "../version.js";
-import { runtimeWarning } from "./runtime-warning.js";
 
 const EXIT_OK = 0;
 const EXIT_FATAL = 1;
@@ -56,8 +55,6 @@ async function main(storage: NodeStorage): Promise<void> {
   logOutput.onResumed = (lines) =>
     logger.warn({ lines }, "log lines were dropped because stderr was not read, or could not be written");
   for (const warning of warnings) logger.warn(warning);
-  const warning = runtimeWarning(process.versions.node);
-  if (warning !== undefined) logger.warn(warning);
   process.on("SIGUSR2", () => logLevels.toggle());
   if (options.unsafeSkipReadIndex) {
     logger.warn(

@@ -1,5 +1,5 @@
 import { isInQueue } from "@quorate/common/recipes/lock-queues";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { del, put, TestMachine, txn } from "./machine.test-support.js";
 
@@ -71,7 +71,7 @@ describe("lock queues shared by native and etcd clients", () => {
 });
 
 describe("from feature level 14", () => {
-  it("fences and reads treat an etcd lock entry as queued until it is deleted, even if its lease changes", () => {
+  it("fences and reads treat an etcd lock entry as queued until it is deleted, even if its lease changes", async () => {
     const leases = [0, 0xa, 0xb, "-5"] as const;
     const step = fc.record({
       action: fc.constantFrom("put", "put", "put", "delete", "revoke", "native", "restart"),
@@ -110,6 +110,6 @@ describe("from feature level 14", () => {
       t.run(del("/l", { subtree: true }));
       expect(t.range("\0", { end: "" }).entries).toEqual([]);
     });
-    fc.assert(property, { numRuns: 60, seed: 1 });
+    await fc.assert(property, { numRuns: 60, seed: 1 });
   });
 });

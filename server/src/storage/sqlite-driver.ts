@@ -1,9 +1,8 @@
 import type Driver from "better-sqlite3";
 import type { Database, Options } from "better-sqlite3";
-import { type LoadedSqlite, loadSqliteIn, loadSqlitePackage } from "./sqlite-package.js";
+import { loadSqlitePackage } from "./sqlite-package.js";
 
-/** Invariant: all threads of a process use one package, because two would not see each other's locks. */
-let driver: LoadedSqlite | undefined;
+let driver: typeof Driver | undefined;
 
 /**
  * Settings for every connection. Without them, a write larger than SQLite's cache needs a temporary file
@@ -29,23 +28,12 @@ export function openSqlite(file: string, options: Options): Database {
  */
 export function sqliteDriver(): typeof Driver {
   driver ??= loadSqlitePackage();
-  return driver.Database;
-}
-
-/** Returns the folder of the package that `sqliteDriver` has loaded, for `useSqliteIn` on another thread. */
-export function sqliteFolder(): string {
-  driver ??= loadSqlitePackage();
-  return driver.folder;
-}
-
-/** Makes a thread use the package that its process has loaded. Call it before anything else of this file. */
-export function useSqliteIn(folder: string): void {
-  driver = loadSqliteIn(folder);
+  return driver;
 }
 
 /** Whether an error comes from SQLite. */
 export function isSqliteError(error: unknown): error is InstanceType<typeof Driver.SqliteError> {
-  return driver !== undefined && error instanceof driver.Database.SqliteError;
+  return driver !== undefined && error instanceof driver.SqliteError;
 }
 
 /** Whether an error means that another connection has locked the file. */

@@ -19,9 +19,7 @@ const V8_FLAGS = [
   // Every run compiles the same functions at the same points.
   ...["--single-threaded", "--random-seed=1", "--hash-seed=1"],
   // Functions are optimized sooner, which shortens the warm-up.
-  ...(process.versions.node.startsWith("20.")
-    ? ["--interrupt-budget=20000"]
-    : ["--no-maglev", "--invocation-count-for-turbofan=500"]),
+  ...["--no-maglev", "--invocation-count-for-turbofan=500"],
   // No garbage collection falls into a window.
   ...["--min-semi-space-size=128", "--max-semi-space-size=128", "--initial-old-space-size=1024"],
   ...["--expose-gc", "--no-incremental-marking", "--no-minor-gc-task", "--no-allocation-site-pretenuring"],

@@ -57,7 +57,7 @@ export class UnaryConnection {
     settings.writeUInt32BE(WINDOW_MAX, 2);
     this.#socket.write(frame(SETTINGS, 0, 0, settings));
     this.#socket.write(windowUpdate(WINDOW_MAX - SERVER_WINDOW));
-    this.#socket.on("data", (bytes) => this.#read(bytes));
+    this.#socket.on("data", (bytes: Buffer) => this.#read(bytes));
     this.#socket.on("error", (error) => this.#fail(error));
     this.#socket.on("close", () => this.#fail(new Error(`${endpoint} closed the connection`)));
   }

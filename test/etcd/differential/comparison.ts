@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { EtcdClient } from "../etcd-client.js";
 import { Authenticating } from "./auth-run.js";
 import { authSteps } from "./auth-steps.js";
@@ -111,7 +111,7 @@ async function search<Step>(
   { seed, runs, told }: Comparison,
   servers: Readonly<Record<"Quorate" | "etcd", Ask<Step>>>,
 ): Promise<string | undefined> {
-  const property = fc.asyncProperty(arbitrary, async (given) => {
+  const property = fc.property(arbitrary, async (given) => {
     const ask = (name: keyof typeof servers): Promise<Transcript> =>
       servers[name](given).catch((cause: unknown) => {
         throw new Error(`${name} did not answer: ${String(cause)}`, { cause });
@@ -126,7 +126,11 @@ async function search<Step>(
       console.log(`seed ${seed}: etcd agreed only when it was asked again: ${first.difference}`);
     told?.(count);
   });
-  const { failed, counterexample, errorInstance } = await fc.check(property, { seed, numRuns: runs });
+  const details = Promise.withResolvers<fc.RunDetails<[readonly Step[]]>>();
+  // Without its default reporter, `assert` does not throw.
+  const plugins = [() => ({ onAllRunsComplete: details.resolve })];
+  await fc.assert(property, { seed, numRuns: runs, noDefaultPlugins: true, plugins });
+  const { failed, counterexample, errorInstance } = await details.promise;
   if (!failed) return undefined;
   const text = errorInstance instanceof Error ? errorInstance.message : String(errorInstance);
   return `seed ${seed}: ${text}\nafter\n${(counterexample?.[0] ?? []).map((step) => `  ${textOf(step)}`).join("\n")}`;

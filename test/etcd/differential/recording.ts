@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { EtcdClient } from "../etcd-client.js";
 import { Authenticating } from "./auth-run.js";
 import { authSteps } from "./auth-steps.js";
@@ -13,8 +13,8 @@ import { steps } from "./steps.js";
 /** The recording: a header line, then one line per sequence of steps. */
 const FILE = fileURLToPath(new URL("recording.jsonl", import.meta.url.replace("/test/dist/", "/test/")));
 
-const keySequences = fc.sample(steps, { seed: 1, numRuns: 15 });
-const authSequences = fc.sample(authSteps, { seed: 1, numRuns: 5 });
+const keySequences = await fc.sample(steps, { seed: 1, numRuns: 15 });
+const authSequences = await fc.sample(authSteps, { seed: 1, numRuns: 5 });
 const sequences = [...keySequences, ...authSequences];
 const stepsHash = createHash("sha256").update(textOf(sequences)).digest("hex");
 

@@ -7,7 +7,7 @@ import type {
   TxnRequestSchema,
   WatchCreateRequestSchema,
 } from "@quorate/proto/etcd";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 type Range = MessageInitShape<typeof RangeRequestSchema>;
 type Put = MessageInitShape<typeof PutRequestSchema>;

@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import type * as Grpc from "@grpc/grpc-js";
 import type * as OpenFeatureSdk from "@openfeature/server-sdk";
 import type * as Telemetry from "@opentelemetry/api";
-import type * as Traces from "@opentelemetry/sdk-trace-base";
+import type * as Traces from "@opentelemetry/sdk-trace";
 import type * as Resolver from "@quorate/sdk/grpc-resolver";
 import type * as Flags from "@quorate/sdk/openfeature";
 import type * as Instrumentation from "@quorate/sdk/opentelemetry";
@@ -47,11 +47,11 @@ export async function openFeature({ quorate, load }: Context): Promise<void> {
 
 export async function openTelemetry({ sdk, endpoint, load }: Context): Promise<void> {
   const { trace } = await load<typeof Telemetry>("@opentelemetry/api");
-  const traces = await load<typeof Traces>("@opentelemetry/sdk-trace-base");
+  const traces = await load<typeof Traces>("@opentelemetry/sdk-trace");
   const { instrument } = await load<typeof Instrumentation>("quorate/opentelemetry");
   const exporter = new traces.InMemorySpanExporter();
-  const spanProcessors = [new traces.SimpleSpanProcessor(exporter)];
-  trace.setGlobalTracerProvider(new traces.BasicTracerProvider({ spanProcessors }));
+  const spanProcessors = [new traces.SimpleSpanProcessor({ exporter })];
+  trace.setGlobalTracerProvider(new traces.TracerProvider({ spanProcessors }));
   await using quorate = instrument(await sdk.connect(endpoint, patient));
   await quorate.put("/traced", "");
   await eventually(() => exporter.getFinishedSpans().some(({ name }) => name === "put"), "the span");

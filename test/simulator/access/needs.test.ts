@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { UserPermissions } from "../../../server/src/state-machine/auth/user-permissions.js";
 import { mayDo } from "./needs.js";
@@ -19,9 +19,9 @@ const role = fc.record({
   rules: fc.array(rule, { maxLength: 4 }),
 });
 
-it("the checker's independent permission logic agrees with the server's", () => {
+it("the checker's independent permission logic agrees with the server's", async () => {
   const seen = { allowed: 0, denied: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(role, { maxLength: 2 }),
       fc.constantFrom(...rights),

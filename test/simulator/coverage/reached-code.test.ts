@@ -43,8 +43,8 @@ it("the coverage report lists the source functions and lines that no thread ran"
   await worker.terminate();
 
   expect(reached.text().split("\n")).toEqual([
-    "reached: 1 of 2 functions, 3 of 6 lines (50 %)",
-    "watched.ts: 3 of 6 lines not reached: 3, 8-9",
+    "reached: 1 of 2 functions, 4 of 7 lines (57 %)",
+    "watched.ts: 3 of 7 lines not reached: 3, 8-9",
     "  functions: forgotten:8",
   ]);
   expect(reached.unusedFunctions()).toEqual(["watched.ts: forgotten"]);

@@ -114,7 +114,7 @@ export class LeaseThread {
         worker.once("exit", () => this.#replace(leaseId, secret));
       });
       worker.once("exit", () => reject(new Internal("connect: options.busyForMs: the thread exited")));
-      worker.on("error", (cause) => {
+      worker.on("error", (cause: Error) => {
         reject(new Internal(`connect: options.busyForMs: the thread failed: ${cause.message}`, { cause }));
       });
       clearInterval(this.#updateTimer);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";
@@ -59,7 +59,7 @@ describe("the queue for a key", () => {
   it("finds a contender's predecessor and the first contender, ignoring unrelated keys", async () => {
     const queues = fc.uniqueArray(revision, { minLength: 1, maxLength: 60 });
     await fc.assert(
-      fc.asyncProperty(queues, strays, fc.nat(), async (queue, others, pick) => {
+      fc.property(queues, strays, fc.nat(), async (queue, others, pick) => {
         queue.sort((left, right) => left - right);
         const created = new Map<string, number | undefined>();
         for (const [at, suffix] of others)

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Assignment, assign, type Share } from "./assignment.js";
 
@@ -43,8 +43,8 @@ describe("an assignment", () => {
     expect([sizes(more), moved(three, more)]).toEqual([[5, 5, 4], 0]);
   });
 
-  it("an assignment is complete and balanced after any changes, and stable without changes", () => {
-    fc.assert(
+  it("an assignment is complete and balanced after any changes, and stable without changes", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(workers, partitions), { minLength: 1, maxLength: 6 }), (steps) => {
         let assignment = none;
         for (const [shares, count] of steps) {

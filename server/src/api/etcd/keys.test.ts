@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { firstKey } from "../../operations/byte-keys.js";
 import { authOnKey } from "../../state-machine/index.js";
@@ -16,17 +16,17 @@ describe("etcd keys", () => {
     expect(keyToEtcd("/app/x")).toBe("/app/x");
   });
 
-  it("an etcd key round-trips unchanged", () => {
-    fc.assert(
+  it("an etcd key round-trips unchanged", async () => {
+    await fc.assert(
       fc.property(bytes, (key) => {
         expect(bytesOf(keyToEtcd(keyFromEtcd(key)))).toEqual(Buffer.from(key));
       }),
     );
   });
 
-  it("an etcd key never maps to an internal key", () => {
+  it("an etcd key never maps to an internal key", async () => {
     expect(keyFromEtcd(bytesOf(authOnKey)) > firstKey).toBe(true);
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (key) => {
         expect(keyFromEtcd(key).charCodeAt(0)).not.toBe(0);
       }),
@@ -34,8 +34,8 @@ describe("etcd keys", () => {
     expect(authOnKey < firstKey).toBe(true);
   });
 
-  it("mapped etcd keys keep their byte order", () => {
-    fc.assert(
+  it("mapped etcd keys keep their byte order", async () => {
+    await fc.assert(
       fc.property(bytes, bytes, (left, right) => {
         const [one, other] = [keyFromEtcd(left), keyFromEtcd(right)];
         expect(one < other ? -1 : one > other ? 1 : 0).toBe(Buffer.compare(left, right));
@@ -43,8 +43,8 @@ describe("etcd keys", () => {
     );
   });
 
-  it("mapping etcd keys to stored keys preserves which ranges contain them", () => {
-    fc.assert(
+  it("mapping etcd keys to stored keys preserves which ranges contain them", async () => {
+    await fc.assert(
       fc.property(bytes, bytes, bytes, (key, from, end) => {
         const [at, first, last] = [keyFromEtcd(key), keyFromEtcd(from), endFromEtcd(end)];
         const isAfter = Buffer.compare(key, from) >= 0;

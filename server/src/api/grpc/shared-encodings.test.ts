@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Change } from "../../state-machine/index.js";
 import { type EventFormat, type SharedEncodings, SharedList } from "./shared-encodings.js";
@@ -12,9 +12,9 @@ function change(seq: number, keyBytes = 1): Change {
   return { seq, revision: 1, key: "k".repeat(keyBytes), entry: undefined, previous: undefined };
 }
 
-it("a list has exactly its own events, whatever other lists share them, and leaves nothing behind", () => {
+it("a list has exactly its own events, whatever other lists share them, and leaves nothing behind", async () => {
   const seqs = Array.from({ length: 100 }, (_, at) => 2 ** 40 + at);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.subarray(seqs), fc.boolean())), (watches) => {
       const shared: SharedEncodings = new Map();
       const lists = watches.map(([own, previous]) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { listRange } from "../ranges.js";
@@ -10,9 +10,9 @@ const ranges = ["", "/a", "/a/b", "/c"].flatMap((directory) =>
 );
 const keys = ["/a", "/a/b", "/a/b/c", "/a/b/d/e", "/a-b", "/c/x", "/d"];
 
-it("a cached list always equals a fresh read, after arbitrary writes", () => {
+it("a cached list always equals a fresh read, after arbitrary writes", async () => {
   const change = fc.record({ key: fc.constantFrom(...keys), isPut: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(change, { maxLength: 2 }), { maxLength: 20 }), (rounds) => {
       const { machine, ...test } = machineWith();
       const lists = new ListCache();

@@ -28,6 +28,7 @@ export function repairedConnection(socket: Socket, read: Buffer): Duplex {
   const repair = new Repair();
   repair.write(read);
   pipeline(socket, repair, () => undefined);
+  // @ts-expect-error Node.js documents a pair of its own streams, but its types list only web streams.
   const connection = Duplex.from({ readable: repair, writable: socket });
   const { remoteAddress, remotePort } = socket;
   callers.set(connection, { remoteAddress, remotePort });

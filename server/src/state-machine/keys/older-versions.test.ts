@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { OlderVersions } from "./older-versions.js";
 
-it("a history of several blocks behaves like a plain list through appends and compactions", () => {
+it("a history of several blocks behaves like a plain list through appends and compactions", async () => {
   const count = fc.oneof(fc.nat(3_000), fc.constantFrom(1, 1_023, 1_024, 1_025));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(count, count), { maxLength: 5 }), (rounds) => {
       const versions = new OlderVersions(2, 1);
       const seqs = [1];

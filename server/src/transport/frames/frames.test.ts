@@ -1,8 +1,8 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { FrameReader, frameOf } from "./frames.js";
 
-it("parses the same frames however the input is split into chunks", () => {
+it("parses the same frames however the input is split into chunks", async () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 40 }));
   const sizes = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1 });
   const property = fc.property(payloads, sizes, (sent, cuts) => {
@@ -18,7 +18,7 @@ it("parses the same frames however the input is split into chunks", () => {
     }
     expect(found).toEqual(sent);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it("rejects an oversized frame before its payload arrives", () => {

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { overloaded } from "../../../node/failure.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
@@ -77,7 +77,7 @@ describe("a Lock call", () => {
   it("a granted Lock call keeps its lock in any interleaving with cancelled calls of the same lease", async () => {
     const choices = fc.array(fc.nat(5), { minLength: 16, maxLength: 16 });
     await fc.assert(
-      fc.asyncProperty(choices, fc.nat(7), fc.nat(7), fc.nat(15), async (order, cancel, later, release) => {
+      fc.property(choices, fc.nat(7), fc.nat(7), fc.nat(15), async (order, cancel, later, release) => {
         const store = new Store();
         const first = store.lock(WAITER);
         let retry: typeof first | undefined;
