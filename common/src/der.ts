@@ -14,7 +14,7 @@ export const derTag = { integer: 0x02, utcTime: 0x17, generalizedTime: 0x18, seq
  * @throws Error if the last one is incomplete.
  */
 export function* readDerValues(bytes: Uint8Array): Generator<DerValue> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const tag = bytes[at] ?? 0;
     const short = bytes[at + 1] ?? 0;
     // For lengths above 127, this byte gives the number of length bytes that follow.

@@ -17,7 +17,7 @@ export async function* walkPathlessKeys<Node extends { readonly path: string }>(
   list: ListStore<Node>,
   start = "",
 ): AsyncGenerator<Node> {
-  for (let after: string | undefined = start; after !== undefined; ) {
+  for (let after: string | undefined = start; after !== undefined;) {
     const { nodes, more } = await list(after);
     yield* nodes.filter(({ path }) => !path.startsWith("/") && !path.startsWith(`${wholeStore}/`));
     const last: string | undefined = more ? nodes.at(-1)?.path : undefined;

@@ -20,7 +20,7 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 
 /** Blocks the event loop. */
 function compute(forMs: number): void {
-  for (const untilMs = performance.now() + forMs; performance.now() < untilMs; );
+  for (const untilMs = performance.now() + forMs; performance.now() < untilMs;);
 }
 
 describe("a process that blocks its event loop for longer than its session's TTL", () => {

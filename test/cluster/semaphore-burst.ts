@@ -27,7 +27,7 @@ export async function semaphoreBurst(callers: number, permits: number): Promise<
   await using client = await connect(proxy.address, options);
   const settled = (async () => {
     // The traffic never stops, because idle watches report their progress.
-    for (let before = 0; placed < callers || bytes > 1.05 * before; ) {
+    for (let before = 0; placed < callers || bytes > 1.05 * before;) {
       before = bytes;
       await sleep(1_000);
       // The responses follow those to the waiters' reads and watches.

@@ -25,7 +25,7 @@ export class SmallDisk implements Disposable {
   fill(): void {
     const descriptor = openSync(this.#filler, "a");
     try {
-      for (let length = CHUNK.length; length > 0; ) {
+      for (let length = CHUNK.length; length > 0;) {
         try {
           writeSync(descriptor, CHUNK, 0, length);
         } catch {

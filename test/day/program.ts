@@ -46,7 +46,7 @@ async function serve(context: RecipeContext, recipe: Recipe): Promise<void> {
  * started, it must survive every fault.
  */
 async function open(context: RecipeContext, recipe: Recipe): Promise<void> {
-  for (let hasWorked = false; !end.signal.aborted; ) {
+  for (let hasWorked = false; !end.signal.aborted;) {
     const worked = (success?: Success): void => {
       hasWorked = true;
       context.worked(success);

@@ -44,7 +44,7 @@ export function withFewParts<Call>(
   let smallest = operations;
   const candidates = [...partsIn(model, operations)];
   for (let size = candidates.length >> 1; size >= 1; size >>= 1) {
-    for (let first = 0; first < candidates.length; ) {
+    for (let first = 0; first < candidates.length;) {
       if (shouldStop?.() === true) return smallest;
       const less = without(parts, smallest, new Set(candidates.slice(first, first + size)));
       if (isIllegal(less)) {

@@ -70,7 +70,7 @@ export function minimise<Call>(
       ({ id, completedAt }) => completedAt !== undefined && readOnly.has(id) === reads,
     );
     for (let size = candidates.length; size >= 1; size = Math.floor(size / 2)) {
-      for (let first = 0; first < candidates.length; ) {
+      for (let first = 0; first < candidates.length;) {
         if (shouldStop?.() === true) return model.prune(smallest);
         const chunk = new Set(candidates.slice(first, first + size).map(({ id }) => id));
         const less = smallest.flatMap((one) => {

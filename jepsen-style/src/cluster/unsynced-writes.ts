@@ -88,7 +88,7 @@ function takeBack(
   try {
     for (const { at, bytes } of [...replaced].reverse()) {
       const before = Buffer.from(bytes, "base64");
-      for (let from = 0; from < before.length; ) {
+      for (let from = 0; from < before.length;) {
         const sector = Math.floor((at + from) / SECTOR_BYTES);
         const to = Math.min(before.length, (sector + 1) * SECTOR_BYTES - at);
         if (!lost.has(sector) && random.chance(keptShare)) kept.add(sector);

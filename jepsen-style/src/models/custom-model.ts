@@ -19,10 +19,7 @@ export interface Transition<State> {
  * `{ reason }` mean that the operation is impossible; the reason appears in the counterexample.
  */
 export type StepResult<State> =
-  | Transition<State>
-  | readonly Transition<State>[]
-  | { readonly reason: string }
-  | undefined;
+  Transition<State> | readonly Transition<State>[] | { readonly reason: string } | undefined;
 
 /** The sequential behaviour of one object. Each key of a history is a separate object. */
 export interface CustomModel<State = unknown, Input = unknown, Result = Transition<State> | undefined> {

@@ -166,7 +166,7 @@ export class AuthClient implements Auth {
   async save(...args: Parameters<Auth["save"]>): Promise<SavedAuth> {
     const [{ revision = 0, ...options }] = authCalls.save(...args);
     const records: string[] = [];
-    for (let next = ""; ; ) {
+    for (let next = ""; ;) {
       const request = { $typeName: "quorate.v1.SaveRequest", revision: BigInt(revision), next } as const;
       const response = await this.#query(service.save, request, options);
       records.push(...response.records);

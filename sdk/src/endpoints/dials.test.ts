@@ -25,7 +25,7 @@ it("closing a channel ends its connection attempts, and leaves those of other gR
   const channels: Client[] = [];
   try {
     const [port] = (await once(machine, "message")) as [number];
-    for (let isFull = false; !isFull; ) {
+    for (let isFull = false; !isFull;) {
       const socket = connect(port, "127.0.0.1").on("error", () => undefined);
       filling.push(socket);
       const connected = once(socket, "connect").then(() => false);

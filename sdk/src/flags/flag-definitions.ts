@@ -3,12 +3,7 @@ import { flagsProblem } from "#common/recipes/flag-rules";
 
 /** Any JSON value. It is readonly so that `as const` values are assignable to it. */
 export type Json =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly Json[]
-  | { readonly [name: string]: Json | undefined };
+  string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json | undefined };
 
 /** A flag, as flagd defines it: https://flagd.dev/reference/flag-definitions/ */
 export interface FlagDefinition {

@@ -16,9 +16,7 @@ export interface Ownership {
 
 /** The lease to attach a key to: an ID, a `Lease` or `LeaseStatus`, or the client's own session. */
 export type LeaseChoice =
-  | number
-  | { readonly id: number; readonly exactId?: `${bigint}` | undefined }
-  | "session";
+  number | { readonly id: number; readonly exactId?: `${bigint}` | undefined } | "session";
 
 /** The consistency level and revision of a read. */
 export interface ReadOptions extends CallOptions {

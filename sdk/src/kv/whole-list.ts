@@ -26,7 +26,7 @@ export async function wholeList(reader: PageReader, path: string, options: ListO
   const asOf = { ...options, revision, ...minRevisionFor(options, revision) };
   const nodes: ListedNode[] = [];
   let bytes = 0;
-  for (let page = first; ; ) {
+  for (let page = first; ;) {
     for (const node of page.nodes) {
       nodes.push(node);
       bytes += node.path.length + (node.entry?.value.length ?? 0);

@@ -88,7 +88,7 @@ async function* readLeasePages(
   options: CallOptions,
   start = 0n,
 ): AsyncGenerator<LeaseMessage> {
-  for (let after = start; ; ) {
+  for (let after = start; ;) {
     const limit = BigInt(bounds.listPageNodes);
     const request = { $typeName: "quorate.v1.LeasesRequest" as const, after, limit, remaining };
     const page = await unary.call({ method, request, mutation: false, needsQuorum: true }, options);
@@ -136,7 +136,7 @@ async function* listLeaseKeys(
   id: LeaseId,
   options: CallOptions,
 ): AsyncGenerator<string, void, undefined> {
-  for (let after = ""; ; ) {
+  for (let after = ""; ;) {
     const { paths, more } = await timeToLive(runner, id, after, options);
     yield* paths;
     const last = paths.at(-1);

@@ -141,7 +141,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
       return true;
     }
     const position = this.#position;
-    for (let at = position; ; ) {
+    for (let at = position; ;) {
       try {
         await this.#learn(at);
         return true;

@@ -197,7 +197,7 @@ export class TestCluster implements AsyncDisposable {
 
   async #fill(): Promise<void> {
     // Try a larger value after each successful put, since a compaction may have freed space in the meantime.
-    for (let bytes = FILLER_BYTES; bytes > 0; ) {
+    for (let bytes = FILLER_BYTES; bytes > 0;) {
       bytes = (await this.#puts(bytes)) ? Math.min(4 * bytes, FILLER_BYTES) : Math.floor(bytes / 4);
     }
   }

@@ -52,7 +52,7 @@ export async function exported(
       at ||= Number(current ?? 0);
       if (entry !== undefined) await add([entry]);
     }
-    for (let after: string | undefined, more = true; more; ) {
+    for (let after: string | undefined, more = true; more;) {
       const request = { path, recursive: true, limit: PAGE_KEYS, revision: at, after };
       const list: List & { readonly revision?: string } = await call("KV/list", request);
       at ||= Number(list.revision ?? 0);

@@ -68,7 +68,7 @@ export async function* generateArchive(source: ArchiveSource, count: ArchiveCoun
   const ranges = revision === 0 ? [] : withUsers ? [authRange, clientKeyRange] : [clientKeyRange];
   for await (const text of generateHeaderLine(header, generateLeases(source))) yield checksum.add(text);
   for (const { key, end } of ranges) {
-    for (let from: Key | undefined = key; from !== undefined; ) {
+    for (let from: Key | undefined = key; from !== undefined;) {
       await beforePiece();
       const beganMs = performance.now();
       const piece = pieceOf(source, { key: from, end });
@@ -103,7 +103,7 @@ function headerOf({ node, revision, created, withUsers }: ArchiveSource): Return
  */
 async function* generateLeases({ node, beforePiece }: ArchiveSource): AsyncGenerator<BackupLease[]> {
   const pageAfter = (id: LeaseId) => node.machine.leasesAfter(id, backupBounds.backupPageLeases);
-  for (let after: LeaseId | undefined = 0; after !== undefined; ) {
+  for (let after: LeaseId | undefined = 0; after !== undefined;) {
     await beforePiece();
     const page = pageAfter(after);
     after = page[backupBounds.backupPageLeases - 1]?.id;
@@ -137,7 +137,7 @@ function pieceOf({ node: { machine }, revision, created }: ArchiveSource, { key,
   const createdMs = Date.parse(created);
   let text = "";
   let keys = 0;
-  for (let next = key; ; ) {
+  for (let next = key; ;) {
     const page = read(machine, { key: next, end }, revision);
     for (const { entry } of page.entries) {
       if (entry === undefined) continue;

@@ -31,13 +31,7 @@ export type Role = "follower" | "preCandidate" | "candidate" | "leader";
  * reach a majority. `rival`: another node stood for election for reasons of its own.
  */
 export type ElectionCause =
-  | "start"
-  | "silence"
-  | "disconnection"
-  | "transfer"
-  | "isolation"
-  | "stall"
-  | "rival";
+  "start" | "silence" | "disconnection" | "transfer" | "isolation" | "stall" | "rival";
 
 /**
  * The state of one Raft node and its role transitions; the message handlers in the other files operate on it.

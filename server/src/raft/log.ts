@@ -119,7 +119,7 @@ export class RaftLog {
   /** Returns the total data size of the entries from `low` to `high`, whether cached or in storage. */
   bytes(low: number, high: number): number {
     let bytes = 0;
-    for (let at = low; at <= high; ) {
+    for (let at = low; at <= high;) {
       const some = this.entries(at, high, Number.POSITIVE_INFINITY);
       for (const { data } of some) bytes += data.length;
       at += some.length;

@@ -13,7 +13,7 @@ export async function* readPieces(
   const handle = await open(file, "r");
   const buffer = Buffer.allocUnsafe(bytesMax);
   try {
-    for (let at = offset; ; ) {
+    for (let at = offset; ;) {
       const { bytesRead } = await handle.read(buffer, 0, Math.min(bytesMax, wantedBytes()), at);
       if (bytesRead === 0) return;
       at += bytesRead;

@@ -460,7 +460,7 @@ it("does not suspect TLS when the port of a stopped container accepts and closes
 
 /** Simulates a slow event-loop iteration. */
 async function busyTurn(): Promise<void> {
-  for (const untilMs = performance.now() + 3; performance.now() < untilMs; );
+  for (const untilMs = performance.now() + 3; performance.now() < untilMs;);
   await new Promise((resolve) => setImmediate(resolve));
 }
 

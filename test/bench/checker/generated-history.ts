@@ -40,7 +40,7 @@ export function writeHistory(
   const lines: string[] = [];
   const flush = (): void => void writeSync(output, lines.splice(0).join(""));
   const running = new Map<number, { readonly call: Call; answer?: { readonly value: unknown } }>();
-  for (let begun = 0, ended = 0; ended < operations; ) {
+  for (let begun = 0, ended = 0; ended < operations;) {
     const client = random.integer(0, clients - 1);
     const tell = (type: string, { f, key }: Call, value: unknown): void => {
       // A call that returns true or false reports that as its result.

@@ -103,7 +103,7 @@ async function cpuSeconds(pids: readonly number[], work: () => Promise<unknown>)
 export async function peakMiBDuring(work: Promise<void>, nodes: readonly StoreNode[]): Promise<number> {
   const ended = work.then(() => true);
   let peak = 0;
-  for (let isOver = false; !isOver; ) {
+  for (let isOver = false; !isOver;) {
     isOver = await Promise.race([ended, sleep(SAMPLE_MS).then(() => false)]);
     peak = Math.max(peak, ...nodes.map(({ pid }) => anonymousBytes(pid)));
   }

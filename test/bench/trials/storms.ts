@@ -128,7 +128,7 @@ async function measure(system: System, limits: readonly CpuLimit[], setting: Set
   let after = before;
   let servedMs: number | undefined;
   // A client that seems served may still lose its lock, until a TTL has passed.
-  for (let elapsedMs = 0; elapsedMs < (servedMs === undefined ? SERVED_MS_MAX : servedMs + EXPIRED_MS); ) {
+  for (let elapsedMs = 0; elapsedMs < (servedMs === undefined ? SERVED_MS_MAX : servedMs + EXPIRED_MS);) {
     await sleep(SAMPLE_MS);
     after = await sample();
     elapsedMs = performance.now() - beganMs;

@@ -65,7 +65,7 @@ afterAll(async () => {
 /** Creates the lease and the revisions 42, 51 and 120 that the examples refer to. */
 async function numberedAsPrinted(): Promise<void> {
   lease = (await client.grantLease(600_000)).id;
-  for (let revision = 0; revision < 121; ) {
+  for (let revision = 0; revision < 121;) {
     const isVersion = revision === 41 || revision === 50;
     if (isVersion) await sandbox.run(`quorate config set /config/shop limits '{requests: ${revision}}'`);
     const key = revision % 2 === 0 ? "/app/db" : "/app/config";

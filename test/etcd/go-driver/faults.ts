@@ -36,7 +36,7 @@ export async function injectFaults(
   random: Random,
   durationMs: number,
 ): Promise<void> {
-  for (const endMs = performance.now() + durationMs; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {
     for (const [name, begin] of random.shuffled(Object.entries(faults))) {
       await sleep(random.integer(2_000, 6_000));
       const node = random.chance(0.5) ? await cluster.waitForLeader() : random.integer(0, cluster.size - 1);

@@ -148,7 +148,7 @@ export class WatchCheck {
    */
   #checkStart(firstRevision: number, settledMs: number, servedMsMax: number): void {
     const servedMs = Math.max(this.#watched.opened.trueMs, settledMs) + servedMsMax;
-    for (let at = this.#history.positionOf(this.#openedRevision + 1); ; ) {
+    for (let at = this.#history.positionOf(this.#openedRevision + 1); ;) {
       const next = this.#watched.nextFrom(at);
       if (next === undefined || next.change.revision >= firstRevision) return;
       const appliedMs = this.#history.appliedMs(next.change.revision) ?? 0;

@@ -136,7 +136,7 @@ export class PlainFile {
   }
 
   #tear({ offset, data }: Extract<Operation, { kind: "write" }>, survivors: (count: number) => number): void {
-    for (let from = 0; from < data.length; ) {
+    for (let from = 0; from < data.length;) {
       const sectorEnd = SECTOR_BYTES * (Math.floor((offset + from) / SECTOR_BYTES) + 1) - offset;
       const to = Math.min(data.length, sectorEnd);
       if (survivors(1) === 1)

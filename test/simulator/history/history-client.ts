@@ -186,7 +186,7 @@ export class HistoryClient implements BoundClient {
   async #watch(quorate: Quorate, onCompacted: "fail" | "relist"): Promise<void> {
     const what = `an end of its watch (${onCompacted})`;
     this.#waiting.add(what);
-    for (let code = ""; code !== "HISTORY_CHANGED"; ) {
+    for (let code = ""; code !== "HISTORY_CHANGED";) {
       try {
         const unservedTimeoutMs = Number.POSITIVE_INFINITY;
         const options = { recursive: true, onCompacted, unservedTimeoutMs };

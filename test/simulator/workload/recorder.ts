@@ -111,8 +111,7 @@ export class Recorder {
 
 /** The final outcome of an operation. */
 type Settled =
-  | { readonly kind: "failed"; readonly code: string }
-  | { readonly kind: "returned"; readonly answer: Answer };
+  { readonly kind: "failed"; readonly code: string } | { readonly kind: "returned"; readonly answer: Answer };
 
 function revisionIn(answer: Answer): number {
   if (answer.f === "get") return answer.revision ?? answer.entry?.modRevision ?? 0;

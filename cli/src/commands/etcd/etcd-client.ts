@@ -75,7 +75,7 @@ export class EtcdClient implements Disposable {
   async *readPages({ key, end }: KeyRange, revision = 0): AsyncGenerator<Page, void, undefined> {
     let from = key;
     let limit = FIRST_PAGE_ENTRIES;
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const request = {
         ...rangeRequest({ key: from, end }),
         limit: BigInt(limit),

@@ -39,7 +39,7 @@ export async function mirrorBothWays(
 ): Promise<void> {
   const [one, other] = directions;
   let checkpointAtMs = Number.NEGATIVE_INFINITY;
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     // Run once more after the abort, to write the checkpoints.
     isLast = signal.aborted;
     const isCheckpointDue = isLast || performance.now() - checkpointAtMs > CHECKPOINT_INTERVAL_MS;

@@ -14,7 +14,7 @@ const passing: readonly QuorateErrorCode[] = [
 
 /** Retries an idempotent request while the cluster is unavailable. */
 export async function withRetry<Result>(request: () => Promise<Result>): Promise<Result> {
-  for (const sinceMs = performance.now(); ; ) {
+  for (const sinceMs = performance.now(); ;) {
     try {
       return await request();
     } catch (error) {

@@ -48,7 +48,7 @@ export async function deleteFromSession(
   then: readonly TxnOp[],
   onMissing?: () => void,
 ): Promise<void> {
-  for (let mayBeDeleted = false; ; ) {
+  for (let mayBeDeleted = false; ;) {
     try {
       const timeoutMs = Number.POSITIVE_INFINITY;
       const { succeeded } = await client.txn({ compares: [own], then }, { timeoutMs, isCleanup: true });

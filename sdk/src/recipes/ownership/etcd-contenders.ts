@@ -20,7 +20,7 @@ export async function etcdContenders(
 ): Promise<EtcdContenders> {
   const entries: Entry[] = [];
   let { revision } = options;
-  for (let after = queueStart(key); ; ) {
+  for (let after = queueStart(key); ;) {
     const asOf = revision === undefined ? {} : { revision };
     const page = await client.list(key, { ...options, ...asOf, limit: bounds.listPageNodes, after });
     revision ??= page.revision;

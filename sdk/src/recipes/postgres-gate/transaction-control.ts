@@ -46,7 +46,7 @@ function skipCommentOrQuote(token: string, sql: string, from: number): number {
   if (!/^(?:\/\*|e')$/i.test(token)) return from;
   const marks = token === "/*" ? /\/\*|\*\//g : /\\.|''|'/gs;
   marks.lastIndex = from;
-  for (let depth = 1; depth > 0; ) {
+  for (let depth = 1; depth > 0;) {
     const mark = marks.exec(sql)?.[0];
     if (mark === undefined) return sql.length;
     if (mark === "/*") depth += 1;

@@ -67,7 +67,7 @@ export async function transact<Result>(
   let snapshot: Snapshot | undefined;
   let losses = 0;
   try {
-    for (let tries = 1; ; ) {
+    for (let tries = 1; ;) {
       const tx = new Transaction(client, left, snapshot);
       snapshot = undefined;
       let pauseMs = 0;

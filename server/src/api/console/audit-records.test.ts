@@ -24,7 +24,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function times(filter: JsonObject): Promise<unknown[]> {
   const found: unknown[] = [];
-  for (let next: JsonObject = {}; ; ) {
+  for (let next: JsonObject = {}; ;) {
     const answer = await auditRecords(log, { filter, ...next });
     found.push(...(answer.records as JsonObject[]).map(({ time }) => time));
     if (answer.next === undefined) return found;

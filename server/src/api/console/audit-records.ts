@@ -21,7 +21,7 @@ export async function auditRecords(log: string, request: JsonObject): Promise<Js
   const records: JsonObject[] = [];
   let file = numberIn(request.file, "file");
   let end = request.end === undefined ? undefined : numberIn(request.end, "end");
-  for (let bytes = 0; bytes < READ_BYTES_MAX; ) {
+  for (let bytes = 0; bytes < READ_BYTES_MAX;) {
     const path = file === 0 ? log : `${log}.${file}`;
     end ??= await sizeOf(path);
     if (end === undefined) return { kept: true, records };

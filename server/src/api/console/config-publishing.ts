@@ -123,7 +123,7 @@ async function readEntries(path: string, paths: ConfigPaths, reader: Reader): Pr
     void entries.push({ path: key, modRevision, text: () => text, json: () => parseJson(text) });
   let revision = 0;
   for (const directory of [path, paths.versions]) {
-    for (let after = "", listed = 0, more = true; more; ) {
+    for (let after = "", listed = 0, more = true; more;) {
       const page = await reader.list(directory, { limit: KEYS_MAX, after, revision, uncounted: true });
       listed += page.nodes.length;
       if (page.more && listed >= KEYS_MAX) {

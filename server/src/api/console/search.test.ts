@@ -21,7 +21,7 @@ function nodeWith(keys: readonly string[]): Reader {
 async function all(request: JsonObject, reader: Reader): Promise<{ found: unknown[]; answers: number }> {
   const found: unknown[] = [];
   let answers = 0;
-  for (let after: JsonObject = {}; ; ) {
+  for (let after: JsonObject = {}; ;) {
     const answer = await search({ ...request, ...after }, reader);
     found.push(...(answer.found as unknown[]));
     answers += 1;

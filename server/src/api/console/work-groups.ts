@@ -59,7 +59,7 @@ async function owners(paths: GroupPaths, reader: Reader): Promise<ReadonlyMap<st
   const owned = new Map<string, number[]>();
   const seen = new Set<string>();
   let after = "";
-  for (let more = true, read = 0; more && read < PARTITIONS_MAX; ) {
+  for (let more = true, read = 0; more && read < PARTITIONS_MAX;) {
     const page = await reader.list(paths.partitions, {
       recursive: true,
       limit: 1_000,

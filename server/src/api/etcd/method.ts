@@ -66,8 +66,7 @@ export interface StreamHandler<Request> {
 }
 
 type StreamingDesc<Input extends DescMessage = DescMessage, Output extends DescMessage = DescMessage> =
-  | DescMethodBiDiStreaming<Input, Output>
-  | DescMethodServerStreaming<Input, Output>;
+  DescMethodBiDiStreaming<Input, Output> | DescMethodServerStreaming<Input, Output>;
 
 /** A streaming method. A server-streaming call delivers its single request like the first of a stream. */
 export interface StreamMethod {

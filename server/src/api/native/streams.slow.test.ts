@@ -204,7 +204,7 @@ function pause(ms: number): Promise<void> {
 
 /** Waits until `measure` stops increasing. */
 async function settled(measure: () => number): Promise<number> {
-  for (let before = measure(), quiet = 0; ; ) {
+  for (let before = measure(), quiet = 0; ;) {
     await pause(20);
     quiet = measure() === before ? quiet + 1 : 0;
     before = measure();

@@ -55,7 +55,7 @@ class Leader {
 
   /** Ticks for `ms`. Returns the number of changes that the autopilot has requested so far. */
   pass(ms: number): number {
-    for (const untilMs = this.#nowMs + ms; this.#nowMs < untilMs; ) {
+    for (const untilMs = this.#nowMs + ms; this.#nowMs < untilMs;) {
       this.#nowMs += TICK_MS;
       this.autopilot.tick(this.#nowMs);
     }

@@ -270,7 +270,7 @@ export class Proposals implements Part {
   }
 
   #failSome(ids: IterableIterator<number>, failure: Failure, onlyRetriable = false): void {
-    for (let left: number = nodeBounds.failedAtOnceMax; left > 0; ) {
+    for (let left: number = nodeBounds.failedAtOnceMax; left > 0;) {
       const { done, value: id } = ids.next();
       if (done) return;
       const batch = this.#waiting.get(id);

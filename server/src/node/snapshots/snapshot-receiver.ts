@@ -152,7 +152,7 @@ export class SnapshotReceiver {
   async #write(data: Uint8Array, offset: number): Promise<void> {
     const handle = await open(this.file, "r+");
     try {
-      for (let written = 0; written < data.length; ) {
+      for (let written = 0; written < data.length;) {
         const { bytesWritten } = await handle.write(data, written, data.length - written, offset + written);
         written += bytesWritten;
       }

@@ -58,7 +58,7 @@ class Nodes {
   }
 
   pass(ms: number): void {
-    for (const end = this.nowMs + ms; this.nowMs < end; ) {
+    for (const end = this.nowMs + ms; this.nowMs < end;) {
       this.nowMs += 50;
       for (const [id, agreement] of this.agreements) this.#guarded(id, () => agreement.tick(this.nowMs));
       this.#deliver();

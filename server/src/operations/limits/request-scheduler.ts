@@ -180,7 +180,7 @@ export class RequestScheduler {
     this.#accepted = 0;
     this.#allowance = operationBounds.requestsPerTurnMax;
     const nowMs = this.#queueTimeMs();
-    for (let hasServed = true; hasServed; ) {
+    for (let hasServed = true; hasServed;) {
       const hasWritten = this.#serve("write", nowMs);
       hasServed = this.#serve("read", nowMs) || hasWritten;
     }

@@ -21,7 +21,7 @@ describe("a bounded read", () => {
   ] as const)("a read of a %s range is paged by bytes, and the pages cover the whole range", (_, wanted) => {
     const { machine } = machineOf(100, 1_000);
     const seen: string[] = [];
-    for (let key = wanted.key, more = true; more; ) {
+    for (let key = wanted.key, more = true; more;) {
       const page = readBounded(machine, { ...wanted, key }, 10_000);
       if (page.kind === "error") throw new Error(page.message);
       expect(page.entries.reduce((sum, entry) => sum + bytesOf(entry), 0)).toBeLessThanOrEqual(10_000);

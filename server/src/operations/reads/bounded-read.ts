@@ -106,7 +106,7 @@ function* readAtRevision(
 
 function* countChildren(machine: () => Read, key: Key, revision: number, step: ReadStep): Reading<number> {
   let children = 0;
-  for (let from: Key | undefined; ; ) {
+  for (let from: Key | undefined; ;) {
     const part = machine().countChildren(key, revision, from, Math.ceil(step.left * VISITS_PER_ENTRY));
     if ("kind" in part) return part;
     children += part.children;

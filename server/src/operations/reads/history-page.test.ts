@@ -6,7 +6,7 @@ import { historyPage } from "./history-page.js";
 
 function pages(t: TestMachine, limit: number): number[][] {
   const found: number[][] = [];
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const page = historyPage(t.machine, { key: "/a", from, to: 0 }, limit);
     if (page.kind === "error") throw new Error(page.message);
     const revisions = page.changes.map(({ revision }) => revision);

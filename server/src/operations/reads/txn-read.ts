@@ -94,7 +94,7 @@ class TxnRead {
     const comparer = this.#comparer;
     const comparesValues = compare.target.kind === "value";
     for (const { key: first, end } of rangesOf(compare)) {
-      for (let key: string | undefined = first; key !== undefined; ) {
+      for (let key: string | undefined = first; key !== undefined;) {
         const page = this.#machine().read({
           kind: "range",
           key,

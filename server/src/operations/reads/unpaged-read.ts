@@ -165,7 +165,7 @@ function* exceedsLimit(
   const lengths = { ...range, uncounted: true, defersValues: true, bytesMax } as const;
   const step = new ReadStep();
   let bytes = 0;
-  for (let { key, limit } = range; limit > 0 && bytes <= bytesMax; ) {
+  for (let { key, limit } = range; limit > 0 && bytes <= bytesMax;) {
     const page = machine().read({ ...lengths, key, limit: Math.min(STEP_ENTRIES, limit) });
     // The read that follows reports this error.
     if (page.kind === "error") break;
@@ -197,7 +197,7 @@ function isCopy(machine: Read, { key, entry }: RangeEntry, isPast: boolean): boo
 function* countKeys(machine: () => Read, range: Range): Reading<number> {
   const keys = { ...range, limit: STEP_KEYS, keysOnly: true, countOnly: false, uncounted: true } as const;
   let count = 0;
-  for (let key = range.key; ; ) {
+  for (let key = range.key; ;) {
     const page = machine().read({ ...keys, key });
     if (page.kind === "error") return page;
     count += page.entries.length;

@@ -19,7 +19,7 @@ export interface Frame {
 
 /** Yields the complete frames in `bytes` from `at` on, and undefined for invalid data. */
 export function* parseFrames(bytes: Buffer, at: number): Generator<Frame | undefined> {
-  for (let from = at; bytes.length >= from + HEAD_BYTES; ) {
+  for (let from = at; bytes.length >= from + HEAD_BYTES;) {
     const length = bytes.readUIntBE(from, 3);
     if (length > CONTENT_BYTES_MAX) return yield undefined;
     const content = from + HEAD_BYTES;

@@ -51,11 +51,7 @@ export type MembershipChange =
 
 /** Why a change cannot be applied to a configuration. */
 export type ImpossibleChange =
-  | "unknownMember"
-  | "memberExists"
-  | "notALearner"
-  | "lastVoter"
-  | "addressTaken";
+  "unknownMember" | "memberExists" | "notALearner" | "lastVoter" | "addressTaken";
 
 /** Thrown when a log entry or snapshot contains a configuration that this version cannot decode. */
 export class InvalidConfiguration extends Error {

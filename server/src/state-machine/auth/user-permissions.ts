@@ -58,7 +58,7 @@ export class UserPermissions {
   mayAll(right: Right, keys: Pick<OrderedKeys, "ceiling">): boolean {
     if (this.isAdministrator) return true;
     const index = this.#rangeIndex(right);
-    for (let key = keys.ceiling(""); key !== undefined; ) {
+    for (let key = keys.ceiling(""); key !== undefined;) {
       const end = index.allowedUntil(key);
       if (end === key) return false;
       key = keys.ceiling(end);

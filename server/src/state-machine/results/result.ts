@@ -4,13 +4,7 @@ import type { LeaseId } from "../leases/lease-id.js";
 
 /** What a command or a read returned. */
 export type Result =
-  | ErrorResult
-  | PutResult
-  | DeleteResult
-  | TxnResult
-  | RangeResult
-  | GrantResult
-  | DoneResult;
+  ErrorResult | PutResult | DeleteResult | TxnResult | RangeResult | GrantResult | DoneResult;
 
 /** The error codes that the state machine returns. A rejected command changes nothing. */
 export const rejectionCodes = [

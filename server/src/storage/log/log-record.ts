@@ -134,7 +134,7 @@ function encode(type: number, numbers: readonly number[], text = ""): Buffer {
  * @throws CorruptData if a record is unknown to this version.
  */
 export function* readRecords(body: Buffer): Generator<LogRecord> {
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     if (body[at] === TYPES.entry) {
       const entry = readEntry(body, at);
       const bytes = ENTRY_HEADER_BYTES + entry.data.length;

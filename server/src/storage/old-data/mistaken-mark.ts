@@ -24,7 +24,7 @@ export function isMarkMistaken(
     body.incarnation === incarnation &&
     body.format > 0 &&
     body.format < machine.clusterLevel;
-  for (let next = machine.appliedIndex + 1; next <= log.lastIndex(); ) {
+  for (let next = machine.appliedIndex + 1; next <= log.lastIndex();) {
     for (const { kind, data } of log.entries(next, log.lastIndex(), READ_BYTES_MAX)) {
       if (kind === "commands" && decodeBatch(data).commands.some(isTooOld)) return true;
       next += 1;

@@ -32,7 +32,7 @@ export async function checkBehaviours(api: Api, checks: Checks, name: string): P
       for (let i = 0; i < OBJECTS; i += 1) await api.insist("POST", maps, configMap(`c${i}`, { n: `${i}` }));
       const first = await read<List>(`${maps}?limit=50`);
       const seen = new Set(first.items.map(({ metadata }) => metadata.name));
-      for (let next = first.metadata.continue; next; ) {
+      for (let next = first.metadata.continue; next;) {
         const page = await read<List>(`${maps}?limit=50&continue=${next}`);
         for (const { metadata } of page.items) seen.add(metadata.name);
         next = page.metadata.continue;

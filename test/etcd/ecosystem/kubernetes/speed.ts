@@ -52,7 +52,7 @@ async function byAll(
 
 async function listAll(api: Api, pages: number[]): Promise<number> {
   let count = 0;
-  for (let next: string | undefined = ""; next !== undefined; ) {
+  for (let next: string | undefined = ""; next !== undefined;) {
     const fromMs = performance.now();
     const page: List = await api.call("GET", `${MAPS}?limit=${PAGE}${next && `&continue=${next}`}`);
     pages.push((performance.now() - fromMs) * 1_000);

@@ -67,7 +67,7 @@ class RangeChunks implements StreamHandler<RangeRequest> {
     const total = range.countOnly ? 0 : Math.min(count, range.limit || count);
     const last = { header: this.#headers.at(revision), count, more: !range.countOnly && total < count };
     if (total === 0) await this.#write({ kvs: [], ...last });
-    for (let left = total, key = range.key; left > 0 && !this.#isOver; ) {
+    for (let left = total, key = range.key; left > 0 && !this.#isOver;) {
       const limit = Math.min(left, apiBounds.rangeChunkKeysMax);
       const page = { ...range, key, limit, revision: range.revision || revision, uncounted: true } as const;
       const { entries, more } = await outcomeOf<RangeResult>((done) =>

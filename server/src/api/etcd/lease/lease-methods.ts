@@ -129,7 +129,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
       operationCalls.leases,
       async (_request, client): Promise<Written<LeaseLeasesResponse> | LongResponse> => {
         const ids: LeaseId[] = [];
-        for (let more = true; more; ) {
+        for (let more = true; more;) {
           const page = await outcomeOf<LeasesPage>((done) =>
             operations.leases({ client }, ids.at(-1) ?? 0, apiBounds.listLeasesMax, done),
           );

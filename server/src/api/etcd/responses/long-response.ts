@@ -75,7 +75,7 @@ export function responseWith<Output extends Message, Item>(
 }
 
 function* splitIntoSlices<Item>(source: ListOf<Item>): Generator<readonly unknown[]> {
-  for (let at = 0; at < source.items.length; ) {
+  for (let at = 0; at < source.items.length;) {
     const end = sliceEnd(source, at);
     yield source.items.slice(at, end).map((item) => source.make(item));
     at = end;
