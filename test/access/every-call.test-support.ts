@@ -3,7 +3,8 @@ import { type IncomingMessage, request as plainRequest } from "node:http";
 import { request as secureRequest } from "node:https";
 import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata, type StatusObject, status } from "@grpc/grpc-js";
-import { PeerService } from "@quorate/proto";
+import { hostOf } from "@quorate/common/address";
+import { expectedServer, PeerService } from "@quorate/proto";
 import { Auth, Cluster, Election, KV, Lease, Lock, Maintenance, Watch } from "@quorate/proto/etcd";
 import { protocolCall } from "../../server/src/api/console/protocol-calls.js";
 import { gatewayPathsOf } from "../../server/src/api/etcd/gateway/routes.js";
@@ -49,8 +50,12 @@ export async function admittedCalls(target: Target, token?: Token): Promise<stri
   const clients: Client[] = [];
   const callGrpc = (api: string, address: string | undefined, all: readonly DescService[]): void => {
     if (address === undefined) return;
-    const security = ca === undefined ? credentials.createInsecure() : credentials.createSsl(Buffer.from(ca));
-    const connection = new Client(address, security, { "grpc.use_local_subchannel_pool": 1 });
+    const { verify, options } = expectedServer(hostOf(address));
+    const security =
+      ca === undefined
+        ? credentials.createInsecure()
+        : credentials.createSsl(Buffer.from(ca), null, null, verify);
+    const connection = new Client(address, security, { ...options, "grpc.use_local_subchannel_pool": 1 });
     clients.push(connection);
     for (const method of all.flatMap(({ methods }) => methods)) {
       const name = `${api} ${method.parent.name}.${method.name}`;

@@ -114,60 +114,75 @@ function workload(below: string, output = 0) {
   return ["--workload", file, ...LIGHT];
 }
 
+const inOrder = { concurrent: false };
+
 // A run takes at least five seconds, so the two clusters are used at the same time.
 describe.concurrent("on the plain cluster", () => {
-  test.sequential("a healthy run announces its keys, removes them, and leaves those of a concurrent run", async () => {
-    const other = run([...at(plain), "--workload", "counter", "--time-limit", "3600", ...LOAD]);
-    await eventually(async () => (await keysOf(plain)).length === OTHERS.length + 2, "the other run's keys");
-    const before = await keysOf(plain);
+  test(
+    "a healthy run announces its keys, removes them, and leaves those of a concurrent run",
+    inOrder,
+    async () => {
+      const other = run([...at(plain), "--workload", "counter", "--time-limit", "3600", ...LOAD]);
+      await eventually(
+        async () => (await keysOf(plain)).length === OTHERS.length + 2,
+        "the other run's keys",
+      );
+      const before = await keysOf(plain);
 
-    const { code, output } = await run([...at(plain), ...COUNTER]).end;
-    expect(code, output).toBe(0);
-    expect(output).toMatch(
-      /writes keys below \/jepsen with (\w+) .*use up revisions.*removed \d keys? of \1/s,
-    );
-    expect(output).not.toMatch(/healed|recovery|quorate-jepsen clean/);
-    expect(await keysOf(plain)).toEqual(before);
+      const { code, output } = await run([...at(plain), ...COUNTER]).end;
+      expect(code, output).toBe(0);
+      expect(output).toMatch(
+        /writes keys below \/jepsen with (\w+) .*use up revisions.*removed \d keys? of \1/s,
+      );
+      expect(output).not.toMatch(/healed|recovery|quorate-jepsen clean/);
+      expect(await keysOf(plain)).toEqual(before);
 
-    other.child.kill("SIGINT");
-    const interrupted = await other.end;
-    expect(interrupted.code).toBe(130);
-    await followAdvice(interrupted.output);
-    expect(await keysOf(plain)).toEqual(OTHERS);
-  });
+      other.child.kill("SIGINT");
+      const interrupted = await other.end;
+      expect(interrupted.code).toBe(130);
+      await followAdvice(interrupted.output);
+      expect(await keysOf(plain)).toEqual(OTHERS);
+    },
+  );
 
-  test.sequential("the keys of a user's workload are removed outside /jepsen too, from a shell that is set up for TLS", async () => {
-    const { code, output } = await run([...at(plain), ...workload("/app")], shell).end;
-    expect(code, output).toBe(0);
-    expect(output).toContain("ignoring QUORATE_TLS_CA");
-    expect(await keysOf(plain)).toEqual(OTHERS);
-  });
+  test(
+    "the keys of a user's workload are removed outside /jepsen too, from a shell that is set up for TLS",
+    inOrder,
+    async () => {
+      const { code, output } = await run([...at(plain), ...workload("/app")], shell).end;
+      expect(code, output).toBe(0);
+      expect(output).toContain("ignoring QUORATE_TLS_CA");
+      expect(await keysOf(plain)).toEqual(OTHERS);
+    },
+  );
 
-  test.sequential("clean rejects an ID that could match the keys of others", async () => {
+  test("clean rejects an ID that could match the keys of others", inOrder, async () => {
     expect((await jepsen(["clean", "run", ...at(plain)]).end).code).toBe(3);
     expect(await keysOf(plain)).toEqual(OTHERS);
   });
 
-  test.sequential("a run waits for a cluster that starts behind a proxy that ends TLS", async ({
-    onTestFinished,
-  }) => {
-    let isStarted = false;
-    const identity = { cert: certificates.read("n1.crt"), key: certificates.read("n1.key") };
-    const proxy = createServer({ ...identity, ALPNProtocols: ["h2"] }, (client) => {
-      if (!isStarted) return void client.destroy();
-      pipeline(client, connect(plain.node(0).clientPort, "127.0.0.1"), client, () => client.destroy());
-    });
-    onTestFinished(() => void proxy.close());
-    await once(proxy.listen(0, "127.0.0.1"), "listening");
-    const endpoints = ["--endpoints", `127.0.0.1:${proxy.address().port}`];
-    const running = run([...endpoints, "--tls-ca", shell.QUORATE_TLS_CA, ...COUNTER]);
-    await eventually(() => running.output().includes("cannot use"));
-    isStarted = true;
-    const { code, output } = await running.end;
-    expect(code, output).toBe(0);
-  });
+  test(
+    "a run waits for a cluster that starts behind a proxy that ends TLS",
+    inOrder,
+    async ({ onTestFinished }) => {
+      let isStarted = false;
+      const identity = { cert: certificates.read("n1.crt"), key: certificates.read("n1.key") };
+      const proxy = createServer({ ...identity, ALPNProtocols: ["h2"] }, (client) => {
+        if (!isStarted) return void client.destroy();
+        pipeline(client, connect(plain.node(0).clientPort, "127.0.0.1"), client, () => client.destroy());
+      });
+      onTestFinished(() => void proxy.close());
+      await once(proxy.listen(0, "127.0.0.1"), "listening");
+      const endpoints = ["--endpoints", `127.0.0.1:${proxy.address().port}`];
+      const running = run([...endpoints, "--tls-ca", shell.QUORATE_TLS_CA, ...COUNTER]);
+      await eventually(() => running.output().includes("cannot use"));
+      isStarted = true;
+      const { code, output } = await running.end;
+      expect(code, output).toBe(0);
+    },
+  );
 
-  test.sequential("without --endpoints, a run starts its own cluster whatever the variables say", async () => {
+  test("without --endpoints, a run starts its own cluster whatever the variables say", inOrder, async () => {
     await using admin = await plain.connect({ session: false });
     const { revision } = await admin.stat("/");
     const variables = { ...shell, QUORATE_ENDPOINTS: plain.endpoints.join() };
@@ -180,8 +195,9 @@ describe.concurrent("on the plain cluster", () => {
 });
 
 describe.concurrent("on the secure cluster", () => {
-  test.sequential.each(["native", "etcd"])(
+  test.each(["native", "etcd"])(
     "no workload of the %s API leaves a key, with the shell's TLS settings and a limited token",
+    inOrder,
     async (api) => {
       const endpoints = api === "etcd" ? secure.etcdEndpoints : secure.endpoints;
       const args = ["--api", api, "--endpoints", endpoints.join(), "--workload", "all", "--keys", "1"];
@@ -195,26 +211,30 @@ describe.concurrent("on the secure cluster", () => {
     },
   );
 
-  test.sequential("a violation leaves the keys, and prints a command with the TLS flags but not the token", async () => {
-    const token = readFileSync(certificates.file("token"), "utf8").trim();
-    const flags = ["ca", "cert", "key"].flatMap((name) => [
-      `--tls-${name}`,
-      `${shell[`QUORATE_TLS_${name.toUpperCase()}`]}`,
-    ]);
-    const { code, output } = await run([
-      ...at(secure),
-      ...workload("/jepsen", 1),
-      ...flags,
-      `--token=${token}`,
-    ]).end;
-    expect(code, output).toBe(1);
-    expect(output).not.toContain(token);
-    expect(await keysOf(secure)).not.toEqual(OTHERS);
-    await followAdvice(output, { QUORATE_TOKEN: token });
-    expect(await keysOf(secure)).toEqual(OTHERS);
-  });
+  test(
+    "a violation leaves the keys, and prints a command with the TLS flags but not the token",
+    inOrder,
+    async () => {
+      const token = readFileSync(certificates.file("token"), "utf8").trim();
+      const flags = ["ca", "cert", "key"].flatMap((name) => [
+        `--tls-${name}`,
+        `${shell[`QUORATE_TLS_${name.toUpperCase()}`]}`,
+      ]);
+      const { code, output } = await run([
+        ...at(secure),
+        ...workload("/jepsen", 1),
+        ...flags,
+        `--token=${token}`,
+      ]).end;
+      expect(code, output).toBe(1);
+      expect(output).not.toContain(token);
+      expect(await keysOf(secure)).not.toEqual(OTHERS);
+      await followAdvice(output, { QUORATE_TOKEN: token });
+      expect(await keysOf(secure)).toEqual(OTHERS);
+    },
+  );
 
-  test.sequential("a failed clean-up prints the command, and does not change the exit code", async () => {
+  test("a failed clean-up prints the command, and does not change the exit code", inOrder, async () => {
     await using admin = await secure.connect({ token: rootToken });
     await admin.auth.setRole("writer", {
       rules: [{ rights: ["read", "write"], path: "/jepsen", recursive: true }],
@@ -231,7 +251,7 @@ describe.concurrent("on the secure cluster", () => {
     expect(await keysOf(secure)).toEqual(OTHERS);
   });
 
-  test.sequential("a shell that is set up for TLS sends no token to a cluster without TLS", async () => {
+  test("a shell that is set up for TLS sends no token to a cluster without TLS", inOrder, async () => {
     await using open = await LocalCluster.start({ nodes: 1 });
     await using nobody = await open.connect({ session: false });
     const { token } = await nobody.auth.enable("root");
@@ -240,14 +260,14 @@ describe.concurrent("on the secure cluster", () => {
     expect(output).toMatch(/ignoring QUORATE_TLS_CA.*sending no token/);
   });
 
-  test.sequential.each([
+  test.each([
     ["no TLS", () => run(at(secure))],
     ["no client certificate", () => run(at(secure), { QUORATE_TLS_CA: shell.QUORATE_TLS_CA })],
     ["another CA", () => run([...at(secure), "--tls-ca", "system"], shell)],
     ["another server name", () => run(at(secure), { ...shell, QUORATE_TLS_SERVER_NAME: "other" })],
     ["TLS flags for a plain cluster", () => run([...at(plain), "--tls-ca", certificates.file("ca.crt")])],
     ["no TLS for the etcd API", () => run(["--api", "etcd", "--endpoints", secure.etcdEndpoint(0)])],
-  ])("a run with %s ends without waiting for the cluster", (_, start) =>
+  ])("a run with %s ends without waiting for the cluster", inOrder, (_, start) =>
     eventuallyPasses(async () => {
       const { code, output } = await start().end;
       expect(code, output).toBe(4);

@@ -169,7 +169,7 @@ describe("the package quorate", () => {
     const args = [command, name, folder];
     await expect(run(process.execPath, args)).rejects.toMatchObject({
       code: 2,
-      stderr: expect.stringMatching(/^quorate: SQLite .* is not installed.*npm install/),
+      stderr: expect.stringMatching(/^quorate: SQLite is not installed.*npm install/),
     });
   });
 

@@ -72,6 +72,9 @@ export function writeExample(
   }
 }
 
+/** OpenFeature 1.23's own declaration of its event emitter does not compile with the types of Node.js 26. */
+const OPENFEATURE_ERROR = /^node_modules\/@openfeature\/server-sdk\/.* 'EventMap<\[never\]>'\.\n(?: .*\n)*/m;
+
 /** Compiles the examples in these folders of a project, and returns the compiler's errors. */
 export async function compileExamples(project: string, folders: readonly string[]): Promise<string> {
   const options = "--strict --target ES2022 --lib ES2023,ESNext.Disposable --module NodeNext --types node";
@@ -79,7 +82,8 @@ export async function compileExamples(project: string, folders: readonly string[
   const args = [tsc, ...options.split(" "), ...folders.map((folder) => join(folder, "main.ts"))];
   return run(process.execPath, args, { cwd: project }).then(
     ({ stdout }) => stdout,
-    (failure: Error & { stdout: string }) => failure.stdout || failure.message,
+    (failure: Error & { stdout: string }) =>
+      (failure.stdout || failure.message).replace(OPENFEATURE_ERROR, ""),
   );
 }
 

@@ -9,12 +9,12 @@ import { isSameFile } from "./same-file.js";
  * Returns if no flag is missing, or if the process cannot be replaced safely.
  */
 export function replaceProcessWithFlags(mainFile: string): void {
-  // Windows has no `execve`, and the permission model may forbid it.
-  if (process.execve === undefined || process.permission?.has("child") === false) return;
+  // Only Linux lists the inherited files, and the permission model may forbid `execve`.
+  if (process.platform !== "linux" || process.permission?.has("child") === false) return;
   const { argv, argv0, env, execArgv, execPath } = process;
   // A script that imports the command line would run twice.
   if (!isSameFile(argv[1], mainFile)) return;
   const missing = nodeFlags(env, execArgv);
   if (missing.length === 0 || mayLoseInheritedFiles()) return;
-  process.execve(execPath, [argv0, ...missing, ...execArgv, ...argv.slice(1)], env);
+  process.execve?.(execPath, [argv0, ...missing, ...execArgv, ...argv.slice(1)], env);
 }
