@@ -366,7 +366,7 @@ class Server implements RunningServer {
   async #outwaitRivals(node: Node, identity: Identity): Promise<void> {
     const { options, logger, ports } = this.#parts;
     for (let logged = ""; ; await sleep(RIVAL_POLL_MS)) {
-      const reason = await rivalReason(options, identity, ports.peers.dialling);
+      const reason = await rivalReason(options, identity, ports.peers.dialling, this.#hasRivals);
       this.#hasRivals = reason !== undefined;
       if (reason === undefined) return;
       node.setWaitReason(reason);

@@ -1,4 +1,5 @@
 import { readdirSync, rmSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { eventuallyPasses } from "../eventually.js";
@@ -134,11 +135,22 @@ it("a restored node that is still the only voter waits after a restart, if the o
   await left.stop("n1");
 
   await Promise.all(["n2", "n3"].map((name) => left.start(name).says(/"serving"/)));
+  await succeeds(left.admin("put", "/a", "later"));
   const restarted = left.start("n1");
   await restarted.says(/waiting for n2, n3 to stop/);
-  // One old node has no quorum.
+  // The old cluster may only be restarting a node.
   await left.stop("n3");
+  // Long enough for n2 to lose its leader, and for n1 to ask again.
+  await sleep(5_000);
+  left.start("n3");
+  await succeeds(left.admin("get", "/a", "--endpoints", left.address("n3", "client")));
+  await Promise.all(["n2", "n3"].map((name) => left.stop(name)));
   await restarted.says(/"serving"/);
+
+  // One old node that returns has no quorum.
+  await left.stop("n1");
+  await left.start("n2").says(/"serving"/);
+  await left.start("n1").says(/"serving"/);
 });
 
 it("the restored founder of a grown cluster waits for members that its options do not list", async () => {

@@ -9,7 +9,8 @@
 //    It listens before it asks, so of two such nodes at least one finds the other. Old nodes that start
 //    later stop themselves: see successor-check.ts.
 // 3. They cannot while it is down. So until it has a second voter, it also waits at later starts, but only for
-//    nodes that can serve: one old machine that returns stops nobody.
+//    nodes that can serve: one old machine that returns stops nobody. Once it waits, it does so until all have
+//    stopped, or it would displace their cluster when one of them restarts.
 import type { ServerOptions } from "../../options/server-options.js";
 import type { Member } from "../../raft/index.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
@@ -52,11 +53,15 @@ export function mayHaveRivals(
   return wasRestored && voters.length === 1 && voters[0]?.id === memberId;
 }
 
-/** Returns why a restored node must not begin to serve now; undefined if it may. */
+/**
+ * Returns why a restored node must not begin to serve now; undefined if it may. `isWaiting` says whether the
+ * previous call returned a reason.
+ */
 export async function rivalReason(
   options: InstallationOptions,
   { restored, clusterId }: Identity,
   dialling: Dialling,
+  isWaiting: boolean,
 ): Promise<string | undefined> {
   const installation = installationOf(options);
   const listed = [...(restored?.peers ?? []), ...options.initialCluster, ...options.addedMembers];
@@ -70,7 +75,7 @@ export async function rivalReason(
     .flatMap((node) => (node?.formed === true && mismatchOf(installation, node) === undefined ? node : []))
     .filter(({ clusterIds }) => !clusterIds.includes(BigInt(clusterId)));
   const canServe = 2 * rivals.length > others.size + 1 || rivals.some(({ leader }) => leader !== "");
-  if (rivals.length === 0 || (restored === undefined && !canServe)) return undefined;
+  if (rivals.length === 0 || (restored === undefined && !isWaiting && !canServe)) return undefined;
   const names = rivals.map(({ name }) => name).toSorted();
   return `waiting for ${names.join(", ")} to stop: this node was restored or recovered, and would serve as a second cluster. Stop the other nodes and move their data away, or stop this node and empty its directory to keep their cluster. For a drill beside that cluster, give this node a --cluster-scope of its own`;
 }
