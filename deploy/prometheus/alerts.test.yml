@@ -100,6 +100,19 @@ tests:
       - { alertname: QuorateNodeDown, eval_time: 4m, exp_alerts: *oneNodeDown }
       - { alertname: QuorateNodeDown, eval_time: 6m, exp_alerts: *oneNodeDown }
 
+  - name: the replaced pod is marked stale two scrapes late, and then the missing node returns
+    interval: 15s
+    input_series:
+      - { series: 'quorate_members{job="q", instance="n1"}', values: 3x60 }
+      - { series: 'quorate_has_leader{job="q", instance="n1"}', values: 1x60 }
+      - { series: 'quorate_has_leader{job="q", instance="n2"}', values: 1x19 _ _ stale }
+      - { series: 'quorate_has_leader{job="q", instance="new n2"}', values: _x20 1x40 }
+      - { series: 'quorate_has_leader{job="q", instance="n3"}', values: _x40 1x20 }
+    alert_rule_test:
+      - { alertname: QuorateNodeDown, eval_time: 5m15s, exp_alerts: *oneNodeDown }
+      - { alertname: QuorateNodeDown, eval_time: 7m, exp_alerts: *oneNodeDown }
+      - { alertname: QuorateNodeDown, eval_time: 14m }
+
   - name: a pod that is replaced by one that crashes
     interval: 1m
     input_series:

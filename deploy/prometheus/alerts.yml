@@ -29,15 +29,11 @@ groups:
           description: "`quorate status` shows which nodes respond. A majority must be running and connected. If it is permanently lost, see `quorate runbook quorum-lost`."
       - alert: QuorateNodeDown
         # Counts the nodes, because a pod's address changes when it is replaced, and a pending pod has none. A node counts
-        # for 90 seconds after its last scrape, so that the gaps of a rolling restart do not add up. A replaced pod then
-        # counts twice, which must not end an alert.
-        expr: |
-          max by (job, namespace) (quorate_members) - count by (job, namespace) (quorate_has_leader) > 0
-          and on (job, namespace) (
-            max by (job, namespace) (quorate_members) > count by (job, namespace) (present_over_time(quorate_has_leader[90s]) or quorate_has_leader)
-            or ALERTS{alertname="QuorateNodeDown", alertstate="firing"}
-          )
+        # for 90 seconds after its last scrape, so that the gaps of a rolling restart do not add up.
+        expr: max by (job, namespace) (quorate_members) - count by (job, namespace) (present_over_time(quorate_has_leader[90s]) or quorate_has_leader) > 0
         for: 1m
+        # Both addresses of a replaced pod count for those 90 seconds, or for two scrapes, which must not end the alert.
+        keep_firing_for: 3m
         labels: { severity: warning }
         annotations:
           summary: "No metrics from {{ $value }} of the members"
