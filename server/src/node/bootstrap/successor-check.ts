@@ -45,7 +45,7 @@ export async function checkNoSuccessor(
     if (found?.name !== name || found.scope !== installation.scope) return;
     if (!replaces(found, own, mismatchOf(installation, found) === undefined)) return;
     throw new UnusableDataDirectory(
-      `${name} at ${address} serves a cluster that was restored or recovered, and this node has the old cluster's data. To join the new cluster, empty this node's directory and add the node with \`quorate member add\`. To keep the old cluster, stop ${name} and start this node again`,
+      `${name} at ${address} serves a cluster that was restored or recovered, and this node has the old cluster's data. To join the new cluster, empty this node's directory and add the node with \`quorate member add\`. To keep the old cluster, stop ${name}, empty its directory, and start this node again`,
     );
   });
   await Promise.all(checks);
