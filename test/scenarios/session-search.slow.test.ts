@@ -48,3 +48,19 @@ it("a watch does not time out after the outage because its session's handshake h
     await until(() => watch.revision || watch.error, 20_000);
     expect(watch.error).toBeUndefined();
   }));
+
+it("a session that expired in an outage is replaced promptly, although an unused connection is still dead", () =>
+  scenario(async ({ cluster, connect, advance, until }) => {
+    const states = [];
+    const client = await connect({ sessionTtlMs: 1_500, onStateChange: (state) => void states.push(state) });
+    await advance(10_000);
+    await client.put("/a", "");
+    await advance(1_000);
+    cluster.cut([cluster.names[0]], "clients");
+    const heal = cluster.cut(cluster.names, "clients");
+    await advance(2_000);
+    heal();
+    await until(() => states.includes("expired"));
+    await advance(2_000);
+    expect(states).toEqual(["connected", "suspended", "expired", "connected"]);
+  }));
