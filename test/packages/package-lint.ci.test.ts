@@ -26,7 +26,11 @@ it.each([".", "proto", "sdk", "sdk/testing", "server", "cli", "jepsen-style"])(
     const archive = new Uint8Array(readFileSync(await (source === "." ? quorateArchive() : pack(source))));
     const { messages, pkg } = await publint({ pack: { tarball: archive.buffer }, level: "warning" });
     // Only a checkout has the files of the condition `quorate-workspace`.
-    expect.soft(messages.filter(({ path }) => !path.includes("quorate-workspace"))).toEqual([]);
+    const published = messages.filter(({ path }) => !path.includes("quorate-workspace"));
+    // This program exports nothing. publint takes the exports of the libraries in its bundle for its own.
+    const isMistaken = ({ code, path }) =>
+      code === "CJS_WITH_ESMODULE_DEFAULT_EXPORT" && path.includes("./memory");
+    expect.soft(published.filter((message) => !isMistaken(message))).toEqual([]);
     const analysis = await checkPackage(createPackageFromTarballData(archive));
     // An entry point without a `require` condition is only for ES modules, and so for current resolvers.
     const problems = (analysis.types === false ? [] : analysis.problems).filter(

@@ -69,11 +69,15 @@ it.each([
   await carry(3 * bounds.clientStalledMs);
   expect(streams.filter(({ destroyed }) => destroyed).length).toBe(0);
 
+  // The connection serves earlier streams first, so a response may be complete.
+  const unfinished = () => streams.filter(({ writableLength }) => writableLength > 0).length;
   // A stream between two pieces has no timeout, and would miss the jump of the clock.
-  while (writing.size < streams.length) await nextTurn();
+  while (writing.size < unfinished()) await nextTurn();
+  const stalled = unfinished();
+  expect(stalled).toBeGreaterThan(195);
   // The client stops reading. The first interval still includes the bytes that were carried last.
   vi.advanceTimersByTime(2 * bounds.clientStalledMs);
-  expect(streams.filter(({ destroyed }) => destroyed).length).toBe(200);
+  expect(streams.filter(({ destroyed }) => destroyed).length).toBe(stalled);
 });
 
 it("destroys a paused stream while the other streams of its connection are read", async () => {
