@@ -43,8 +43,10 @@ function drawDecay(disk: SimulatedDisk, random: Random): FileDecay | undefined {
   const drawn = random.next();
   if (drawn < 0.4) return bitsInLastGroup(disk, log, random);
   if (drawn < 0.75) return bitsAnywhere(file, random);
-  if (drawn < 0.9) return { kind: "end", path: file.path, length: random.integer(0, file.bytes.length - 1) };
-  return sectorBeforeLastGroup(file, log, random);
+  if (drawn >= 0.9) return sectorBeforeLastGroup(file, log, random);
+  // Whether a node starts with an older segment truncated depends on its state, which `isRefused` does not read.
+  if (file.number < log.scanned.segment) return undefined;
+  return { kind: "end", path: file.path, length: random.integer(0, file.bytes.length - 1) };
 }
 
 function bitsAnywhere({ path, bytes }: LogFile, random: Random): FileDecay {
