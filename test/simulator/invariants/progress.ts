@@ -99,7 +99,10 @@ export function progressBounds({
     /** Time until a watch receives an event or progress mark, if its client can reach a majority. */
     heardMs: electedMs + (PROMISED_MS + MARK_MS) * slowest + stormMs,
     /** Time until a watch fails if no node can serve it, given its configured timeout `unservedMs`. */
-    endedMs: (unservedMs: number): number => noticedMs + unservedMs * slowest,
+    endedMs(unservedMs: number, isFurtherFault = false): number {
+      const patientMs = isFurtherFault ? PATIENCE * PROMISED_MS * slowest : 0;
+      return Math.max(noticedMs, patientMs) + unservedMs * slowest;
+    },
   };
 }
 
@@ -254,7 +257,10 @@ export class Progress {
     }
   }
 
-  #checkClient({ host, busy, majoritySinceMs, lostSinceMs }: ClientStatus, nowMs: number): void {
+  #checkClient(
+    { host, busy, majoritySinceMs, lostSinceMs, isFurtherFault }: ClientStatus,
+    nowMs: number,
+  ): void {
     if (majoritySinceMs !== undefined) {
       const servedMs = this.#servedMs.get(host) ?? 0;
       if (busy && this.#isOver(majoritySinceMs, servedMs, this.#bounds.progressMs, nowMs)) {
@@ -277,7 +283,7 @@ export class Progress {
     }
     if (lostSinceMs === undefined) return;
     for (const { client, openedMs, unservedMs } of this.#findSentinels(host)) {
-      const atMostMs = this.#bounds.endedMs(unservedMs);
+      const atMostMs = this.#bounds.endedMs(unservedMs, isFurtherFault?.direct);
       if (!this.#isOver(lostSinceMs, openedMs, atMostMs, nowMs)) continue;
       violated("PROGRESS", `a watch of ${client}, which no node can serve, does not end`, {
         client,
