@@ -222,15 +222,17 @@ export class Administrator implements Administration {
     });
   }
 
-  removeThrough(asked: SimulatedNode, nodes: readonly SimulatedNode[]): boolean {
+  removeThrough(asked: SimulatedNode, nodes: readonly SimulatedNode[]): number {
     this.#asked = asked;
-    let begun = false;
+    let begun = 0;
     for (const node of nodes) {
       const program = this.#idle;
       const members = this.#members;
-      if (program === undefined || members.length <= CONTESTED_VOTERS_MIN || !members.includes(node)) break;
+      const isRepeated = nodes.indexOf(node) < begun;
+      const mayLeave = members.length > CONTESTED_VOTERS_MIN && members.includes(node);
+      if (program === undefined || !(isRepeated || mayLeave)) break;
       this.#remove(program, node);
-      begun = true;
+      begun++;
     }
     return begun;
   }

@@ -25,7 +25,7 @@ export interface Victims {
   acceptedIncarnation(node: number, member: number): number;
 }
 
-/** Planned changes to the cluster, as opposed to faults. Each method returns whether it was started. */
+/** Planned changes to the cluster, as opposed to faults. A boolean result says whether one was started. */
 export interface Administration {
   readonly busy: boolean;
   transfer(): boolean;
@@ -36,8 +36,11 @@ export interface Administration {
    */
   move(): boolean;
   replaceLost(node: SimulatedNode): boolean;
-  /** Sends removal requests for `nodes` to the node `asked`, one for each idle administrator client. */
-  removeThrough(asked: SimulatedNode, nodes: readonly SimulatedNode[]): boolean;
+  /**
+   * Sends removal requests for `nodes` to the node `asked`, one for each idle administrator client. A node may
+   * be listed twice. Returns the number of requests.
+   */
+  removeThrough(asked: SimulatedNode, nodes: readonly SimulatedNode[]): number;
   /** Allows requests to go to any node again. */
   askAnybody(): void;
 }

@@ -1,3 +1,4 @@
+import type { Overrides } from "../run/options.js";
 import type { Mutation } from "./mutation.js";
 
 /**
@@ -12,6 +13,21 @@ const withoutAdministrativeChecks = [
   },
 ] as const;
 
+/**
+ * Short runs with one contested removal. Only with five voters can both sides form a majority, and the latency
+ * keeps the first entry in transit until the partition begins.
+ */
+const contestedRemovals: Overrides = {
+  nodes: 5,
+  faults: { contestedRemoval: 500 },
+  safetyMs: 6_000,
+  latencyMs: 5,
+  jitterMs: 0.1,
+  removeDeadAfterMs: 0,
+  leadershipMs: 0,
+  calms: [],
+};
+
 /** Bugs in membership changes and quorum counting. */
 export const membershipMutations: readonly Mutation[] = [
   {
@@ -19,6 +35,7 @@ export const membershipMutations: readonly Mutation[] = [
     wrong: "a leader begins a change of the membership while another is not committed",
     violates: ["ES", "LC", "DUR"],
     theme: "members",
+    options: contestedRemovals,
     edits: [
       ...withoutAdministrativeChecks,
       {
@@ -38,6 +55,7 @@ export const membershipMutations: readonly Mutation[] = [
     wrong: "a member that a leader is about to remove is told to be gone, by its newest configuration",
     violates: ["DUR", "LIVE"],
     theme: "members",
+    options: contestedRemovals,
     edits: [
       {
         file: "server/src/node/members/administration.ts",
