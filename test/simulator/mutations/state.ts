@@ -1,8 +1,22 @@
+import type { Overrides } from "../run/options.js";
 import type { Mutation } from "./mutation.js";
 
 const applier = "server/src/state-machine/applier.ts";
 const leaseClock = "server/src/node/leases/lease-timers.ts";
 const leaseKeeper = "server/src/node/leases/lessor.ts";
+
+/** Paused clients send their keepalives just after the TTL, while a stalled disk delays the expiry's commit. */
+const lateKeepalives: Overrides = {
+  nodes: 3,
+  electionTimeoutMs: 1_000,
+  sessionTtlMs: 1_000,
+  thinkMs: 50,
+  tempo: 1,
+  leadershipMs: 0,
+  faults: { clientPause: 300, diskStall: 700 },
+  workloads: ["leases"],
+  calms: [],
+};
 
 /** Bugs in sessions, leases and locks. */
 export const stateMutations: readonly Mutation[] = [
@@ -152,6 +166,7 @@ export const stateMutations: readonly Mutation[] = [
     wrong: "a keepalive of a lease whose end may be in the log is answered well",
     violates: ["LEASE"],
     theme: "leases",
+    options: lateKeepalives,
     edits: [
       {
         file: leaseClock,
@@ -165,6 +180,7 @@ export const stateMutations: readonly Mutation[] = [
     wrong: "a keepalive of a lease whose end may be in the log is answered as if it were gone",
     violates: ["LEASE"],
     theme: "leases",
+    options: lateKeepalives,
     edits: [
       {
         file: leaseKeeper,
