@@ -8,6 +8,8 @@ import type { Scene } from "./scene.js";
 
 /** Milliseconds for which a copy runs. A copy that reaches the cluster must be rejected in that time. */
 const CLONE_MS = 4_000;
+/** Milliseconds for which a copy and a member may be down after an address swap. Links redial every second. */
+const SWAP_ABSENCE_MS = 1_800;
 /** Milliseconds in which a rolled-back member must stop, if its leader stays. Below an election timeout. */
 const DETECTION_MS = 800;
 const POLL_INTERVAL_MS = 20;
@@ -74,7 +76,13 @@ export function cloneCluster(scene: Scene): boolean {
     names.move(node.name, other);
     names.move(host, own);
     cluster.killForAWhile(node, false, random.between(0, 500));
-    boot(clone);
+    const [absent] = random.shuffled(nodes.filter((each) => each !== node));
+    if (absent === undefined || random.chance(0.5)) return boot(clone);
+    // Until the member's copy is back, the other copies dial its old address, and so reach the original. There
+    // one of them looks like the next start of the absent member.
+    cluster.copies.end(host);
+    cluster.killForAWhile(absent, false, SWAP_ABSENCE_MS);
+    later(SWAP_ABSENCE_MS, "start the copy", () => boot(clone));
   });
   return true;
 }

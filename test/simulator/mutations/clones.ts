@@ -34,7 +34,7 @@ export const cloneMutations: readonly Mutation[] = [
     wrong: "a node accepts the calls of a copy that has another scope",
     violates: ["ID", "LIVE"],
     theme: "clones",
-    options: { clusterScope: "production", faults: { clonedCluster: 1_000 } },
+    options: { nodes: 3, clusterScope: "production", staleNamesMs: 2_000, faults: { clonedCluster: 1_000 } },
     edits: [
       {
         file: "server/src/transport/handshake.ts",
