@@ -1,4 +1,11 @@
-import { type Cache, connect, type MutationId, type Quorate, QuorateError } from "@quorate/sdk";
+import {
+  type Cache,
+  connect,
+  LeaseNotFound,
+  type MutationId,
+  type Quorate,
+  QuorateError,
+} from "@quorate/sdk";
 import type { Random } from "../world/random.js";
 import { currentWorld } from "../world/world.js";
 import type { BoundClient, HistoryCheck } from "./history-check.js";
@@ -32,6 +39,8 @@ export interface HistoryClientOptions {
 }
 
 const KEYS = 5;
+/** The ID of a session or lease that never existed. */
+const UNKNOWN_ID = 4_000_000_000;
 const REQUEST_TIMEOUT_MS = 2_000;
 
 /**
@@ -153,7 +162,7 @@ export class HistoryClient implements BoundClient {
     const { random, book } = this.#options;
     const path = `/h/${random.integer(0, KEYS - 1)}`;
     const minRevision = this.#revision;
-    switch (random.pick(["put", "put", "get", "stale", "list", "outcome"] as const)) {
+    switch (random.pick(["put", "put", "get", "stale", "list", "outcome", "keepalive"] as const)) {
       case "put": {
         const { revision } = await quorate.put(path, book.valueOf(this, ++this.#written));
         this.#revision = Math.max(this.#revision, revision);
@@ -172,8 +181,14 @@ export class HistoryClient implements BoundClient {
       }
       case "outcome":
         // Queries a session that never existed, so that none of the client's own mutations is affected.
-        await quorate.outcome({ sessionId: 4_000_000_000, sequence: 1, history: this.history });
+        await quorate.outcome({ sessionId: UNKNOWN_ID, sequence: 1, history: this.history });
         return "outcome";
+      case "keepalive":
+        // That a lease does not exist is a response too, which only the client's own history may give.
+        await quorate.keepLeaseAlive(UNKNOWN_ID).catch((error: unknown) => {
+          if (!(error instanceof LeaseNotFound)) throw error;
+        });
+        return "keepalive";
     }
   }
 
