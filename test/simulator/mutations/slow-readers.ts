@@ -81,6 +81,22 @@ export const slowReaderMutations: readonly Mutation[] = [
     wrong: "nobody goes on with a watch when its client reads again",
     violates: ["WATCH"],
     theme: "readers",
+    // Any watch that falls behind resumes the node's others too, so the stream must be blocked when the run ends.
+    options: {
+      nodes: 3,
+      clients: 4,
+      lossRate: 0,
+      safetyMs: 4_000,
+      thinkMs: 30,
+      tempo: 3,
+      faults: { slowReader: 300 },
+      workloads: ["watches", "watches", "watches", "registers"],
+      historyRevisionsKept: 1_000,
+      historyKeptMs: 0,
+      leadershipMs: 0,
+      healAll: true,
+      powerCycle: false,
+    },
     edits: [
       {
         file: watchHub,
