@@ -13,6 +13,11 @@ describe("the difference of two texts", () => {
     expect(patch).toContain("-20\n+twenty\n");
   });
 
+  it.each([1, 3_000])("prints names that are not ASCII as they are, in a diff of %i lines", (count) => {
+    const patch = patchBetween(["/größe", "/設定"], lines(count, "old "), `${lines(count, "new ")}end\n`);
+    expect(patch).toMatch(/^--- \/größe\n\+\+\+ \/設定\n@@ /);
+  });
+
   it("skips the minimal diff when nearly all of a large text has changed", () => {
     const [old, now] = [lines(3_000, "old "), `${lines(2_500, "new ")}no newline`];
     const patch = patchBetween(names, old, now);

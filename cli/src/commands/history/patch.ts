@@ -1,4 +1,4 @@
-import { createTwoFilesPatch, formatPatch, structuredPatch } from "diff";
+import { formatPatch, OMIT_HEADERS, type StructuredPatch, structuredPatch } from "diff";
 
 /** The maximum number of changed lines for which a minimal diff is computed, since the cost is quadratic. */
 const EDITS_MAX = 2_000;
@@ -9,10 +9,15 @@ const EDITS_MAX = 2_000;
  */
 export function patchBetween(names: readonly [old: string, now: string], old: string, now: string): string {
   const options = { context: 3, maxEditLength: EDITS_MAX };
-  const shortest = createTwoFilesPatch(...names, old, now, undefined, undefined, options);
-  if (shortest !== undefined) return withoutTitle(shortest);
-  const patches = [structuredPatch(...names, old, ""), structuredPatch(...names, "", now)];
-  const hunks = patches.flatMap((patch) => patch.hunks);
+  const patch = structuredPatch("", "", old, now, undefined, undefined, options) ?? replacement(old, now);
+  const hunks = patch.hunks.length === 0 ? "" : formatPatch(patch, OMIT_HEADERS);
+  // The library would print a name that is not ASCII in octal escapes.
+  return `--- ${names[0]}\n+++ ${names[1]}\n${hunks}`;
+}
+
+function replacement(old: string, now: string): StructuredPatch {
+  const [removal, addition] = [structuredPatch("", "", old, ""), structuredPatch("", "", "", now)];
+  const hunks = [...removal.hunks, ...addition.hunks];
   const hunk = {
     oldStart: 1,
     oldLines: hunks.reduce((lines, { oldLines }) => lines + oldLines, 0),
@@ -20,13 +25,5 @@ export function patchBetween(names: readonly [old: string, now: string], old: st
     newLines: hunks.reduce((lines, { newLines }) => lines + newLines, 0),
     lines: hunks.flatMap(({ lines }) => lines),
   };
-  const [oldFileName, newFileName] = names;
-  return withoutTitle(
-    formatPatch({ oldFileName, newFileName, oldHeader: undefined, newHeader: undefined, hunks: [hunk] }),
-  );
-}
-
-/** Strips the header that the diff library adds above the file names. */
-function withoutTitle(patch: string): string {
-  return patch.slice(patch.indexOf("--- "));
+  return { ...removal, hunks: [hunk] };
 }
