@@ -119,6 +119,7 @@ export const optionalTools: readonly OptionalTool[] = [
     { path: "test/etcd/moving.nightly.test.ts", title: "TLS" },
     { path: "test/fuzz/large-store.nightly.test.ts" },
     { path: "test/cluster/many-watchers.nightly.test.ts" },
+    { path: "test/cluster/temporary-files.nightly.test.ts" },
     { path: "test/cluster/disk-faults.ci.test.ts" },
   ),
   tool("network-namespaces", () => TwoMachines.isPossible, { path: "test/access/shipped-setups.ci.test.ts" }),
