@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import "@quorate/common/debugger-signal";
 import "@quorate/common/lost-terminal";
+import "@quorate/common/node-version";
 import { enableCompileCache } from "@quorate/common/compile-cache";
 
 /** How long a finished command may take to exit by itself, in milliseconds. */

@@ -2,6 +2,7 @@
 // The entry point of a server that keeps its state in memory.
 import "@quorate/common/debugger-signal";
 import "@quorate/common/lost-terminal";
+import "@quorate/common/node-version";
 
 // A dynamic import, so that signals are handled while the server loads: see main.ts.
 void import("./process/memory-server.js");

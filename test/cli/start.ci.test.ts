@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import { create } from "@bufbuild/protobuf";
 import { GetResponseSchema, grpcServiceDefinition, KVService } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { SERVER } from "../cluster/server-run.js";
 import { CLI, type CliEnd, cliProcess } from "./cli-run.js";
 
 /** A minimal server for `get`. It records connections and requests, and returns "x" for every key. */
@@ -94,4 +95,14 @@ it("the installed command starts in a working directory that was deleted", async
     cwd: folder,
   });
   expect(stdout).toMatch(/^Usage: quorate get <key>/);
+});
+
+it.each([
+  ["quorate", CLI],
+  ["quorate-server", SERVER],
+])("%s refuses to run on an older Node.js", async (_, main) => {
+  const pretence = 'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"20.19.0"})';
+  const running = promisify(execFile)(process.execPath, ["--import", pretence, main, "--version"]);
+  const stderr = "quorate: this is Node.js 20.19.0: install Node.js 26 or newer\n";
+  await expect(running).rejects.toMatchObject({ code: 2, stderr });
 });
