@@ -10,5 +10,7 @@ it("the SBOM lists installed and bundled packages, and no build tools", () => {
   expect(names).toEqual(
     expect.arrayContaining(["better-sqlite3", "node-addon-api", "@grpc/grpc-js", "jose", "yaml", "preact"]),
   );
+  // A dependency of minimatch, whose default entry point hides it.
+  expect(names).toContain("brace-expansion");
   expect(names).not.toContain("vitest");
 });

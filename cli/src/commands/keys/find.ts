@@ -1,6 +1,7 @@
 import { shellWord } from "@quorate/common/shell-word";
 import type { Entry } from "@quorate/sdk";
-import { Minimatch } from "minimatch";
+// The default entry point has its dependencies built in, which the notices and the SBOM would then omit.
+import { Minimatch } from "minimatch/raw";
 import { readOf, readOptions } from "../../arguments/read-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { defineCommand } from "../../command.js";
