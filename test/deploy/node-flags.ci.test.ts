@@ -34,8 +34,8 @@ writeFileSync(
   });`,
 );
 
-/** The flags that `quorate server` can add by itself on this version of Node.js. */
-const ownFlags = "execve" in process && process.platform === "linux" ? nodeFlags({}) : [];
+/** The flags that `quorate server` can add by itself on this system. */
+const ownFlags = process.platform === "linux" ? nodeFlags({}) : [];
 
 const probed = (output: string) => JSON.parse(output.trimEnd().split("\n").at(-1));
 

@@ -70,7 +70,7 @@ const instrumented = processWide("instrumented", new WeakSet<Quorate>());
  * of all clients in the process.
  *
  * Servers that trace add their own spans below that of the call, if the program has a context manager, as set
- * up by `NodeSDK` and `NodeTracerProvider.register()`.
+ * up by `NodeSDK`.
  *
  * @example
  * const quorate = instrument(await connect(endpoints));

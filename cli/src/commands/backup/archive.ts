@@ -167,8 +167,8 @@ async function* decompress(
 }
 
 /**
- * Lines end only at a line feed. In newer versions of Node.js, readline also splits at U+2028 and U+2029,
- * which JSON does not escape in values.
+ * Lines end only at a line feed. readline also splits at U+2028 and U+2029, which JSON does not escape in
+ * values.
  */
 async function* splitLines(start: string, texts: AsyncIterable<string>): AsyncGenerator<string> {
   const lines = start.split("\n");
