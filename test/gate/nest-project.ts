@@ -9,7 +9,7 @@ const run = promisify(execFile);
 
 const dependencies = [
   ...["common", "core", "platform-express", "testing"].map((name) => `@nestjs/${name}@11`),
-  ...["reflect-metadata@0.2", "rxjs@7", "pg@8", "@types/pg@8", "@types/node@20"],
+  ...["reflect-metadata@0.2", "rxjs@7", "pg@8", "@types/pg@8", "@types/node@26"],
   ...["typescript@5", "jest@29", "ts-jest@29", "@types/jest@29"],
 ];
 
