@@ -54,5 +54,16 @@ export const availabilityMutations: readonly Mutation[] = [
       find: "if (mutation || isBypassed) return;",
       replace: "if (timeoutMs > 0) return;",
     },
+    // Only with a single endpoint does a read's share of the timeout exceed the recovery time.
+    {
+      fleetSessions: 0,
+      probePlan: {
+        path: "name",
+        session: false,
+        followLeader: false,
+        activities: ["reads"],
+        lifetimeMs: 60_000,
+      },
+    },
   ),
 ];

@@ -68,7 +68,7 @@ export class Clients {
     const client = new WorkloadClient();
     this.#clients.set(process, client);
     this.#startedWith.set(process, endpoints);
-    const { workloads, sessionTtlMs, fleetSessions, thinkMs, vandalMs } = options;
+    const { workloads, sessionTtlMs, fleetSessions, probePlan = {}, thinkMs, vandalMs } = options;
     world.after(afterMs, process, "client starts", () => {
       client
         .run({
@@ -77,6 +77,7 @@ export class Clients {
           workloads,
           sessionTtlMs,
           fleetSessions,
+          probePlan,
           thinkMs,
           vandalMs,
           ids: this.ids,

@@ -1,4 +1,5 @@
 import { LEADER_PRIORITY_USUAL, type promotions } from "../../../server/src/options/server-options.js";
+import type { ProbePlan } from "../workload/probe-plan.js";
 import { Random } from "../world/random.js";
 import { productionBounds } from "./bound-tables.js";
 import { type Calm, drawCalms } from "./calm.js";
@@ -114,6 +115,8 @@ export interface SimulationOptions {
   readonly sessionTtlMs: number;
   /** The number of further sessions that each client's `probes` workload opens. */
   readonly fleetSessions: number;
+  /** What is fixed in the plans of the probes, instead of being drawn. */
+  readonly probePlan?: Partial<ProbePlan>;
   /** Multiplier for fault durations. */
   readonly tempo: number;
   /** Mean milliseconds between two faults of each kind; missing kinds do not occur. */

@@ -29,6 +29,7 @@ import { runMessages } from "./messages.js";
 import type { Credentials } from "./operator.js";
 import { runPartitions } from "./partitions.js";
 import { runPipelines } from "./pipelines.js";
+import type { ProbePlan } from "./probe-plan.js";
 import { runProbes } from "./probes.js";
 import { Recorder, type RunIds } from "./recorder.js";
 import { runRegisters } from "./registers.js";
@@ -104,6 +105,7 @@ export interface ClientOptions {
   readonly workloads: readonly WorkloadKind[];
   readonly sessionTtlMs: number;
   readonly fleetSessions: number;
+  readonly probePlan: Partial<ProbePlan>;
   readonly thinkMs: number;
   /** Mean milliseconds between attempts to tamper with lock queues; 0 for none. */
   readonly vandalMs: number;
@@ -177,10 +179,10 @@ export class WorkloadClient {
 
   /** Runs a workload that manages its own sessions until the process ends. */
   #serve(kind: LastingKind, options: ClientOptions): Promise<void> {
-    const { name, ids, tell, endpoints, sessionTtlMs, fleetSessions, stopping } = options;
+    const { name, ids, tell, endpoints, sessionTtlMs, fleetSessions, probePlan, stopping } = options;
     const recorder = new Recorder(`${name}.${kind}`, ids, tell);
     this.names.push(recorder.client);
-    return lasting[kind]({ endpoints, recorder, sessionTtlMs, fleetSessions, ending: stopping });
+    return lasting[kind]({ endpoints, recorder, sessionTtlMs, fleetSessions, probePlan, ending: stopping });
   }
 
   async #connect(recorder: Recorder, options: ClientOptions): Promise<Quorate | undefined> {

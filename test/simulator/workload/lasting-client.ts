@@ -1,5 +1,6 @@
 import { connect, type Quorate, type StateChange } from "@quorate/sdk";
 import { onAbort } from "./abort-signal.js";
+import type { ProbePlan } from "./probe-plan.js";
 import type { Recorder } from "./recorder.js";
 
 /** The context of a workload that runs for the lifetime of its process, across sessions. */
@@ -9,6 +10,8 @@ export interface LastingSurroundings {
   readonly sessionTtlMs: number;
   /** The number of further sessions that the `probes` workload opens. */
   readonly fleetSessions: number;
+  /** What is fixed in the plans that the `probes` workload draws. */
+  readonly probePlan: Partial<ProbePlan>;
   readonly ending: () => boolean;
 }
 

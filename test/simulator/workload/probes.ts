@@ -30,7 +30,7 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 
 /** Runs clients that check the promises about recovery; see the PROGRESS and CLIENT invariants. */
 export async function runProbes(surroundings: LastingSurroundings): Promise<void> {
-  const { recorder, endpoints, ending, fleetSessions } = surroundings;
+  const { recorder, endpoints, ending, fleetSessions, probePlan } = surroundings;
   const process = currentProcess();
   const using = async (
     sessionTtlMs: number,
@@ -57,7 +57,7 @@ export async function runProbes(surroundings: LastingSurroundings): Promise<void
   const probing = using(FLEET_TTLS_MS[0], async (client) => {
     const partner: Partner = (call) => inProcess(process, () => call(client));
     const hasProxies = currentNetwork().proxyOf !== undefined;
-    const drawn = Array.from({ length: hasProxies ? PROBES.withProxies : PROBES.without }, () => ({}));
+    const drawn = Array.from({ length: hasProxies ? PROBES.withProxies : PROBES.without }, () => probePlan);
     const checks: Promise<void>[] = [];
     const slots = [...drawn, ...(hasProxies ? quietProbes : [])].map(async (fixed, slot) => {
       while (!ending())
