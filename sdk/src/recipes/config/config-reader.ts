@@ -53,7 +53,8 @@ export class ConfigReader<Of extends Schemas> {
   async start(history: string | undefined): Promise<void> {
     const hasFallback = this.#current !== undefined;
     const needsDocuments = !hasFallback && !this.freshness.continues(history);
-    if (needsDocuments && this.stored.documents.size === 0) {
+    // A node of a new cluster may serve a watch just before it learns the ID that the client already has.
+    if (needsDocuments && this.#cache.history !== undefined && this.stored.documents.size === 0) {
       throw new HistoryChanged(
         `config ${this.#path}: the cluster was replaced, and has no documents there yet; restore or publish them`,
       );
