@@ -64,3 +64,13 @@ it("does not end a session because one old connection keeps leading to another c
     true,
   );
 });
+
+it("asks an endpoint with another history ID again only after all endpoints have been tried", () => {
+  const endpoints = ["a:1", "b:1", "c:1"];
+  const { rejections } = among(endpoints);
+  rejections.add("a:1", changed);
+  rejections.add("b:1", denied);
+  expect(rejections.withoutRepeats(endpoints)).toEqual(["b:1", "c:1"]);
+  rejections.add("c:1", denied);
+  expect(rejections.withoutRepeats(endpoints)).toEqual(endpoints);
+});

@@ -106,6 +106,15 @@ export class Rejections {
     );
   }
 
+  /**
+   * Leaves out the endpoints with another history ID until the rest have been tried. The limit on dials may
+   * delay that for seconds, and each round would otherwise repeat the same rejections.
+   */
+  withoutRepeats(endpoints: string[]): string[] {
+    if (endpoints.every((endpoint) => this.#last.has(endpoint))) return endpoints;
+    return endpoints.filter((endpoint) => this.#last.get(endpoint)?.error.code !== "HISTORY_CHANGED");
+  }
+
   /** Moves the endpoints that seem to belong to another cluster to the end. */
   sorted(endpoints: string[]): string[] {
     const rank = (endpoint: string): number => {
