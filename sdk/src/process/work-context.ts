@@ -47,12 +47,18 @@ export function enclosingMarkers(): readonly object[] {
  */
 export function inCurrentContext<Event>(listener: (event: Event) => void): (event: Event) => void {
   const frames = unsettled(storage.getStore());
-  return (event) => storage.run(frames, listener, event);
+  return (event) => runIn(frames, () => listener(event));
 }
 
 /** Runs code that belongs to no function, whichever one caused it to run. */
 export function outsideWork<Result>(action: () => Result): Result {
-  return storage.run(NONE, action);
+  return runIn(NONE, action);
+}
+
+function runIn<Result>(frames: readonly Frame[], action: () => Result): Result {
+  // Most listeners are registered and called outside any function, and `run` would add 300 ns to each event.
+  const isOutside = frames.length === 0 && storage.getStore() === undefined;
+  return isOutside ? action() : storage.run(frames, action);
 }
 
 function unsettled(frames: readonly Frame[] = NONE): Frame[] {
