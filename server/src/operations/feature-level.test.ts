@@ -4,7 +4,7 @@ import { checkFeatureLevel } from "./feature-level.js";
 
 const nodeAt = (clusterLevel, older, ready = true) => ({
   machine: { clusterLevel },
-  memberList: { othersBelow: () => older },
+  memberList: { namesBelow: () => older },
   readiness: { ready },
 });
 const expiring = put("/a", "", { ttlMs: 1_000 });

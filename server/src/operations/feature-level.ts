@@ -10,7 +10,7 @@ export function checkFeatureLevel(node: LevelledNode, body: CommandBody): ErrorR
   const feature = clusterLevel >= TIMES_LEVEL ? undefined : newFeatureOf(body);
   if (feature === undefined) return undefined;
   const needs = `${feature} needs feature level ${TIMES_LEVEL}`;
-  const older = node.memberList.othersBelow(TIMES_LEVEL);
+  const older = node.memberList.namesBelow(TIMES_LEVEL);
   // A node that has just started or been upgraded may be about to apply the level.
   if (older.length === 0 || clusterLevel === 0 || !node.readiness.ready) {
     const message = `${needs}, which this node has not seen yet: retry, or finish the upgrade of all members`;

@@ -32,7 +32,11 @@ const identity: Identity = {
 };
 const voter = (id: number): Member => ({ ...founder(id), role: "voter" });
 
-function memberList(of: Identity = identity, book: readonly (readonly [string, string])[] = []): MemberList {
+function memberList(
+  of: Identity = identity,
+  book: readonly (readonly [string, string])[] = [],
+  ownFormat = 16,
+): MemberList {
   return new MemberList({
     identity: of,
     state: {
@@ -42,6 +46,7 @@ function memberList(of: Identity = identity, book: readonly (readonly [string, s
     },
     addressBook: new Map(book),
     knownPeers: notes,
+    ownFormat,
   });
 }
 
@@ -82,6 +87,15 @@ it("the member list starts with the initial members, and follows applied configu
     ["n2", "voter"],
     ["n3", "learner"],
   ]);
+});
+
+it("names the members below a level, and judges this node by the format that it runs", () => {
+  configure(voter(1), voter(2), voter(3), { ...voter(4), role: "learner" });
+  introduce(1, "aa", 15);
+  introduce(2, "bb", 16);
+  introduce(3, "cc", 15);
+  expect(memberList(identity, [], 16).namesBelow(16)).toEqual(["n3"]);
+  expect(memberList(identity, [], 15).namesBelow(16)).toEqual(["n1", "n3"]);
 });
 
 it("distinguishes a removed member from one that has not been added yet", () => {
