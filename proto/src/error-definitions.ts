@@ -4,7 +4,7 @@ import { ErrorCode } from "./gen/quorate/v1/types_pb.js";
 export type WireErrorCode = Exclude<keyof typeof ErrorCode, "UNSPECIFIED">;
 
 /** The codes that only clients create. They have no number on the wire. */
-type ClientErrorCode = "COMPARE_FAILED" | "INVALID_DOCUMENT" | "CLOSED";
+type ClientErrorCode = "COMPARE_FAILED" | "INVALID_DOCUMENT" | "JOB_FAILED" | "CLOSED";
 
 /**
  * The text of a HISTORY_CHANGED error from a cluster that lost writes but kept its history ID. Released
@@ -285,6 +285,14 @@ export const errorDefinitions = {
     grpcStatus: undefined,
     exitCode: 1,
     meaning: "a configuration document does not match its schema",
+    remedy: undefined,
+  },
+  JOB_FAILED: {
+    mutation: "unknown",
+    retry: "never",
+    grpcStatus: undefined,
+    exitCode: 1,
+    meaning: "the function of a scheduled job threw the error in `cause`",
     remedy: undefined,
   },
   CLOSED: {

@@ -1,17 +1,27 @@
 // Which keys record the progress of a recipe. Writing their old values back, or deleting them, repeats work.
 import { parseObject } from "../json.js";
+import { jobOfRecord, parseJobRecord } from "./job-record.js";
 import { type QueuedEntry, queuePositionOf, releaseRequestTarget } from "./lock-queues.js";
 import { isQueueKey } from "./message-queues.js";
 import { groupDirectories } from "./partition-groups.js";
 
-/** Whether the key belongs to a message queue, a lock or an assignment of partitions. */
+/** Whether the key belongs to a message queue, a lock, an assignment of partitions or the record of a job. */
 export function isRecipeState(entry: QueuedEntry, text: string): boolean {
-  return isQueueKey(entry.path) || isLockState(entry) || isAssignment(entry.path, text);
+  return (
+    isQueueKey(entry.path) ||
+    isLockState(entry) ||
+    isAssignment(entry.path, text) ||
+    isJobRecord(entry.path, text)
+  );
 }
 
 function isLockState(entry: QueuedEntry): boolean {
   if (Number(entry.lease) === 0) return false;
   return queuePositionOf(entry) !== undefined || releaseRequestTarget(entry.path) !== undefined;
+}
+
+function isJobRecord(path: string, text: string): boolean {
+  return jobOfRecord(path) !== undefined && parseJobRecord(text) !== undefined;
 }
 
 function isAssignment(path: string, text: string): boolean {

@@ -433,7 +433,14 @@ export class QuorateClient extends Handle implements Quorate {
   async everyCron(...args: Parameters<Quorate["everyCron"]>): Promise<void> {
     const [key, pattern, , { timezone = "UTC", ...options }] = clientCalls.everyCron(...args);
     const schedule = new CronSchedule(pattern, timezone);
-    return everyCron(this.#routes, this, key, schedule, args[2], options);
+    const sessions = this.#routes;
+    const client = {
+      sessions,
+      store: this,
+      conditions: sessions.acrossSessions,
+      info: this.#parts.clientInfo,
+    };
+    return everyCron(client, { ...options, key, schedule, work: args[2] });
   }
 
   // Caches, configuration and discovery, which continue in a rebuilt cluster

@@ -334,8 +334,9 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   /**
    * Runs `work` on a cron schedule. Of all processes that call this with the same key, at most one runs it
    * for each scheduled time; processes may join and leave. Resolves when the pattern has no more matching
-   * times, or when `signal` is aborted and the current run has finished. Rejects with an error from `work`,
-   * or with Closed, HistoryChanged or, with `reopenSession: false`, SessionExpired.
+   * times, or when `signal` is aborted and the current run has finished. An error from `work` is recorded
+   * and passed to `onFailure`, and the schedule continues. Rejects with Closed, HistoryChanged or, with
+   * `reopenSession: false`, SessionExpired.
    */
   everyCron(key: string, pattern: string, work: CronWork, options?: CronOptions): Promise<void>;
   /** Returns a queue of messages below a path. The cluster is not contacted until you use it. */

@@ -174,5 +174,10 @@ export class InvalidDocument extends errorClass("INVALID_DOCUMENT") {
   }
 }
 
+/** The function of `everyCron` threw an error of its own, which is the `cause`. Only `onFailure` receives it. */
+export class JobFailed extends errorClass("JOB_FAILED") {
+  override readonly outcome = "unknown";
+}
+
 /** The client was closed before or during the call. */
 export class Closed extends errorClass("CLOSED") {}

@@ -1,19 +1,18 @@
 import type { Meter } from "@opentelemetry/api";
 import { processWide } from "../process/process-wide.js";
-import { observeHolds } from "../recipes/ownership/hold-observer.js";
+import { type HoldKind, observeHolds } from "../recipes/ownership/hold-observer.js";
 
 /** Upper bounds in seconds, from the lock of one request to a leadership. */
 const holdBuckets = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 60, 300, 3_600];
 
-/** The ownerships that this process holds, oldest first. */
-const held = processWide("held", new Set<{ readonly sinceMs: number }>());
-
-const measured = processWide("measured", new WeakSet<Meter>());
+/** The ownerships that this process holds, oldest first, for each kind that it has ever held. */
+const held = processWide(
+  "held-by-kind",
+  new Map<HoldKind, Set<{ readonly sinceMs: number }>>([["lock", new Set()]]),
+);
 
 /** Reports the locks, permits, leaderships and partitions of all clients in this process. */
 export function measureHolds(meter: Meter): void {
-  if (measured.has(meter)) return;
-  measured.add(meter);
   const duration = meter.createHistogram("quorate.lock.hold.duration", {
     description: "How long locks, permits, leaderships and partitions were held",
     unit: "s",
@@ -25,22 +24,26 @@ export function measureHolds(meter: Meter): void {
   });
   // The histogram never sees a holder that hangs.
   const oldest = meter.createObservableGauge("quorate.lock.oldest.age", {
-    description: "How long the oldest current lock, permit, leadership or partition has been held",
+    description: "How long the oldest current lock of each kind has been held",
     unit: "s",
   });
   oldest.addCallback((result) => {
-    const [first] = held;
-    result.observe(first === undefined ? 0 : secondsSince(first.sinceMs));
+    for (const [kind, [first]] of held) {
+      result.observe(first === undefined ? 0 : secondsSince(first.sinceMs), { "quorate.lock.kind": kind });
+    }
   });
-  observeHolds(() => {
+  // Another copy of the SDK in this process may be too old to name the kind.
+  observeHolds((kind = "lock") => {
     const hold = { sinceMs: performance.now() };
-    held.add(hold);
+    const holds = held.get(kind) ?? new Set();
+    held.set(kind, holds.add(hold));
     return (loss) => {
-      held.delete(hold);
+      holds.delete(hold);
       // Closing the client is a way to release.
-      const failure = loss === undefined || loss.code === "CLOSED" ? undefined : { "error.type": loss.code };
-      duration.record(secondsSince(hold.sinceMs), failure);
-      if (failure !== undefined) lost.add(1, failure);
+      const isLost = loss !== undefined && loss.code !== "CLOSED";
+      const attributes = { "quorate.lock.kind": kind, ...(isLost && { "error.type": loss.code }) };
+      duration.record(secondsSince(hold.sinceMs), attributes);
+      if (isLost) lost.add(1, attributes);
     };
   });
 }

@@ -8,6 +8,7 @@ import {
 } from "@opentelemetry/sdk-metrics";
 import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { eventually } from "../../../test/eventually.js";
 import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { connect } from "../client/connect.js";
@@ -105,4 +106,29 @@ it("records how long locks are held, the age of the oldest, and each loss", asyn
     { value: { count: 1 } },
     { attributes, value: { count: 1 } },
   ]);
+});
+
+it("tells a lock from a leadership and an idle job, and reports the job's last success", async () => {
+  const read = async (name: string, attribute: string) => {
+    const all = (await reader.collect()).resourceMetrics.scopeMetrics.flatMap((scope) => scope.metrics);
+    const points = all.find(({ descriptor }) => descriptor.name === name)?.dataPoints ?? [];
+    return Object.fromEntries(points.map(({ attributes, value }) => [attributes[attribute], value]));
+  };
+  const successes = () => read("quorate.job.last_success.time", "quorate.path");
+  const startedSeconds = Date.now() / 1_000;
+  await client.campaign("/leader", "a");
+  await client.put("/job", "2020-01-01T00:00:00.000Z");
+  const stop = new AbortController();
+  const job = client.everyCron("/job", "0 0 1 1 *", () => undefined, { signal: stop.signal });
+  await eventually(async () => "/job" in (await successes()));
+  expect((await successes())["/job"]).toBeGreaterThanOrEqual(startedSeconds);
+  const held = expect.toSatisfy((seconds) => seconds > 0);
+  expect(await read("quorate.lock.oldest.age", "quorate.lock.kind")).toEqual({
+    lock: 0,
+    leadership: held,
+    job: held,
+    "job-run": 0,
+  });
+  stop.abort();
+  await job;
 });

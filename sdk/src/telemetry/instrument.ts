@@ -5,6 +5,10 @@ import type { Quorate } from "../client/quorate.js";
 import { InvalidArgument, QuorateError } from "../errors/quorate-error.js";
 import { processWide } from "../process/process-wide.js";
 import { measureHolds } from "./hold-metrics.js";
+import { measureJobs } from "./job-metrics.js";
+
+/** The meters that have the metrics of the whole process. */
+const measured = processWide("measured", new WeakSet<object>());
 
 /**
  * The calls that get one span each. Iterators and long-lived objects, such as watches, have no meaningful
@@ -67,7 +71,7 @@ const instrumented = processWide("instrumented", new WeakSet<Quorate>());
  * nothing if the program has no OpenTelemetry SDK.
  *
  * The metrics `quorate.lock.hold.duration`, `quorate.lock.oldest.age` and `quorate.lock.lost` cover the locks
- * of all clients in the process.
+ * of all clients in the process, by `quorate.lock.kind`. `quorate.job.last_success.time` covers its jobs.
  *
  * Servers that trace add their own spans below that of the call, if the program has a context manager, as set
  * up by `NodeSDK`.
@@ -81,7 +85,11 @@ export function instrument<Client extends Quorate>(quorate: Client): Client {
   traceCalls(activeSpan);
   const tracer = trace.getTracer("@quorate/sdk");
   const meter = metrics.getMeter("@quorate/sdk");
-  measureHolds(meter);
+  if (!measured.has(meter)) {
+    measured.add(meter);
+    measureHolds(meter);
+    measureJobs(meter);
+  }
   const duration = meter.createHistogram("db.client.operation.duration", {
     description: "Duration of calls of the Quorate client",
     unit: "s",

@@ -1,3 +1,4 @@
+import { jobRecordPath, parseJobRecord } from "@quorate/common/recipes/job-record";
 import type { Change, Command } from "../../../server/src/state-machine/index.js";
 import type { ClientEvent } from "../observation.js";
 import { jobPath } from "../workload/jobs.js";
@@ -9,7 +10,7 @@ type Begun = Extract<ClientEvent, { kind: "jobBegun" }>;
 
 /**
  * JOB: a job starts at most once per scheduled time across all clients, and only after the start is recorded.
- * Only the holder of the job's lock records anything. Failover time is unbounded, because a machine whose
+ * Only the holder of the job's lock records a start. Failover time is unbounded, because a machine whose
  * clock is behind waits until it catches up.
  */
 export class Jobs {
@@ -29,6 +30,10 @@ export class Jobs {
   /** Processes the changes of a command. Must be called before the lock queues are updated. */
   changed({ sessionId }: Pick<Command, "sessionId">, changes: readonly Change[], trueMs: number): void {
     for (const { key, entry } of changes) {
+      // After a change of the schedule, the job's key may be ahead of the time of the run.
+      const due =
+        key === jobRecordPath(jobPath) ? parseJobRecord(textOf(entry) ?? "")?.lastRun?.due : undefined;
+      if (due !== undefined) this.#noted.add(due);
       if (key !== jobPath) continue;
       this.#queues.follow(jobPath, trueMs);
       const text = textOf(entry) ?? "";

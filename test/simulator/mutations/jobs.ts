@@ -12,8 +12,8 @@ export const jobMutations: readonly Mutation[] = [
     edits: [
       {
         file: everyCron,
-        find: "      await begin(at);\n      last = at;\n      if (!stop.aborted) await Held.contenderOf(lock).supervise(run, holdMaxMs);\n",
-        replace: "      last = at;\n      await run();\n      await begin(at);\n",
+        find: "await keys.beginScheduled(run, through);\n    await this.#run(keys, run, at);",
+        replace: "await this.#run(keys, run, at);\n    await keys.beginScheduled(run, through);",
       },
     ],
   },
@@ -25,9 +25,9 @@ export const jobMutations: readonly Mutation[] = [
     options: { workloads: ["jobs", "registers"] },
     edits: [
       {
-        file: everyCron,
-        find: "record.put(key, at.toISOString(), { fence: lock })",
-        replace: "record.put(key, at.toISOString())",
+        file: "sdk/src/recipes/schedule/job-keys.ts",
+        find: "{ then, fence: lock }",
+        replace: "{ then, fence: null }",
       },
     ],
   },

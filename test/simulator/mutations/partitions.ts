@@ -19,7 +19,7 @@ export const partitionMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/partitions/partition.ts",
-        find: "await Contender.acquire(client, key, worker, options), assigned",
+        find: 'await Contender.acquire(client, key, worker, options, { hold: "partition" }), assigned',
         replace:
           "await Contender.acquire(client, key, worker, options, { rules: { shared: true, others: [], blocking: true } }), assigned",
       },

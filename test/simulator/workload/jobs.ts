@@ -1,10 +1,14 @@
+import { jobRecordPath } from "@quorate/common/recipes/job-record";
 import type { Quorate } from "@quorate/sdk";
 import { currentProcess } from "../world/world.js";
 import { type LastingSurroundings, untilOpen } from "./lasting-client.js";
 import type { Recorder } from "./recorder.js";
 
-/** Path of a job that every client schedules once per second, but that only one client runs. */
+/** Path of a job that every client schedules, but that only one client runs. */
 export const jobPath = "/j/report";
+
+/** The clients disagree about the schedule, as during a deployment. */
+const patterns = ["* * * * * *", "* * * * * *", "*/2 * * * * *"];
 
 /**
  * Maximum milliseconds between a job's steps, and maximum number of steps. Some runs overlap the next
@@ -25,7 +29,7 @@ export async function runJobs(surroundings: LastingSurroundings): Promise<void> 
   const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
   // The job stays scheduled at the end of the run, for the final checks.
   quorate
-    .everyCron(jobPath, "* * * * * *", async (signal, { key: path, token, at }) => {
+    .everyCron(jobPath, random.pick(patterns), async (signal, { key: path, token, at }) => {
       recorder.tell({ kind: "jobBegun", atMs: at.getTime() });
       for (let steps = random.integer(0, STEPS_MAX); steps > 0 && !signal.aborted; steps -= 1) {
         recorder.tell({ kind: "stillOwned", path, token });
@@ -46,7 +50,7 @@ export async function runJobs(surroundings: LastingSurroundings): Promise<void> 
 async function breakLock(quorate: Quorate, recorder: Recorder): Promise<void> {
   try {
     const { nodes } = await quorate.list(jobPath, { limit: 1 });
-    for (const { path } of nodes) await quorate.delete(path);
+    for (const { path } of nodes) if (path !== jobRecordPath(jobPath)) await quorate.delete(path);
   } catch (error) {
     recorder.failed("breakLock", error);
   }

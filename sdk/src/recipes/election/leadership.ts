@@ -29,7 +29,10 @@ export class Leadership extends Held {
     name: string,
     options: CampaignOptions,
   ): Promise<Leadership> {
-    return new Leadership(client, await Contender.acquire(client, key, name, options));
+    return new Leadership(
+      client,
+      await Contender.acquire(client, key, name, options, { hold: "leadership" }),
+    );
   }
 
   /** Announces a new value to observers. Throws Fenced when the leadership was lost. */

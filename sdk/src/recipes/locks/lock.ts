@@ -1,5 +1,6 @@
 import { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
+import type { HoldKind } from "../ownership/hold-observer.js";
 import type { LockOptions } from "../ownership/options.js";
 import { ownerOf } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
@@ -20,8 +21,13 @@ export class Lock extends Held {
   }
 
   /** Waits for the lock; see `Quorate.lock`. */
-  static async acquire(client: QueueClient, key: string, options: LockOptions): Promise<Lock> {
-    return new Lock(await Contender.acquire(client, key, options.value ?? "", options));
+  static async acquire(
+    client: QueueClient,
+    key: string,
+    options: LockOptions,
+    hold?: HoldKind,
+  ): Promise<Lock> {
+    return new Lock(await Contender.acquire(client, key, options.value ?? "", options, { hold }));
   }
 
   /** Acquires the lock if it has no holder and no waiters; see `Quorate.tryLock`. */

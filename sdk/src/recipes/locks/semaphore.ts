@@ -57,7 +57,7 @@ export class Permit extends Held {
         const held = await waitInQueue(client, asHolder, listeners, stop, () =>
           untilConfirmed(client, stop.signal),
         );
-        return new Permit(new Contender(client, held, true, holdMaxMs));
+        return new Permit(new Contender(client, held, true, holdMaxMs, "permit"));
       } catch (error) {
         void leaveQueue(client, entry);
         throw error;

@@ -6,7 +6,7 @@ import { untilDeadline } from "../../process/timeout.js";
 import { leaveQueue, untilLeft } from "./departure.js";
 import type { EntryPreconditions } from "./enter-queue.js";
 import { HoldExceeded } from "./hold-limit.js";
-import { beginHold } from "./hold-observer.js";
+import { beginHold, type HoldEnd, type HoldKind } from "./hold-observer.js";
 import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
 import { deletedError, type OwnEntry } from "./own-entry.js";
 import { recordOwned } from "./owned-keys.js";
@@ -21,6 +21,8 @@ export interface Contention {
   readonly rules?: QueueRules;
   readonly kind?: KindRule;
   readonly preconditions?: EntryPreconditions;
+  /** How metrics describe the ownership. Default "lock". */
+  readonly hold?: HoldKind | undefined;
   /** `onWait` is the application's, and comes with its options. */
   readonly listeners?: Omit<QueueListeners, "onWait"> | undefined;
 }
@@ -45,7 +47,7 @@ export class Contender implements Ownership {
   readonly #own: OwnEntry;
   readonly #unsubscribe: () => void;
   readonly #disown: () => void;
-  readonly #reportEnd = beginHold();
+  readonly #reportEnd: HoldEnd | undefined;
   /** Created on first use: a signal and its abort reason cost more than the rest of an acquisition. */
   #controller: AbortController | undefined;
   #holdLimit: Deadline | undefined;
@@ -56,8 +58,15 @@ export class Contender implements Ownership {
   /** Resolves once the queue entry is deleted; undefined while the contender still owns the key. */
   #departure: Promise<void> | undefined;
 
-  constructor(client: QueueClient, { entry, own }: Admitted, shared: boolean, holdMaxMs?: number) {
+  constructor(
+    client: QueueClient,
+    { entry, own }: Admitted,
+    shared: boolean,
+    holdMaxMs?: number,
+    hold: HoldKind = "lock",
+  ) {
     const { key, path, token } = entry;
+    this.#reportEnd = beginHold(hold);
     this.#client = client;
     this.#own = own;
     this.key = key;
@@ -83,7 +92,7 @@ export class Contender implements Ownership {
     key: string,
     value: string | Uint8Array,
     options: AcquireOptions & WaitListener & HoldLimit,
-    { rules = exclusiveRules, kind = mutexKind(key), preconditions, listeners }: Contention = {},
+    { rules = exclusiveRules, kind = mutexKind(key), preconditions, listeners, hold }: Contention = {},
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
     const account = new WaitAccount(client, options.timeoutMs);
@@ -93,7 +102,7 @@ export class Contender implements Ownership {
     const contend = async (stop: AbortController): Promise<Contender> => {
       const request = { key, value, rules, kind, preconditions };
       const admitted = await waitInQueue(client, request, { ...listeners, onQueued, onWait }, stop);
-      return new Contender(client, admitted, rules.shared, options.holdMaxMs);
+      return new Contender(client, admitted, rules.shared, options.holdMaxMs, hold);
     };
     return whileWaiting(client, lock, options, contend, account);
   }

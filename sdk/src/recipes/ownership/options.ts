@@ -55,7 +55,7 @@ export interface ReleaseRequestOptions extends CallOptions {
 export interface RunFailure {
   /**
    * The transient error that the work threw. If the work threw an error of its own after it had lost the
-   * ownership, this is Fenced, with that error as its `cause`.
+   * ownership, this is Fenced, with that error as its `cause`. `everyCron` also reports all other errors.
    */
   readonly error: QuorateError;
   /** The key of the lock, leadership or partition held during the failed run. */

@@ -35,7 +35,10 @@ export class Partition extends Held {
     worker: string,
     options: AcquireOptions,
   ): Promise<Partition> {
-    return new Partition(await Contender.acquire(client, key, worker, options), assigned);
+    return new Partition(
+      await Contender.acquire(client, key, worker, options, { hold: "partition" }),
+      assigned,
+    );
   }
 
   override toJSON(): Readonly<Record<string, unknown>> {

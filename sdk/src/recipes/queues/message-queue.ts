@@ -4,6 +4,7 @@ import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { isFinal, isTemporary } from "../../errors/classification.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
 import { OutcomeUnknown, type QuorateError, QuotaExceeded } from "../../errors/quorate-error.js";
+import { thrownText } from "../../errors/thrown-text.js";
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
 import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
@@ -375,7 +376,7 @@ async function processMessage(message: Message, consuming: Consuming): Promise<b
       onFailure?.({ error, path, value, attempt });
       const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (attempt - 1));
       report = retryTemporary(
-        () => message.retry({ delayMs, reason: reasonOf(error), timeoutMs }),
+        () => message.retry({ delayMs, reason: thrownText(error), timeoutMs }),
         message.signal,
       );
       return false;
@@ -403,20 +404,4 @@ function untilReported(report: Promise<void>, { stopped, departures }: Consuming
     const forget = onceAborted(stopped, () => void departures.wait(report, late).catch(reject));
     report.then(resolve, reject).finally(forget);
   });
-}
-
-/** Maximum length, in UTF-16 units, of the error text stored with a failed message. */
-const REASON_UNITS_MAX = 1_000;
-
-/**
- * Converts a thrown value to a string that can be stored. Never throws, because the message must be requeued
- * regardless of what was thrown.
- */
-function reasonOf(error: unknown): string {
-  try {
-    // Half of a surrogate pair becomes a replacement character.
-    return Buffer.from(String(error).slice(0, REASON_UNITS_MAX)).toString();
-  } catch {
-    return "the work threw a value that cannot be converted to text";
-  }
 }

@@ -2,6 +2,8 @@ import { Cron } from "croner";
 
 /** Computes the scheduled times of a cron pattern. */
 export class CronSchedule {
+  readonly pattern: string;
+  readonly timezone: string;
   readonly #cron: Cron;
 
   /** Throws if the pattern or the IANA name of the time zone is invalid, or if the pattern never matches. */
@@ -9,11 +11,24 @@ export class CronSchedule {
     try {
       new Cron(pattern, { paused: true });
     } catch (cause) {
+      const reason = cause instanceof Error ? cause.message.replace(/^CronPattern: /, "") : String(cause);
       const fields = "minute 0-59, hour 0-23, day 1-31, month 1-12, day of the week 0-7";
-      throw new Error(`"${pattern}" is not a cron pattern: ${fields}`, { cause });
+      throw new Error(`"${pattern}" is not a cron pattern (${fields}): ${reason}`, { cause });
     }
+    this.pattern = pattern;
+    this.timezone = timezone;
     this.#cron = new Cron(pattern, { timezone });
-    if (this.#cron.nextRun(new Date(0)) === null) throw new Error(`"${pattern}" never matches`);
+    if (this.after(new Date(0)) === undefined) throw new Error(`"${pattern}" never matches`);
+  }
+
+  /** Returns the first scheduled time after `time`, or undefined if there is none. */
+  after(time: Date): Date | undefined {
+    return this.#cron.nextRun(time) ?? undefined;
+  }
+
+  /** Whether `time` is a scheduled time. */
+  includes(time: Date): boolean {
+    return this.after(new Date(time.getTime() - 1))?.getTime() === time.getTime();
   }
 
   /**
@@ -21,7 +36,7 @@ export class CronSchedule {
    * there are no more.
    */
   next(last: Date, now: Date): Date | undefined {
-    const next = this.#cron.nextRun(last) ?? undefined;
+    const next = this.after(last);
     if (next === undefined || next > now) return next;
     // `previousRuns` excludes the given moment, but `now` may be a due time itself.
     const [latestRun = next] = this.#cron.previousRuns(1, new Date(now.getTime() + 1));

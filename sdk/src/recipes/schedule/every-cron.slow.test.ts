@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
@@ -23,6 +24,9 @@ async function runOnce(client: Quorate): Promise<Date[]> {
   await client.everyCron("/jobs/a", everySecond, work, { signal: stop.signal });
   return runs;
 }
+
+const recordOf = async (client: Quorate) =>
+  JSON.parse((await client.get("/jobs/a/job-record"))?.text() ?? "{}");
 
 describe("a schedule", () => {
   it("returns the next scheduled time, or the latest of several missed times", () => {
@@ -69,7 +73,8 @@ describe("everyCron", () => {
     // The job has run before, so these rejections are not treated as setup errors.
     let refusals = 0;
     node.onOperation = ({ operation }) => {
-      if (operation.case !== "put" || ++refusals > 2) return { kind: "serve" };
+      const isRecord = operation.case === "txn" && operation.value.fence !== undefined;
+      if (!isRecord || ++refusals > 2) return { kind: "serve" };
       return { kind: "answer", code: ErrorCode.SPACE_EXCEEDED };
     };
     const stop = new AbortController();
@@ -86,7 +91,8 @@ describe("everyCron", () => {
     await running;
     expect(runs).toEqual([`${new Date().getUTCFullYear()}-01-01T00:00:00.000Z`]);
     expect((await client.get("/jobs/yearly"))?.text()).toBe(runs[0]);
-    expect(refusals).toBe(3);
+    // One write stores the schedule, and the next records the run.
+    expect(refusals).toBe(4);
   });
 
   it("a cron job continues with a warning after a run recorded by a clock that was far ahead", async () => {
@@ -114,13 +120,13 @@ describe("everyCron", () => {
     expect(runs[0]?.getTime()).toBeGreaterThan(next.getTime());
   });
 
-  it("everyCron() rejects with the work's error, and rejects an invalid pattern", async () => {
+  it("everyCron() rejects an invalid pattern", async () => {
     const node = await startNode();
     const client = await open(node);
     const fail = (): never => {
       throw new Error("no paper");
     };
-    await expect(client.everyCron("/jobs/a", everySecond, fail)).rejects.toThrow("no paper");
+    await expect(client.everyCron("/jobs/a", "0/15 * * * *", fail)).rejects.toThrow("*/");
     await expect(client.everyCron("/jobs/a", "often", fail)).rejects.toThrow(/^everyCron: pattern: /);
     const nowhere = client.everyCron("/jobs/a", everySecond, fail, { timezone: "Mars/Base" });
     await expect(nowhere).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
@@ -147,4 +153,84 @@ it("a run that exceeds holdMaxMs is aborted and reported, and the schedule conti
   await expect(job).resolves.toBeUndefined();
   expect(seen).toEqual([expect.stringContaining("longer than holdMaxMs, 50 ms")]);
   expect(signals.map(({ reason }) => reason.name)).toEqual(["Fenced", "AbortError"]);
+});
+
+describe("the record of a job", () => {
+  it("has each run's outcome, and a failed run does not end the schedule", async () => {
+    const client = await open(await startNode());
+    const stop = new AbortController();
+    const cause = new Error("no paper");
+    const steps = [
+      () => Promise.reject(cause),
+      () => client.put("/a", "", { ifModRevision: 9_999 }),
+      () => undefined,
+      () => stop.abort(),
+    ];
+    const [seen, failures] = [[], []];
+    const work = async () => {
+      seen.push(await recordOf(client));
+      await steps.shift()();
+    };
+    await client.everyCron("/jobs/a", everySecond, work, {
+      signal: stop.signal,
+      onFailure: (each) => failures.push(each),
+    });
+    expect(failures).toMatchObject([
+      { key: "/jobs/a", attempt: 1, error: { code: "JOB_FAILED", outcome: "unknown", cause } },
+      { attempt: 2, error: { code: "COMPARE_FAILED" } },
+    ]);
+    expect(seen[1]).toMatchObject({
+      pattern: everySecond,
+      lastRun: { outcome: "running", client: { host: hostname() } },
+      lastFailure: { outcome: "failed", reason: "Error: no paper", due: seen[0].lastRun.due },
+    });
+    expect(await recordOf(client)).toMatchObject({
+      lastSuccess: { due: seen[2].lastRun.due, endedAt: expect.any(String) },
+      lastRun: { outcome: "interrupted", reason: "its process stopped the job" },
+    });
+  });
+
+  it("has no host if the application withholds it, and a failure without a listener is a warning", async () => {
+    const client = await open(await startNode(), { sendClientInfo: false });
+    const stop = new AbortController();
+    const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => stop.abort());
+    await client.everyCron("/jobs/a", everySecond, () => Promise.reject("no paper"), { signal: stop.signal });
+    expect(warnings.mock.calls).toEqual([
+      ["everyCron /jobs/a: the run failed: no paper", { type: "QuorateWarning", code: "JOB_FAILED" }],
+    ]);
+    warnings.mockRestore();
+    expect((await recordOf(client)).lastRun.client).toEqual({});
+  });
+
+  it("says that a run exceeded holdMaxMs, although that ends its lock", async () => {
+    const client = await open(await startNode());
+    const stop = new AbortController();
+    const options = { signal: stop.signal, holdMaxMs: 50, onFailure: () => stop.abort() };
+    await client.everyCron("/jobs/a", everySecond, () => new Promise(() => undefined), options);
+    await eventually(async () => (await recordOf(client)).lastRun.outcome !== "running");
+    expect((await recordOf(client)).lastRun).toMatchObject({
+      outcome: "failed",
+      reason: expect.stringContaining("holdMaxMs"),
+    });
+  });
+
+  it("lets a changed schedule run only the missed time that it shares with the stored one", async () => {
+    const client = await open(await startNode());
+    const [through, next] = ["2020-01-01T00:00:00.000Z", "2021-01-01T00:00:00.000Z"];
+    const record = { format: 1, pattern: "0 0 1 1 *", timezone: "UTC", since: through, through, next };
+    await client.put("/jobs/a", through);
+    await client.put("/jobs/a/job-record", JSON.stringify(record));
+    const runs: string[] = [];
+    for (const pattern of ["0 0 1 1,7 *", "0 0 1 2 *"]) {
+      const stop = new AbortController();
+      const job = client.everyCron("/jobs/a", pattern, (_, { at }) => runs.push(at.toISOString()), {
+        signal: stop.signal,
+      });
+      await eventually(async () => (await recordOf(client)).pattern === pattern);
+      await new Promise((resolve) => setTimeout(resolve, 500));
+      stop.abort();
+      await job;
+    }
+    expect(runs).toEqual([next]);
+  });
 });

@@ -1,0 +1,155 @@
+import {
+  type JobRecord,
+  type JobRun,
+  jobRecordPath,
+  jobRecordText,
+  jobRequestPath,
+  parseJobRecord,
+  withoutUnfinishedRun,
+  withRun,
+} from "#common/recipes/job-record";
+import { isFinal } from "../../errors/classification.js";
+import { Fenced } from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
+import type { Entry } from "../../kv/entry.js";
+import { op } from "../../kv/op.js";
+import type { Ownership } from "../../kv/options.js";
+import type { TxnOutcome } from "../../kv/outcome.js";
+import type { TxnOp, TxnSpec } from "../../kv/txn.js";
+import { untilAborted } from "../../process/abort-listeners.js";
+import type { CallOptions } from "../../process/call-options.js";
+import type { RejectionWarning } from "../../process/rejection-warning.js";
+import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
+import type { CronSchedule } from "./cron-schedule.js";
+import { hasSchedule, planTakeover, type Takeover } from "./takeover.js";
+
+/** The calls that read and write the keys of a job. */
+export interface JobStore {
+  get(path: string, options?: CallOptions): Promise<Entry | undefined>;
+  txn(spec: TxnSpec): Promise<TxnOutcome>;
+}
+
+/** The dependencies of `JobKeys`. */
+export interface JobKeysParts {
+  readonly store: JobStore;
+  readonly schedule: CronSchedule;
+  readonly lock: Ownership;
+  /** Aborted when the job is stopped, or its lock may be lost. It ends the retries. */
+  readonly stop: AbortSignal;
+  readonly warning: RejectionWarning;
+}
+
+/**
+ * The keys of a job, as the holder of its lock reads and writes them. A write is retried until it succeeds or
+ * `stop` is aborted. That is safe, because no other process writes these keys meanwhile.
+ */
+export class JobKeys {
+  readonly #parts: JobKeysParts;
+  #record: JobRecord;
+  /** The revision at which the last run's start was recorded; undefined if that write did not succeed. */
+  #revision: number | undefined;
+
+  private constructor(parts: JobKeysParts, record: JobRecord) {
+    this.#parts = parts;
+    this.#record = record;
+  }
+
+  /** Reads the keys, and stores this process's schedule unless they have it. */
+  static async takeOver(parts: JobKeysParts): Promise<Takeover & { readonly keys: JobKeys }> {
+    const { schedule, lock } = parts;
+    const [time, text] = await Promise.all([read(parts, lock.key), read(parts, jobRecordPath(lock.key))]);
+    const throughMs = Date.parse(time?.text() ?? "");
+    const through = Number.isNaN(throughMs) ? undefined : new Date(throughMs);
+    const stored = parseJobRecord(text?.text() ?? "");
+    const now = new Date(Date.now());
+    const takeover = planTakeover({ through, record: stored }, schedule, now);
+    const isSame = stored !== undefined && hasSchedule(stored, schedule);
+    const record = {
+      ...(stored && withoutUnfinishedRun(stored)),
+      pattern: schedule.pattern,
+      timezone: schedule.timezone,
+      since: isSame ? stored.since : now.toISOString(),
+      ...position(schedule, takeover.through),
+    };
+    const keys = new JobKeys(parts, record);
+    const isStored = isSame && stored.through === record.through && stored.next === record.next;
+    // The start of the missed run stores the schedule. A separate write could lose that run in a crash.
+    if (!isStored && takeover.missed === undefined) await keys.#advance([], through === undefined);
+    return { ...takeover, keys };
+  }
+
+  /** The last run that succeeded, in any process. */
+  get lastSuccess(): JobRun | undefined {
+    return this.#record.lastSuccess;
+  }
+
+  /** Reads the request to run the job now, if there is one. */
+  readRequest(): Promise<Entry | undefined> {
+    return read(this.#parts, jobRequestPath(this.#parts.lock.key));
+  }
+
+  /** Records that a scheduled run starts, and that no time up to `through` is due any longer. */
+  beginScheduled(run: JobRun, through: Date): Promise<void> {
+    this.#record = { ...withRun(this.#record, run), ...position(this.#parts.schedule, through) };
+    return this.#advance([]);
+  }
+
+  /** Records that a requested run starts, and deletes the request at the same revision. */
+  beginRequested(run: JobRun): Promise<void> {
+    this.#record = withRun(this.#record, run);
+    return this.#advance([op.delete(jobRequestPath(this.#parts.lock.key))]);
+  }
+
+  /**
+   * Records the end of a run, unless the record has changed since its start. It needs no lock, so that a run
+   * that has lost the lock can still say why it ended.
+   */
+  async end(run: JobRun): Promise<void> {
+    if (this.#revision === undefined) return;
+    this.#record = withRun(this.#record, run);
+    const path = jobRecordPath(this.#parts.lock.key);
+    await this.#write({
+      compares: [compare.modRevision(path).equals(this.#revision)],
+      then: [op.put(path, jobRecordText(this.#record))],
+      fence: null,
+    });
+  }
+
+  async #advance(more: readonly TxnOp[], isNewJob = false): Promise<void> {
+    const { lock } = this.#parts;
+    const then = [
+      op.put(lock.key, this.#record.through),
+      op.put(jobRecordPath(lock.key), jobRecordText(this.#record)),
+      ...more,
+    ];
+    this.#revision = (await this.#write({ then, fence: lock }, isNewJob))?.revision;
+  }
+
+  /**
+   * Makes at least one attempt, and resolves with undefined if none succeeded. Permission and quota errors
+   * are permanent only for a new job, where they indicate a misconfiguration.
+   */
+  async #write(spec: TxnSpec, isNewJob = false): Promise<TxnOutcome | undefined> {
+    const { store, stop, warning } = this.#parts;
+    for (;;) {
+      try {
+        return await warning.of(store.txn(spec));
+      } catch (error) {
+        if (stop.aborted) return undefined;
+        // The lock's own signal will be aborted soon.
+        if (error instanceof Fenced) await untilAborted(stop);
+        else if (isFinal(error, isNewJob)) throw error;
+      }
+      await pause(RETRY_PAUSE_MS);
+      if (stop.aborted) return undefined;
+    }
+  }
+}
+
+function read({ store, stop: signal }: JobKeysParts, path: string): Promise<Entry | undefined> {
+  return retryTemporary(() => store.get(path, { signal }), signal);
+}
+
+function position(schedule: CronSchedule, through: Date): Pick<JobRecord, "through" | "next"> {
+  return { through: through.toISOString(), next: schedule.after(through)?.toISOString() };
+}
