@@ -90,6 +90,24 @@ describe.runIf(program !== undefined)("the coordination page", () => {
     await waiting;
   });
 
+  it("lists a job with its schedule, its next run, and why its last run failed", async () => {
+    await using client = await site.cluster.connect();
+    await client.put("/jobs/yearly", "2020-01-01T00:00:00.000Z");
+    const work = () => Promise.reject(new Error("<b>no paper</b>"));
+    client.everyCron("/jobs/yearly", "0 0 1 1 *", work, { onFailure() {} }).catch(() => undefined);
+    await eventually(
+      async () => (await client.get("/jobs/yearly/job-record"))?.text().includes("no paper") === true,
+    );
+    const viewport = { width: 390, height: 800 };
+    const page = await site.browser.open(`${site.address()}#/coordination/jobs`, { viewport });
+    await page.getByText("<b>no paper</b>").waitFor();
+    const row = await page.getByRole("row", { name: "/jobs/yearly" }).textContent();
+    for (const text of ["0 0 1 1 *", "failed", `${new Date().getUTCFullYear() + 1}-01-01`, hostname()])
+      expect(row).toContain(text);
+    const spare = await page.evaluate<number>("document.documentElement.scrollWidth - innerWidth");
+    expect([spare, await violations(page)]).toEqual([0, []]);
+  });
+
   it("filters locks by name, path and holder", async () => {
     const locks = await Promise.all(
       Array.from({ length: 9 }, (_, number) =>

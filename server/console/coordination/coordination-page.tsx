@@ -1,6 +1,7 @@
 import type { Me } from "../api/messages.js";
 import { Tabs } from "../parts/tabs.js";
 import { Configurations } from "./configurations.js";
+import { Jobs } from "./jobs.js";
 import { Locks } from "./locks.js";
 import { Queues } from "./queues.js";
 import { Services } from "./services.js";
@@ -14,6 +15,7 @@ const titles = {
   configurations: "Configurations",
   work: "Worker groups",
   queues: "Queues",
+  jobs: "Jobs",
 };
 
 /** The page for locks, sessions, services, queues and the other recipes. */
@@ -31,6 +33,7 @@ export function CoordinationPage({ tab, me }: { readonly tab: string; readonly m
       {current === "configurations" && <Configurations me={me} />}
       {current === "work" && <WorkGroups me={me} />}
       {current === "queues" && <Queues me={me} />}
+      {current === "jobs" && <Jobs me={me} />}
     </div>
   );
 }

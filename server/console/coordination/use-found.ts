@@ -10,7 +10,7 @@ const POLL_MS = 10_000;
  * path, a second one starts there.
  */
 export function useDirectories<Of extends { readonly path: string }>(
-  kind: "queues" | "configurations" | "work-groups" | "services",
+  kind: "queues" | "configurations" | "work-groups" | "services" | "jobs",
   me: Me,
   filter: string,
   everyMs = POLL_MS,

@@ -125,6 +125,11 @@ export const exampleRuns = ({
     instead: [["0 3 * * *", everySecond]],
     until: /report\.sh ran/,
   },
+  "quorate cron run /jobs/report": {
+    beside: [`quorate cron /jobs/report "${everySecond}" -- echo runs`],
+    besidePrinted: /runs/,
+    prints: /succeeded/,
+  },
   "quorate queue consume /queues/mail -- ./send-mail.sh": { until: /send-mail\.sh ran/ },
   "quorate queue consume /queues/mail --count 1 -- ./send-mail.sh": {
     beside: ["quorate queue send /queues/mail next"],

@@ -1,21 +1,22 @@
 import type { Finding } from "@quorate/common/health/finding";
+import { jobProblems, readJob } from "@quorate/common/health/jobs";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
+import { jobOfRecord } from "@quorate/common/recipes/job-record";
 import { GroupPaths, parseAssignment } from "@quorate/common/recipes/partition-groups";
+import { searchPaths } from "@quorate/common/recipes/path-search";
+import { unless } from "@quorate/common/recipes/unless";
 import type { Quorate } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 import { count } from "../../output/quantity.js";
+import { jobReader } from "../cron/job-reader.js";
 import { wholeStore } from "../keys/foreign-names.js";
 
-/**
- * The maximum number of directories searched for partitioned work, breadth first. This takes about a second
- * on a typical cluster.
- */
-const DIRECTORIES_MAX = 1_000;
-/** The maximum number of children examined per directory. Larger directories are assumed to hold data. */
-const CHILDREN_MAX = 200;
+/** When the search for jobs and partitions gives up. It takes a second or two on a typical cluster. */
+const searchLimits = { requestsMax: 300, foundMax: 2_000 };
+/** The keys in each page of the search for top-level directories. */
+const PAGE_KEYS = 200;
 /** The maximum number of requests made to find the top-level directories of keys without a leading slash. */
 const TOP_LEVEL_PAGES_MAX = 100;
-/** The number of directories listed concurrently. */
-const AT_ONCE = 16;
 /**
  * The delay before unowned partitions are checked again, in milliseconds, since a handover may be in
  * progress.
@@ -26,7 +27,7 @@ const PARTITIONS_MAX = 10_000;
 /** The maximum number of partitions listed in a finding. */
 const NAMED_MAX = 10;
 
-const listOptions = { keysOnly: true, limit: CHILDREN_MAX, consistency: "serializable" } as const;
+const listOptions = { keysOnly: true, limit: PAGE_KEYS, consistency: "serializable" } as const;
 
 type Reader = Pick<Quorate, "get" | "list">;
 
@@ -37,21 +38,82 @@ interface SharedWork {
   readonly workers: number;
 }
 
-/** Reports partitions that have no owner. Returns nothing if the caller lacks read permission. */
+const workersSuffix = new GroupPaths("").workers;
+
+const incomplete: Finding = {
+  severity: "note",
+  check: "work-search",
+  node: null,
+  problem: "only some of the keys were searched for jobs and partitions",
+  advice: "`quorate cron ls` checks all jobs.",
+};
+
+/**
+ * Reports jobs that are overdue or have failed, and partitions that have no owner. Returns nothing if the
+ * caller lacks read permission.
+ */
 export async function workFindings(client: Reader): Promise<Finding[]> {
   try {
-    const idle = await unowned(client, await sharedWork(client));
-    if (idle.size === 0) return [];
-    await new Promise((resolve) => setTimeout(resolve, HAND_OVER_MS));
-    const still = await unowned(client, [...idle.keys()]);
-    return [...still].flatMap(([work, free]) => {
-      const lasting = free.filter((partition) => idle.get(work)?.includes(partition));
-      return lasting.length === 0 ? [] : [finding(work, lasting)];
-    });
+    const { found, isAll } = await searchPaths(
+      (path, options) => client.list(path, { ...options, consistency: "serializable" }),
+      ["/", ...(await unslashedDirectories(client))],
+      (path) => (jobOfRecord(path) ?? groupOf(path)) && path,
+      searchLimits,
+    );
+    const jobs = await jobFindings(
+      client,
+      found.flatMap((path) => jobOfRecord(path) ?? []),
+    );
+    const groups = await groupFindings(
+      client,
+      found.flatMap((path) => groupOf(path) ?? []),
+    );
+    return [...jobs, ...groups, ...(isAll ? [] : [incomplete])];
   } catch {
     // Cluster errors are reported by the other checks.
     return [];
   }
+}
+
+async function jobFindings(client: Reader, keys: readonly string[]): Promise<Finding[]> {
+  const jobs = await eachLimited(keys, (key) =>
+    readJob(jobReader(client), key).catch(unless("PERMISSION_DENIED")),
+  );
+  return jobs
+    .filter((job) => job !== undefined)
+    .flatMap((job) =>
+      jobProblems(job, Date.now()).map(({ problem, advice }) => ({
+        severity: "risky" as const,
+        check: "jobs",
+        node: null,
+        problem: `the job ${job.key} ${problem}`,
+        advice,
+      })),
+    );
+}
+
+/** The group whose assignment would be stored at `path`. */
+function groupOf(path: string): string | undefined {
+  return path.endsWith(workersSuffix) && path !== workersSuffix
+    ? path.slice(0, -workersSuffix.length)
+    : undefined;
+}
+
+async function groupFindings(client: Reader, roots: readonly string[]): Promise<Finding[]> {
+  const groups = await eachLimited(roots, (root) =>
+    sharedWork(client, root).catch(unless("PERMISSION_DENIED")),
+  );
+  const idle = await unowned(
+    client,
+    groups.filter((group) => group !== undefined),
+  );
+  if (idle.size === 0) return [];
+  await new Promise((resolve) => setTimeout(resolve, HAND_OVER_MS));
+  const still = await unowned(client, [...idle.keys()]);
+  return [...still].flatMap(([work, free]) => {
+    const lasting = free.filter((partition) => idle.get(work)?.includes(partition));
+    return lasting.length === 0 ? [] : [finding(work, lasting)];
+  });
 }
 
 function finding({ root, partitions, workers }: SharedWork, free: readonly number[]): Finding {
@@ -74,22 +136,13 @@ function finding({ root, partitions, workers }: SharedWork, free: readonly numbe
   };
 }
 
-/** Searches breadth first for partition sets of the `partitions` recipe. */
-async function sharedWork(client: Reader): Promise<SharedWork[]> {
-  const found: SharedWork[] = [];
-  const directories = ["/", ...(await unslashedDirectories(client))];
-  for (let looked = 0; directories.length > 0 && looked < DIRECTORIES_MAX; looked += AT_ONCE) {
-    const looks = directories.splice(0, AT_ONCE).map(async (root) => {
-      const { nodes } = await client.list(root, listOptions);
-      const workers =
-        root === "/" ? undefined : nodes.find(({ path }) => path === new GroupPaths(root).workers);
-      const partitions = workers?.entry === undefined ? 0 : await partitionsOf(client, workers.path);
-      if (partitions > 0) found.push({ root, partitions, workers: workers?.childCount ?? 0 });
-      else directories.push(...nodes.filter(({ childCount }) => childCount > 0).map(({ path }) => path));
-    });
-    await Promise.all(looks);
-  }
-  return found;
+/** Returns undefined if `root` has no assignment of partitions. */
+async function sharedWork(client: Reader, root: string): Promise<SharedWork | undefined> {
+  const path = new GroupPaths(root).workers;
+  const partitions = await partitionsOf(client, path);
+  if (partitions === 0) return undefined;
+  const { nodes } = await client.list(path, { ...listOptions, limit: PARTITIONS_MAX });
+  return { root, partitions, workers: nodes.length };
 }
 
 /**

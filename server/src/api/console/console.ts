@@ -18,6 +18,7 @@ import { deletionBelow } from "./deletions.js";
 import type { ConsoleMode } from "./exposure.js";
 import { admit, type GuardSettings } from "./guard.js";
 import { holdings } from "./holdings.js";
+import { jobs } from "./jobs.js";
 import { numberIn, readJson, readShortJson, sendJson, sendProblem, textIn } from "./json-request.js";
 import { withinRate } from "./pacing.js";
 import { PageFiles } from "./page-files.js";
@@ -73,7 +74,7 @@ const withoutQuorum: ReadonlySet<string> = new Set(["survey", "Cluster/status", 
  */
 const staleReads: ReadonlySet<string> = new Set([
   ...["KV/get", "KV/list", "KV/children", "search", "rights", "times", "revision-at", "clients"],
-  ...["services", "configurations", "queues", "work-groups"],
+  ...["services", "configurations", "queues", "work-groups", "jobs"],
 ]);
 
 /**
@@ -104,6 +105,7 @@ export class Console {
     },
     acquisitions: (given, { reader }) => acquisitions(given, reader, this.#settings.operations.state),
     queues: (given, { reader }) => queues(given, reader),
+    jobs: (given, { reader }) => jobs(given, reader),
     configurations: (given, { reader }) => configurations(given, reader),
     "work-groups": (given, { reader }) => workGroups(given, reader),
     sizes: (given, { reader }) => sizes(given, reader),

@@ -1,3 +1,4 @@
+import type { QuorateError } from "@quorate/sdk";
 import { fenceVariables } from "../../arguments/job-fence.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
@@ -6,8 +7,8 @@ import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { requireProcessGroups } from "../../programs/platform.js";
 import { untilInterrupted } from "../../signals/interruption.js";
-import { runHeldCommand } from "./held-command.js";
-import { jobOptions, readJobTimes, readRequiredCommand } from "./hold-options.js";
+import { runHeldCommand } from "../lock/held-command.js";
+import { jobOptions, readJobTimes, readRequiredCommand } from "../lock/hold-options.js";
 
 /**
  * `quorate cron KEY PATTERN -- command`: runs a command on a schedule. Each run happens on only one of the
@@ -17,7 +18,7 @@ export const cron = defineCommand({
   name: "cron",
   summary: "Run a command on a cron schedule, on one machine at a time, until Ctrl-C",
   details:
-    "Start it on every machine: one runs the command, and another takes over if it fails. The command starts at most once per scheduled time, with QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_DUE (when it was due) in its environment. It is stopped like that of `quorate lock`, so that it ends before another machine takes over.",
+    "Start it on every machine: one runs the command, and another takes over if it fails. The command starts at most once per scheduled time, with QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_DUE (when it was due) in its environment. It is stopped like that of `quorate lock`, so that it ends before another machine takes over. A run that fails is recorded, and the schedule continues.",
   positionals: {
     key: { describe: "The job, an absolute path", required: true, completes: "key", directory: true },
     pattern: {
@@ -41,6 +42,10 @@ export const cron = defineCommand({
     const command = readRequiredCommand(context.afterDashes, "cron", "cron KEY PATTERN -- COMMAND…");
     const times = readJobTimes(argv);
     requireProcessGroups();
+    const onFailure = ({ error }: { readonly error: QuorateError }): void => {
+      const { message } = error.code === "JOB_FAILED" && error.cause instanceof Error ? error.cause : error;
+      terminal.error(`quorate: ${message}`);
+    };
     const interruptedBy = await untilInterrupted(terminal, (signal) =>
       withClient(context, { session: "lasting", sessionTtlMs: times.sessionTtlMs, signal }, (client) =>
         client.everyCron(
@@ -58,12 +63,16 @@ export const cron = defineCommand({
               times,
               attachment,
             });
-            if (loss !== undefined)
-              terminal.error(`quorate: ${command[0]} was stopped for ${due}: ${loss.message}`);
-            else if (code !== exitCode.ok && !signal.aborted)
-              terminal.error(`quorate: ${command[0]} exited with ${code} for ${due}`);
+            if (loss !== undefined) {
+              const stopped = `${command[0]} was stopped for ${due}: ${loss.message}`;
+              // The SDK records a run that has lost its lock as interrupted.
+              if (!ownership.aborted) throw new Error(stopped);
+              terminal.error(`quorate: ${stopped}`);
+            } else if (code !== exitCode.ok && !signal.aborted) {
+              throw new Error(`${command[0]} exited with ${code} for ${due}`);
+            }
           },
-          { signal, timezone: argv.timezone },
+          { signal, timezone: argv.timezone, onFailure },
         ),
       ).catch(rethrowAsUsage),
     );

@@ -1,0 +1,168 @@
+// The state of scheduled jobs, for `quorate cron ls`, `quorate doctor` and the console.
+import { formatClient } from "../client-info.js";
+import { span } from "../format.js";
+import { eachLimited } from "../recipes/each-limited.js";
+import {
+  type JobRun,
+  type JobRuns,
+  jobOfRecord,
+  jobRecordPath,
+  parseJobRecord,
+  withoutUnfinishedRun,
+} from "../recipes/job-record.js";
+import { parseSequentialPath, queueStart } from "../recipes/lock-queues.js";
+import { type Found, type ListPaths, type SearchLimits, searchPaths } from "../recipes/path-search.js";
+import { unless } from "../recipes/unless.js";
+
+/** How late a run may start, in milliseconds. It allows for a takeover, and for clocks that differ. */
+const LATE_MS_MAX = 60_000;
+
+/** The most processes that are counted for one job. */
+const PROCESSES_MAX = 1_000;
+
+/** The reads that describe a job. */
+export interface JobReader {
+  readonly list: (
+    ...args: Parameters<ListPaths>
+  ) => Promise<Awaited<ReturnType<ListPaths>> & { readonly revision: number }>;
+  /** Returns the value of a key at a revision, or undefined if there is no such key. */
+  readonly text: (path: string, revision: number) => Promise<string | undefined>;
+}
+
+/** A scheduled job. Times are in ISO 8601. */
+export interface Job extends JobRuns {
+  readonly key: string;
+  readonly pattern: string;
+  readonly timezone: string;
+  /** When this schedule was first recorded. */
+  readonly since: string;
+  /** The next scheduled time, which is in the past if the job is late. Undefined if none is known. */
+  readonly next?: string | undefined;
+  /** The scheduled time of the last run, if a process that keeps no record made it. */
+  readonly unrecordedRun?: string | undefined;
+  /** The number of processes that hold the job's lock or wait for it. */
+  readonly processes: number;
+}
+
+/** Finds the jobs at and below `roots`. */
+export async function findJobs(
+  reader: JobReader,
+  roots: readonly string[],
+  limits?: SearchLimits,
+): Promise<Found<Job>> {
+  const { found, isAll } = await searchPaths(reader.list, roots, jobOfRecord, limits);
+  let wasDenied = false;
+  const jobs = await eachLimited(found, (key) =>
+    readJob(reader, key).catch((error: unknown) => {
+      wasDenied = true;
+      return unless("PERMISSION_DENIED")(error);
+    }),
+  );
+  return { found: jobs.filter((job) => job !== undefined), isAll: isAll && !wasDenied };
+}
+
+/** Reads a job at one revision. Returns undefined if the key is not that of a job with a record. */
+export async function readJob(reader: JobReader, key: string): Promise<Job | undefined> {
+  const queue = { keysOnly: true, recursive: true, after: queueStart(key), limit: PROCESSES_MAX } as const;
+  const { nodes, revision } = await reader.list(key, queue);
+  const [through, text] = await Promise.all([
+    reader.text(key, revision),
+    reader.text(jobRecordPath(key), revision),
+  ]);
+  const record = parseJobRecord(text ?? "");
+  if (through === undefined || record === undefined) return undefined;
+  const tokens = nodes.flatMap(({ path }) => {
+    const entry = parseSequentialPath(path);
+    return entry?.directory === key ? [entry.revision] : [];
+  });
+  const { pattern, timezone, since, next, lastRun, lastSuccess, lastFailure } =
+    record.lastRun?.token === tokens[0] ? record : withoutUnfinishedRun(record);
+  const job = { key, pattern, timezone, since, lastSuccess, lastFailure, processes: tokens.length };
+  return record.through === through ? { ...job, lastRun, next } : { ...job, unrecordedRun: through };
+}
+
+/** Something about a job that needs attention. */
+export interface JobProblem {
+  /** A clause that follows the name of the job. */
+  readonly problem: string;
+  readonly advice: string;
+}
+
+/** Says whether a job is overdue, and whether its last run did not succeed. */
+export function jobProblems(job: Job, nowMs: number): JobProblem[] {
+  return [overdue(job, nowMs), unsuccessful(job)].filter((problem) => problem !== undefined);
+}
+
+function overdue(job: Job, nowMs: number): JobProblem | undefined {
+  const { key, next, lastRun, lastSuccess, processes } = job;
+  if (next === undefined) return undefined;
+  const lateMs = nowMs - Date.parse(next);
+  if (lateMs <= LATE_MS_MAX) return undefined;
+  const late = `is overdue by ${span(lateMs)}`;
+  if (processes === 0) {
+    return {
+      problem: `${late}: no process is there to run it`,
+      advice: `Start the application that has this job. If the job is gone for good, run \`quorate del --recursive ${key}\`.`,
+    };
+  }
+  if (lastRun?.outcome !== "running") {
+    return {
+      problem: `${late}: the holder of its lock has not started it`,
+      advice: `Find the holder with \`quorate who ${key}\`, and check its warnings and its machine's clock.`,
+    };
+  }
+  // Some jobs always take longer than their interval.
+  const runningMs = nowMs - Date.parse(lastRun.startedAt);
+  if (runningMs <= 2 * (durationMsOf(lastSuccess) ?? 0)) return undefined;
+  return {
+    problem: `${late}: the previous run has lasted ${span(runningMs)} so far${placeOf(lastRun)}`,
+    advice: `If the run hangs, stop its process, or run \`quorate unlock ${key} --fence-token ${lastRun.token}\`.`,
+  };
+}
+
+function unsuccessful({ key, lastRun }: Job): JobProblem | undefined {
+  if (lastRun?.outcome !== "failed" && lastRun?.outcome !== "interrupted") return undefined;
+  return {
+    problem: failureText(lastRun),
+    advice: `A run is not repeated by itself. To run the job now, use \`quorate cron run ${key}\`.`,
+  };
+}
+
+/** What else may explain a run that seems to be missing, as clauses that follow the name of the job. */
+export function jobNotes({ since, lastRun, lastFailure, unrecordedRun, processes }: Job): string[] {
+  const notes = [];
+  if (processes === 0) notes.push("has no running process");
+  if (unrecordedRun !== undefined) notes.push("was last run by a process with an SDK that keeps no record");
+  else if (lastRun === undefined || lastRun.startedAt < since)
+    notes.push(`has had this schedule since ${toSeconds(since)}`);
+  if (lastFailure !== undefined && lastFailure.startedAt !== lastRun?.startedAt)
+    notes.push(`earlier ${failureText(lastFailure)}`);
+  return notes;
+}
+
+/** Describes a run that did not succeed, as a clause that follows the name of the job. */
+export function failureText(run: JobRun): string {
+  const verb = run.outcome === "failed" ? "failed" : "was interrupted";
+  const reason = run.reason === undefined ? "" : `: ${run.reason}`;
+  return `${verb} in its run of ${toSeconds(run.startedAt)}${placeOf(run)}${reason}`;
+}
+
+/** How long a run took, in milliseconds; undefined if it has no recorded end. */
+export function durationMsOf(run: JobRun | undefined): number | undefined {
+  return run?.endedAt === undefined ? undefined : Date.parse(run.endedAt) - Date.parse(run.startedAt);
+}
+
+/** The pattern of a job, with its time zone unless that is UTC. */
+export function scheduleText({ pattern, timezone }: Job): string {
+  return timezone === "UTC" ? pattern : `${pattern} (${timezone})`;
+}
+
+/** Drops the milliseconds of a time in ISO 8601. */
+export function toSeconds(time: string): string {
+  return time.replace(/\.\d{3}Z$/, "Z");
+}
+
+function placeOf({ client }: JobRun): string {
+  const described = formatClient(client);
+  return described === "" ? "" : `, by ${described}`;
+}
