@@ -21,7 +21,8 @@ export const checkCommand: CommandModule<object, CheckArguments> = {
       .positional("more", {
         type: "string",
         array: true,
-        describe: "Further files, if each has operations with call and return times",
+        describe:
+          "Further files: those of Recorders on one machine, or operations with call and return times",
       })
       .option("model", {
         type: "string",

@@ -1,9 +1,10 @@
 import { type DialectName, dialectOf } from "./dialect.js";
-import { eventOf, type Fields, isEventField, type LocatedEvent } from "./event.js";
+import { beginsRecording, eventOf, type Fields, isEventField, type LocatedEvent } from "./event.js";
 import { type Dialect, forms, jsonLines, nameOf, type OnFields } from "./formats.js";
 import { HistoryError, requireText } from "./history-error.js";
 import { JepsenLog } from "./jepsen-log.js";
 import { Notes } from "./notes.js";
+import { Recordings } from "./recordings.js";
 import { isRecord, TimedRecords } from "./timed-records.js";
 
 /** The text of one file of a history. */
@@ -23,6 +24,9 @@ export interface EventSink {
 /** Lines to read between two checks of the limits. */
 const LINES_PER_CHECK = 4_096;
 
+const ONLY_RECORDINGS =
+  "a Recorder's file can be merged only with others that a Recorder of this release saved, since no other file names its clock";
+
 /**
  * Reads the events of a history in any format.
  *
@@ -36,6 +40,7 @@ export class EventReader {
   readonly #sink: EventSink;
   readonly #dialect: DialectName | undefined;
   readonly #records = new TimedRecords(this.notes);
+  readonly #recordings = new Recordings();
   /**
    * Processes that have a name instead of a number, but count as clients because they have invoked an
    * operation.
@@ -57,9 +62,12 @@ export class EventReader {
         this.#file = name;
         if (!this.#readFile(lines, shouldStop)) return false;
       }
-      for (const event of this.#records.sorted()) {
-        this.#file = event.file;
-        this.#sink.event(event);
+      for (const event of this.#recordings.isEmpty ? this.#records.sorted() : this.#recordings.sorted()) {
+        if ("fault" in event) this.#sink.fault?.(event.fault);
+        else {
+          this.#file = event.file;
+          this.#sink.event(event);
+        }
       }
       return true;
     } catch (error) {
@@ -86,15 +94,22 @@ export class EventReader {
   }
 
   #parserOf(dialect: DialectName): Dialect {
+    let isFirst = true;
     const onFields: OnFields = (fields, line, independent = false) => {
-      if (this.#isFault(fields)) {
-        this.notes.add("fault", line);
-        this.#sink.fault?.(fields);
-      } else if (!this.#hasEvents && isRecord(fields)) this.#records.add(fields, line, this.#file);
+      if (beginsRecording(fields)) this.#beginRecording(fields, line, isFirst);
+      isFirst = false;
+      const isFault = this.#isFault(fields);
+      if (isFault) this.notes.add("fault", line);
+      if (this.#recordings.has(this.#file)) {
+        if (!isFault) this.notes.addUnusedFields(fields, isEventField, line);
+        this.#recordings.add(fields, line, isFault);
+      } else if (isFault) this.#sink.fault?.(fields);
+      else if (!this.#recordings.isEmpty) throw new HistoryError(line, ONLY_RECORDINGS);
+      else if (!this.#hasEvents && isRecord(fields)) this.#records.add(fields, line, this.#file);
       else if (this.#file !== undefined || !this.#records.isEmpty) {
         throw new HistoryError(
           line,
-          'expected an operation with "call" and "return" times; events cannot be merged with those, or across files',
+          'expected an operation with "call" and "return" times; events cannot be merged with those, or across files, unless a Recorder of this release saved them',
         );
       } else {
         this.notes.addUnusedFields(fields, isEventField, line);
@@ -103,6 +118,14 @@ export class EventReader {
     };
     if (dialect === "log") return new JepsenLog(onFields, (line) => this.notes.add("otherLine", line));
     return dialect === "jsonl" ? jsonLines(onFields) : forms(onFields);
+  }
+
+  /** A single file needs no merging: the order of its lines counts. */
+  #beginRecording({ clock }: Fields, line: number, isFirst: boolean): void {
+    if (!isFirst)
+      throw new HistoryError(line, "another recording begins here: pass each Recorder's file separately");
+    if (!this.#records.isEmpty) throw new HistoryError(line, ONLY_RECORDINGS);
+    if (this.#file !== undefined) this.#recordings.begin(this.#file, clock, line);
   }
 
   #isFault(fields: Fields): boolean {

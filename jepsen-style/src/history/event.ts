@@ -143,6 +143,8 @@ export function isEventField(name: string, fields: Fields): boolean {
     // Jepsen numbers its events.
     case "index":
       return true;
+    case "clock":
+      return beginsRecording(fields);
     case "output":
     case "result":
       return fields.type !== "invoke";
@@ -151,4 +153,9 @@ export function isEventField(name: string, fields: Fields): boolean {
     default:
       return false;
   }
+}
+
+/** Whether a line is the first of a recorder. Other programs may mean something else by `clock`. */
+export function beginsRecording({ clock }: Fields): boolean {
+  return typeof clock === "object" && clock !== null && "recorder" in clock;
 }

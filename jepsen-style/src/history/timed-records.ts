@@ -71,14 +71,20 @@ export class TimedRecords {
     return this.#events.length === 0;
   }
 
-  /**
-   * Sorts events by time. On a tie, invocations precede completions, so that a coarse clock cannot make a
-   * legal history illegal.
-   */
+  /** The events in the order of their times. */
   sorted(): readonly TimedEvent[] {
-    const rank = ({ event }: TimedEvent): number => Number(event.type !== "invoke");
-    return this.#events.sort((a, b) => a.at - b.at || rank(a) - rank(b));
+    return this.#events.sort(invocationsFirst);
   }
+}
+
+type Sortable = Pick<TimedEvent, "at"> & Partial<Pick<TimedEvent, "event">>;
+
+/**
+ * Orders events by time. On a tie, invocations precede completions, so that a coarse clock cannot make a legal
+ * history illegal.
+ */
+export function invocationsFirst(a: Sortable, b: Sortable): number {
+  return a.at - b.at || Number(b.event?.type === "invoke") - Number(a.event?.type === "invoke");
 }
 
 function timeOf(name: string, value: unknown, line: number): number {

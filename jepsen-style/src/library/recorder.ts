@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { invalidArgument } from "../checks/input-error.js";
 import { jsonOf } from "../models/outputs.js";
 import { type AttemptOptions, attempt, type Invocation, validInvocation } from "./attempt.js";
+import { MachineClock } from "./machine-clock.js";
 
 /**
  * Records concurrent calls as a history. Inputs and outputs are copied as JSON.
@@ -17,7 +18,7 @@ export class Recorder {
   readonly #lines: string[] = [];
   /** Process numbers without an open operation. */
   readonly #idle: number[] = [];
-  readonly #startMs = performance.now();
+  readonly #clock = new MachineClock();
   #processes = 0;
 
   constructor(options: AttemptOptions = {}) {
@@ -55,12 +56,13 @@ export class Recorder {
     this.#add({ process: "nemesis", type: "info", f: name, value: details });
   }
 
-  /** Writes the history for `quorate-jepsen check`. */
+  /** Writes the history for `quorate-jepsen check`, which merges the files of one machine's processes. */
   save(file: string): Promise<void> {
     return writeFile(file, `${this.#lines.join("\n")}\n`);
   }
 
   #add(event: object): void {
-    this.#lines.push(jsonOf({ ...event, time: Math.round((performance.now() - this.#startMs) * 1e6) }));
+    const clock = this.#lines.length === 0 ? this.#clock.description : undefined;
+    this.#lines.push(jsonOf({ ...event, time: this.#clock.elapsedNs, ...(clock && { clock }) }));
   }
 }
