@@ -33,6 +33,7 @@ export type {
 } from "./cluster/cluster.js";
 export type { ImportBatch, ImportedChange, ImportedLease, ImportedPut } from "./cluster/import-batch.js";
 export type { Member } from "./cluster/member.js";
+export type { LoadCounts, NodeLoad, SourceLoad } from "./cluster/node-load.js";
 export type {
   BackupStatus,
   DurationCounts,

@@ -23,7 +23,7 @@ afterAll(async () => {
 interface Activity {
   readonly leader: string;
   readonly nodes: readonly { readonly name: string; readonly operationsPerSecond: number }[];
-  readonly subtrees: readonly { readonly path: string; readonly share: number }[];
+  readonly applications: readonly { readonly writesPerSecond: number }[];
 }
 
 describe("top", () => {
@@ -46,7 +46,7 @@ describe("top", () => {
       const activity: Activity = JSON.parse((await cli(["top", "--once", "-o", "json"], cluster)).stdout);
       const rates = activity.nodes.map(({ operationsPerSecond }) => operationsPerSecond);
       expect(Math.max(...rates)).toBeGreaterThan(10);
-      expect(activity.subtrees[0]).toMatchObject({ path: "/jobs" });
+      expect(activity.applications[0]?.writesPerSecond).toBeGreaterThan(10);
     }));
 
   it("top streams to a pipe without terminal control codes", async () => {

@@ -68,7 +68,7 @@ function setUp(
   const tokens = tokensOf(options, (user, password, last) =>
     fetchToken(connections, resolved, user, password, last),
   );
-  const security = channelSecurity(tls, tokens);
+  const security = channelSecurity(tls, tokens, resolved.clientInfo?.application);
   const refused = endpoints.filter((endpoint) => !security.allowsConnection(endpoint));
   if (refused.length > 0) throw new InvalidArgument(plaintextRefusal(refused));
   const pool = new EndpointPool(endpoints, Math.random, resolved.followLeader, history, security);

@@ -1,4 +1,5 @@
 import type { DurationsReport, ReportResponse } from "@quorate/proto";
+import { type NodeLoad, nodeLoad } from "./node-load.js";
 
 /** A histogram of durations. */
 export interface DurationCounts {
@@ -142,9 +143,8 @@ export interface NodeReport {
     readonly address: string;
     readonly problem: string;
   }[];
-  /** The most frequently modified subtrees over the last `recentChanges` key changes, busiest first. */
-  readonly subtrees: readonly { readonly path: string; readonly changes: number }[];
-  readonly recentChanges: number;
+  /** Calls and bytes by application and user, since the node started. Absent from a node of 0.7.0. */
+  readonly load?: NodeLoad;
   /** The latest changes of leader, newest first. */
   readonly leaderships: readonly LeadershipChange[];
 }
@@ -218,8 +218,7 @@ export function nodeReport(response: ReportResponse): NodeReport {
     }),
     ...(response.logPendingMs === undefined ? {} : { logPendingMs: Number(response.logPendingMs) }),
     logWrites: durationCounts(response.logWrites),
-    subtrees: response.subtrees.map(({ path, changes }) => ({ path, changes: Number(changes) })),
-    recentChanges: Number(response.recentChanges),
+    ...(response.load && { load: nodeLoad(response.load) }),
     leaderships: response.leaderships.map(({ timeMs, term, leader, reason, cause }) => {
       const change = {
         time: new Date(Number(timeMs)),

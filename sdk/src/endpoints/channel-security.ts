@@ -6,6 +6,9 @@ import { isLoopbackHost } from "#common/loopback";
 import { bearerInterceptor, type TokenSource } from "./bearer.js";
 import type { TlsSource } from "./tls-source.js";
 
+/** Keeps the header short. Nodes keep no more of a name. */
+const APPLICATION_CHARACTERS_MAX = 128;
+
 /** The gRPC credentials and options for a channel to an endpoint. */
 export interface ChannelSettings {
   readonly credentials: ChannelCredentials;
@@ -24,10 +27,17 @@ export interface ChannelSecurity {
 
 /**
  * Creates the channel security. Without `tls`, connections are plaintext, and secrets stay on this machine
- * unless the application has turned TLS off with `false`.
+ * unless the application has turned TLS off with `false`. Every call names the `application`, if given.
  */
-export function channelSecurity(tls: TlsSource | false | undefined, tokens?: TokenSource): ChannelSecurity {
-  const options = tokens === undefined ? {} : { interceptors: [bearerInterceptor(tokens)] };
+export function channelSecurity(
+  tls: TlsSource | false | undefined,
+  tokens?: TokenSource,
+  application?: string,
+): ChannelSecurity {
+  const options = {
+    ...(tokens !== undefined && { interceptors: [bearerInterceptor(tokens)] }),
+    ...(application && { "grpc.primary_user_agent": userAgentOf(application) }),
+  };
   const allowsSecrets = (endpoint: string): boolean => tls !== undefined || isLoopbackHost(hostOf(endpoint));
   return {
     settings: tls ? encrypted(tls, options) : plaintext(options),
@@ -39,6 +49,10 @@ export function channelSecurity(tls: TlsSource | false | undefined, tokens?: Tok
 /** Says why secrets are not exchanged with these endpoints, and what to do. */
 export function plaintextRefusal(endpoints: readonly string[]): string {
   return `${endpoints.join(", ")}: tokens and passwords are not exchanged with another machine without TLS; configure TLS or, if the network is protected in another way, turn it off with \`tls: false\` in the SDK or \`--tls off\` on the command line`;
+}
+
+function userAgentOf(application: string): string {
+  return encodeURIComponent(application.slice(0, APPLICATION_CHARACTERS_MAX).toWellFormed());
 }
 
 function plaintext(options: ChannelSettings["options"]): ChannelSecurity["settings"] {

@@ -98,7 +98,7 @@ export interface ConnectOptions {
    */
   readonly followLeader?: boolean | undefined;
   /**
-   * The name under which the console and `quorate who` show this client's sessions. Default: the name of the
+   * The name under which the console, `quorate who` and `quorate top` show this client. Default: the name of the
    * npm package that started the process, or else the file name of its script.
    */
   readonly applicationName?: string | undefined;

@@ -73,13 +73,6 @@ const values = {
    * state is copied.
    */
   physicalBackupHeartbeatMs: 250,
-
-  /**
-   * The number of recent changes that a report scans for the busiest subtrees (a millisecond or two), and the
-   * number of subtrees reported.
-   */
-  reportedChangesMax: 4_096,
-  reportedSubtreesMax: 8,
 };
 
 /** The fixed limits on the protocols that clients speak. */

@@ -3,6 +3,8 @@ import type { Tracer } from "../node/traces/tracer.js";
 import type { OperationCall } from "./calls.js";
 import { isProblem, type Problem, problemOf, RequestError } from "./errors.js";
 import type { Audit } from "./observers/audit.js";
+import { outcomeBytes } from "./observers/load-bytes.js";
+import type { LoadMeter } from "./observers/load-meter.js";
 import type { OperationMeter } from "./observers/operation-meter.js";
 import { traceOf } from "./observers/operation-tracing.js";
 import type { RequestLog } from "./observers/request-log.js";
@@ -12,6 +14,7 @@ import type { Origin } from "./origin.js";
 /** The observers that are notified of every operation. */
 export interface Observers {
   readonly meter: OperationMeter;
+  readonly load: LoadMeter;
   /** Undefined if there is no audit log. */
   readonly audit: Audit | undefined;
   /** Undefined if nothing is traced. */
@@ -59,6 +62,7 @@ export class InFlightOperation<Reply extends OpResult> implements RequestInfo {
     const code = isProblem(outcome) ? outcome.code : undefined;
     if (call.isLimited) origin.client.limiter.end();
     observers.meter.completed(code);
+    observers.load.sent(origin.client.source, outcomeBytes(outcome));
     if (this.#beganMs !== undefined) this.#tookSince(this.#beganMs, code);
     observers.audit?.operation(this, outcome);
     if (trace === undefined) {

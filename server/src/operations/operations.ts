@@ -29,6 +29,8 @@ import { remainingTimes } from "./leases/remaining-times.js";
 import { type RequestKind, RequestScheduler } from "./limits/request-scheduler.js";
 import { Mutations } from "./mutations.js";
 import type { Audit } from "./observers/audit.js";
+import { requestBytes } from "./observers/load-bytes.js";
+import { LoadMeter } from "./observers/load-meter.js";
 import { OperationMeter } from "./observers/operation-meter.js";
 import type { RequestLog } from "./observers/request-log.js";
 import type {
@@ -99,6 +101,7 @@ export class Operations {
   readonly state: StateReader;
   readonly cluster: ClusterOperations;
   readonly quorum: QuorumCheck;
+  readonly load = new LoadMeter();
   readonly scheduler = new RequestScheduler();
   readonly #node: OperatedNode;
   readonly #lockWaiters: LockWaiters;
@@ -110,7 +113,7 @@ export class Operations {
     minRevisionWaitMs: number = bounds.minRevisionWaitMs,
     { audit, tracer, requestLog }: OperationExtras = {},
   ) {
-    this.observers = { meter: new OperationMeter(), audit, tracer, requestLog };
+    this.observers = { meter: new OperationMeter(), load: this.load, audit, tracer, requestLog };
     this.pace = new ReadPace((read) => node.afterApply(read));
     this.state = new StateReader(node);
     this.cluster = new ClusterOperations(node);
@@ -313,6 +316,7 @@ export class Operations {
       node: this.#node,
       access,
       pace: this.pace,
+      load: this.load,
       lockWaiters: this.#lockWaiters,
       stream,
     });
@@ -379,6 +383,8 @@ export class Operations {
     origin: Origin,
     done: Done<Response>,
   ): InFlightOperation<Response> | undefined {
+    const isWrite = request.kind === "txn" ? !isReadOnly(request) : call.changes;
+    this.load.called(origin.client.source, isWrite, requestBytes(request));
     const rejection = call.isLimited ? origin.client.limiter.begin() : undefined;
     if (rejection === undefined) return new InFlightOperation(this.observers, call, request, origin, done);
     done(rejection);

@@ -4,6 +4,7 @@ import { CallMemory, type PipelinePlace } from "./limits/call-memory.js";
 import type { Limiter } from "./limits/limiters.js";
 import type { MutationLimits } from "./limits/mutation-limits.js";
 import type { Reservation } from "./limits/response-memory.js";
+import { LoadSource } from "./load-source.js";
 import type { PresentedSecret } from "./session-secret.js";
 
 /** Tracks the queued writes of a stream that supports backpressure. */
@@ -21,6 +22,7 @@ export interface Client {
   /** host:port of the client. */
   readonly address: string;
   readonly limiter: Limiter;
+  readonly source: LoadSource;
   /** Whether the client has stopped waiting. Reads that have not started are then skipped. */
   readonly isGone: boolean;
   /** See `Caller.recheck`. */
@@ -69,6 +71,7 @@ export class RequestClient implements Client {
   readonly user: string;
   readonly address: string;
   readonly limiter: Limiter;
+  readonly source: LoadSource;
   readonly recheck: Client["recheck"];
   readonly onEnd: Client["onEnd"];
   readonly memory: CallMemory | undefined;
@@ -76,7 +79,7 @@ export class RequestClient implements Client {
 
   /** For unary calls, `onEnd` registers a callback that runs when the call ends. */
   constructor(
-    { user, recheck }: Pick<Caller, "user" | "recheck">,
+    { user, recheck, application }: Pick<Caller, "user" | "recheck" | "application">,
     address: string,
     limiter: Limiter,
     isGone: () => boolean = () => false,
@@ -89,6 +92,7 @@ export class RequestClient implements Client {
     this.recheck = recheck;
     this.address = address;
     this.limiter = limiter;
+    this.source = new LoadSource(user, address, application);
     this.#isGone = isGone;
   }
 

@@ -18,14 +18,12 @@ import { type RequestLimits, requestLimitsOf } from "./limits/mutation-limits.js
 export type StateView = Pick<
   StateMachine,
   | "appliedIndex"
-  | "changeLog"
   | "compactedRevision"
   | "continuedHistories"
   | "hash"
   | "historyBytes"
   | "historyId"
   | "keyCount"
-  | "lastSeq"
   | "leaseCount"
   | "limits"
   | "quota"

@@ -30,7 +30,18 @@ const activity: Activity = {
   spaceBytesMax: 100,
   nodes: [node],
   operations: [{ name: "put", perSecond: 12_345, p50Ms: 1, p99Ms: 2 }],
-  subtrees: [{ path: "/jobs/of/the/night", share: 0.5 }],
+  applications: [
+    {
+      application: "the-jobs-of-the-night-and-of-the-early-morning",
+      user: "jobs",
+      host: "10.0.0.9",
+      readsPerSecond: 1,
+      writesPerSecond: 12_345,
+      receivedBytesPerSecond: 1e6,
+      sentBytesPerSecond: 1e5,
+    },
+  ],
+  uncounted: [{ node: "n2", reason: "release 0.7.0 does not count them" }],
   leaderships: [{ time: "2026-12-21T02:00:00.000Z", term: 2, leader: "n1", reason: "n2 stopped" }],
 };
 

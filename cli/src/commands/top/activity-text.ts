@@ -2,6 +2,7 @@ import type { Colors } from "../../output/colors.js";
 import { bytes } from "../../output/quantity.js";
 import { type Column, tableLines } from "../../output/table.js";
 import type { Activity, NodeActivity } from "./activity.js";
+import type { ApplicationActivity } from "./applications.js";
 
 const nodeColumns: readonly Column[] = [
   { heading: "NODE", align: "left" },
@@ -25,15 +26,29 @@ const operationColumns: readonly Column[] = [
   { heading: "P99", align: "right" },
 ];
 
+const applicationColumns: readonly Column[] = [
+  { heading: "APPLICATION", align: "left" },
+  { heading: "USER", align: "left" },
+  { heading: "READS/S", align: "right" },
+  { heading: "WRITES/S", align: "right" },
+  { heading: "IN/S", align: "right" },
+  { heading: "OUT/S", align: "right" },
+  { heading: "HOST", align: "left", optional: true },
+];
+
+/** Longer names of applications and users are cut, so that they do not push the numbers off the screen. */
+const NAME_COLUMNS_MIN = 18;
+const NUMBER_COLUMNS = 44;
+
 const OPERATIONS_SHOWN = 6;
-const SUBTREES_SHOWN = 5;
+const APPLICATIONS_SHOWN = 8;
 const LEADERSHIPS_SHOWN = 4;
 
 /**
- * Formats cluster activity for the terminal's width: nodes, operations, busiest subtrees and recent leaders.
+ * Formats cluster activity for the terminal's width: nodes, applications, operations and recent leaders.
  */
 export function activityLines(activity: Activity, columns: number, colors: Colors): string[] {
-  const { nodes, operations, subtrees, leaderships } = activity;
+  const { nodes, operations, applications, uncounted, leaderships } = activity;
   const titled = ([heading = "", ...rest]: readonly string[]): string[] => [
     "",
     colors.bold(cut(heading, columns)),
@@ -45,6 +60,20 @@ export function activityLines(activity: Activity, columns: number, colors: Color
   return [
     ...summaryLines(activity).map((line) => cut(line, columns)),
     ...titled([headings, ...rows.map((row, at) => painted(row, nodes[at], colors))]),
+    ...(applications.length === 0
+      ? []
+      : titled(
+          table(
+            applicationColumns,
+            applications.slice(0, APPLICATIONS_SHOWN).map((each) => applicationCells(each, columns)),
+          ),
+        )),
+    ...(applications.length > APPLICATIONS_SHOWN
+      ? [cut(`and ${applications.length - APPLICATIONS_SHOWN} more, which --output json lists`, columns)]
+      : []),
+    ...[...Map.groupBy(uncounted, ({ reason }) => reason)].map(([reason, group]) =>
+      cut(`No applications from ${group.map(({ node }) => node).join(", ")}: ${reason}`, columns),
+    ),
     ...(operations.length === 0
       ? []
       : titled(
@@ -60,14 +89,6 @@ export function activityLines(activity: Activity, columns: number, colors: Color
               ]),
           ),
         )),
-    ...(subtrees.length === 0
-      ? []
-      : titled([
-          "LATEST CHANGES",
-          ...subtrees
-            .slice(0, SUBTREES_SHOWN)
-            .map(({ path, share }) => cut(`${`${Math.round(share * 100)} %`.padStart(5)}  ${path}`, columns)),
-        ])),
     ...(leaderships.length === 0
       ? []
       : titled([
@@ -112,6 +133,20 @@ function nodeCells(node: NodeActivity): string[] {
     memoryBytes === null ? "-" : bytes(memoryBytes),
     String(node.sessions ?? "-"),
     String(node.watches ?? "-"),
+  ];
+}
+
+function applicationCells(activity: ApplicationActivity, columns: number): string[] {
+  const { application, user, host } = activity;
+  const nameColumns = Math.max(NAME_COLUMNS_MIN, Math.floor((columns - NUMBER_COLUMNS) / 2));
+  return [
+    cut(application ?? (host === null ? "(others)" : `(${host})`), nameColumns),
+    cut(user ?? "-", nameColumns),
+    rate(activity.readsPerSecond),
+    rate(activity.writesPerSecond),
+    bytes(Math.round(activity.receivedBytesPerSecond)),
+    bytes(Math.round(activity.sentBytesPerSecond)),
+    host ?? "-",
   ];
 }
 

@@ -2,6 +2,7 @@ import { countedSince, mergeHistograms, quantileMs } from "@quorate/common/histo
 import type { DurationCounts, LeadershipChange, NodeReport } from "@quorate/sdk";
 import type { NodeRole } from "../../cluster/cluster-view.js";
 import type { Survey, SurveyedNode } from "../../cluster/survey.js";
+import { type ApplicationActivity, applicationsOf } from "./applications.js";
 
 /** A node's activity between two polls. Fields that the node did not report are null. */
 export interface NodeActivity {
@@ -45,8 +46,10 @@ export interface Activity {
     readonly p50Ms: number | null;
     readonly p99Ms: number | null;
   }[];
-  /** Each subtree's fraction of the recent changes, from 0 to 1, busiest first. */
-  readonly subtrees: readonly { readonly path: string; readonly share: number }[];
+  /** The load of each application across all nodes, the busiest first. */
+  readonly applications: readonly ApplicationActivity[];
+  /** The running nodes whose load is missing from `applications`, and why. */
+  readonly uncounted: readonly { readonly node: string; readonly reason: string }[];
   /** The latest leader changes, newest first. */
   readonly leaderships: readonly {
     readonly time: string;
@@ -67,6 +70,10 @@ export function activityBetween(before: Survey, now: Survey): Activity {
   const reporter = leader ?? now.nodes.find(({ report }) => report !== undefined) ?? now.nodes[0];
   const revision = newest(now);
   const [status, report] = [reporter?.status, reporter?.report];
+  const pairs = now.nodes.flatMap((node) => {
+    const first = earlier(node)?.report;
+    return first === undefined || node.report === undefined ? [] : [{ before: first, now: node.report }];
+  });
   return {
     time: now.time.toISOString(),
     leader: leader?.name ?? null,
@@ -80,11 +87,23 @@ export function activityBetween(before: Survey, now: Survey): Activity {
     spaceBytesMax: report?.spaceBytesMax ?? null,
     nodes: now.nodes.map((node) => nodeActivity(node, earlier(node)?.report, committed, seconds)),
     operations: operationsOf(now, earlier, seconds),
-    subtrees: (report?.subtrees ?? []).map(({ path, changes }) => {
-      return { path, share: changes / Math.max(1, report?.recentChanges ?? 0) };
+    applications: applicationsOf(pairs, seconds),
+    uncounted: now.nodes.flatMap((node) => {
+      const reason = whyUncounted(node, earlier(node));
+      return reason === undefined ? [] : [{ node: node.name ?? node.endpoint, reason }];
     }),
     leaderships: (report?.leaderships ?? []).map(leadershipJson),
   };
+}
+
+function whyUncounted(
+  { status, report }: SurveyedNode,
+  before: SurveyedNode | undefined,
+): string | undefined {
+  if (status === undefined) return undefined;
+  if (report === undefined) return "no report, which only administrators get";
+  if (report.load === undefined) return `release ${status.version} does not count them`;
+  return before?.report === undefined ? "no earlier report" : undefined;
 }
 
 function newest({ nodes }: Survey): number | null {

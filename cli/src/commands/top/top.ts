@@ -18,9 +18,9 @@ const FIRST_MS = 500;
 /** `quorate top`: shows live node activity until the user presses Ctrl-C or `q`. */
 export const top = defineCommand({
   name: "top",
-  summary: "Show current rates, latency, lag and busiest subtrees",
+  summary: "Show current rates, latency, lag and the load of each application",
   details:
-    "Runs until q or Ctrl-C. P50 and P99 are operation latencies at the node, sampled for one operation in sixteen; LOG P99 is the latency of log writes. With authentication on, most columns require an administrator.",
+    "Runs until q or Ctrl-C. P50 and P99 are operation latencies at the node, sampled for one operation in sixteen; LOG P99 is the latency of log writes. Applications are ranked by their calls and bytes; one without a name appears as its host. With authentication on, most columns require an administrator.",
   options: {
     interval: {
       type: "string",
@@ -31,9 +31,10 @@ export const top = defineCommand({
     once: { type: "boolean", describe: "Print once, and exit" },
   },
   examples: [
+    ["quorate top --once --interval 5s", "Find out which application loads the cluster"],
     [
       "quorate top --once --output json",
-      'Print JSON of the form {"time", "leader", "nodes": [{name, role, operationsPerSecond, p99Ms, lag…}], "operations", "subtrees", "leaderships"…}',
+      'Print JSON of the form {"time", "leader", "nodes": [{name, role, operationsPerSecond, p99Ms, lag…}], "applications", "operations", "leaderships"…}',
     ],
   ],
   async run(argv, { options, output, terminal }) {

@@ -171,7 +171,8 @@ export class ConsoleClient {
         : await outcomeOf<Caller>((done) => guard.admit(row, credentials, address, request, done));
       const limiter = row.isLimited ? guard.callers.limiters.of(caller.user, address) : unlimited;
       const atEnd: (() => void)[] = [];
-      const client = new RequestClient(caller, address, limiter, undefined, (end) => atEnd.push(end));
+      const named = { ...caller, application: "quorate console" };
+      const client = new RequestClient(named, address, limiter, undefined, (end) => atEnd.push(end));
       try {
         return await guard.serve(row, client, request, () => serve({ request, client, caller, credentials }));
       } catch (thrown) {

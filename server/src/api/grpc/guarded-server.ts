@@ -19,6 +19,7 @@ import type { Guard } from "../../operations/auth/guard.js";
 import { type Call, isOperation } from "../../operations/calls.js";
 import { outcomeOf, type Problem, problemOf } from "../../operations/errors.js";
 import { type Limiter, unlimited } from "../../operations/limits/limiters.js";
+import { applicationIn } from "../../operations/load-source.js";
 import { type Client, RequestClient } from "../../operations/origin.js";
 import type { CallWithCredentials } from "./credentials.js";
 import { tooManyFields, withFieldLimit } from "./field-limit.js";
@@ -59,6 +60,10 @@ export function clientOf(call: { readonly metadata: Admitted; readonly cancelled
 function clientFor(call: UnaryCall, caller: Caller, address: string, limiter: Limiter): Client {
   const onEnd = (ended: () => void): void => void call.once("cancelled", ended);
   return new RequestClient(caller, address, limiter, () => call.cancelled, onEnd);
+}
+
+function withApplication(caller: Caller, metadata: Metadata): Caller {
+  return { ...caller, application: applicationIn(metadata.get("user-agent")[0]?.toString()) };
 }
 
 function attachCaller(metadata: Admitted, caller: Caller, client?: Client): void {
@@ -192,7 +197,11 @@ class GuardedCalls {
         }
         const { user } = caller;
         const limiter = row.isLimited ? this.#guard.callers.limiters.of(user, address) : unlimited;
-        attachCaller(call.metadata, caller, clientFor(call, caller, address, limiter));
+        attachCaller(
+          call.metadata,
+          caller,
+          clientFor(call, withApplication(caller, call.metadata), address, limiter),
+        );
         const reply: typeof callback = (error, ...rest) => callback(this.#errorFor(call, error), ...rest);
         if (row.isLimited) this.#serveWithinMemory(call, row, method, limiter, reply, serve);
         else serve(call, reply);
@@ -323,7 +332,7 @@ class GuardedCalls {
           call.emit("error", this.#toStreamError(caller, call));
           return;
         }
-        attachCaller(call.metadata, caller);
+        attachCaller(call.metadata, withApplication(caller, call.metadata));
         // Skip a call that is already cancelled, because its handler would never see the cancellation.
         if (!call.cancelled) serve(call);
       };

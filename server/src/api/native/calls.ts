@@ -75,7 +75,7 @@ const cluster: Calls<typeof ClusterService> = {
   import: changes("administrator"),
   // A snapshot contains hashes of secrets, so it is audited like a change.
   saveSnapshot: changes("administrator"),
-  // The report reveals paths.
+  // The report reveals users and their addresses.
   report: local(reads("administrator")),
   logLevel: local(changes("administrator")),
   timeline: local(reads("user")),

@@ -12,6 +12,7 @@ import type { Caller, Callers } from "../../operations/auth/callers.js";
 import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
 import type { Limiter } from "../../operations/limits/limiters.js";
 import type { Reservation } from "../../operations/limits/response-memory.js";
+import { LoadSource, printableName } from "../../operations/load-source.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import type { Operations } from "../../operations/operations.js";
 import type { Client } from "../../operations/origin.js";
@@ -75,6 +76,7 @@ class SessionCall implements Client, WaitingStream {
   readonly user: string;
   readonly address: string;
   readonly limiter: Limiter;
+  source: LoadSource;
   readonly backlog: SessionIntake;
   lowestPending = 0;
   readonly #unsubscribe: () => void;
@@ -115,6 +117,7 @@ class SessionCall implements Client, WaitingStream {
     this.user = this.#caller.user;
     this.address = call.getPeer();
     this.limiter = callers.limiters.of(this.user, this.address);
+    this.source = new LoadSource(this.user, this.address, this.#caller.application);
     this.#node = node;
     this.#operations = operations;
     this.backlog = new SessionIntake(call, () => this.#renewIfDue());
@@ -313,6 +316,8 @@ class SessionCall implements Client, WaitingStream {
       return;
     }
     this.#state = "opening";
+    if (hello.client !== undefined)
+      this.source = new LoadSource(this.user, this.address, printableName(hello.client.application));
     if (!hello.heartbeats) this.#heartbeats = undefined;
     else
       onRequestBytes(this.#call, () => {

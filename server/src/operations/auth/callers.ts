@@ -35,6 +35,8 @@ export interface Caller {
   readonly recheck?: () => RequestError | undefined;
   /** host:port of the client of a stream. */
   readonly address?: string;
+  /** The name that the client reports for itself. It proves nothing. */
+  readonly application?: string;
 }
 
 /** A caller without credentials, or one that needs none. */

@@ -8,6 +8,7 @@ import { RequestError } from "../errors.js";
 import { InFlightOperation } from "../in-flight-operation.js";
 import { unlimited } from "../limits/limiters.js";
 import { RequestClient } from "../origin.js";
+import { LoadMeter } from "./load-meter.js";
 import { OperationMeter } from "./operation-meter.js";
 import { traceOf } from "./operation-tracing.js";
 
@@ -29,7 +30,12 @@ function recordingTracer() {
 }
 
 const client = new RequestClient({ user: "" }, "", unlimited);
-const observers = { meter: new OperationMeter(), audit: undefined, requestLog: undefined };
+const observers = {
+  meter: new OperationMeter(),
+  load: new LoadMeter(),
+  audit: undefined,
+  requestLog: undefined,
+};
 
 it("a span names the method and path, and omits an overlong path", () => {
   const { tracer, context, notes } = recordingTracer();

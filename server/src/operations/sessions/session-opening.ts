@@ -5,6 +5,7 @@ import type { ClientInfo, Grant } from "../../state-machine/index.js";
 import { operationBounds } from "../bounds.js";
 import { isProblem, type Problem, RequestError } from "../errors.js";
 import { checkedGrant } from "../limits/mutation-bounds.js";
+import { printableName } from "../load-source.js";
 import type { Audit } from "../observers/audit.js";
 import type { Client } from "../origin.js";
 import { checkSecret, expired, type PresentedSecret } from "../session-secret.js";
@@ -180,13 +181,6 @@ export class SessionOpening {
   }
 }
 
-/** Truncates the strings and replaces control characters, because they are printed to terminals. */
 function sanitizeClientInfo({ host, pid, application }: ClientInfo): ClientInfo {
-  const { clientInfoCharactersMax: max } = operationBounds;
-  const printable = (text: string): string =>
-    Array.from(text.slice(0, 2 * max))
-      .slice(0, max)
-      .join("")
-      .replace(/\p{Cc}/gu, "?");
-  return { host: printable(host), pid, application: printable(application) };
+  return { host: printableName(host), pid, application: printableName(application) };
 }

@@ -5,6 +5,8 @@ import type { Watch, WatchEndCode, WatchSink, WatchSpec } from "../../node/watch
 import type { Change, Entry, Key } from "../../state-machine/index.js";
 import { operationBounds } from "../bounds.js";
 import { type Problem, RequestError } from "../errors.js";
+import { eventBytes, SMALL_MESSAGE_BYTES } from "../observers/load-bytes.js";
+import type { LoadMeter } from "../observers/load-meter.js";
 import type { ReadPace } from "../reads/read-pace.js";
 import { initialPage } from "./initial-page.js";
 import { type AcquiredListener, type LockWaiters, queueSpec } from "./lock-waiters.js";
@@ -67,6 +69,7 @@ export interface ClientWatchesParts {
   readonly node: WatchNode;
   readonly access: WatchAccess;
   readonly pace: ReadPace;
+  readonly load: LoadMeter;
   readonly lockWaiters: LockWaiters;
   readonly stream: WatchStream;
 }
@@ -122,6 +125,8 @@ export class ClientWatches {
 
   /** Begins a watch. It may end before this returns. */
   add(request: WatchRequest, sink: ClientWatchSink): ClientWatch {
+    const { access, load } = this.#parts;
+    load.called(access.source, false, SMALL_MESSAGE_BYTES);
     const watch = new ClientWatch(this, request.spec, sink);
     const problem = this.#checkLimits(request);
     if (problem !== undefined) {
@@ -129,7 +134,6 @@ export class ClientWatches {
       return watch;
     }
     this.#watches.add(watch);
-    const { access } = this.#parts;
     // If permission is denied locally, catch up with the leader first: the permission may have just been
     // granted.
     const isLocal =
@@ -279,9 +283,15 @@ export class ClientWatches {
       return;
     }
     const { entries, next } = page;
+    this.countSent(entries.reduce((sum, entry) => sum + eventBytes(entry.key, entry), 0));
     watch.sink.initial(entries, at, next !== undefined);
     if (next === undefined) this.#attach(watch, at + 1);
     else this.#pageDue(() => this.#sendInitial(watch, at, next));
+  }
+
+  /** Adds to the load that the stream's client causes. */
+  countSent(bytes: number): void {
+    this.#parts.load.sent(this.#parts.access.source, bytes);
   }
 
   /** Ends the watches for which the caller no longer has permission. */
@@ -387,6 +397,7 @@ export class ClientWatch implements WatchSink {
 
   events(changes: readonly Change[], revision: number, more: boolean, remaining: number): void {
     if (!this.#watches.isAllowed(this)) return;
+    this.#watches.countSent(changes.reduce((sum, { key, entry }) => sum + eventBytes(key, entry), 0));
     this.sink.events(changes, revision, more, remaining);
   }
 

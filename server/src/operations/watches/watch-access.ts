@@ -6,6 +6,7 @@ import { isRootHidden } from "../auth/hidden-roots.js";
 import type { Call } from "../calls.js";
 import type { Problem } from "../errors.js";
 import type { Limiter } from "../limits/limiters.js";
+import { LoadSource } from "../load-source.js";
 import { directoryPathOf } from "../path.js";
 import type { StateReader } from "../state-reader.js";
 
@@ -19,6 +20,7 @@ export interface WatchingClient {
 
 /** The caller of a watch stream, and what it may watch. Permissions can change while the stream is open. */
 export class WatchAccess {
+  readonly source: LoadSource;
   readonly #state: Pick<StateReader, "auth">;
   readonly #guard: Guard;
   readonly #client: WatchingClient;
@@ -30,6 +32,7 @@ export class WatchAccess {
     this.#state = state;
     this.#guard = guard;
     this.#client = client;
+    this.source = new LoadSource(client.caller.user, client.address, client.caller.application);
     this.#limiter = guard.callers.limiters.of(client.caller.user, client.address);
   }
 

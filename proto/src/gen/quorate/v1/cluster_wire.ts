@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, ConfigurationReport, ConfigurationWarning, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PingRequest, PingResponse, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
+import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, ConfigurationReport, ConfigurationWarning, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LoadCounts, LoadReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PingRequest, PingResponse, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, SourceLoad, StatusRequest, StatusResponse, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeSaveSnapshotRequest(w: WireWriter, m: Written<SaveSnapshotRequest>): void {
@@ -958,6 +958,11 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 
 export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.load !== undefined) {
+    const end = w.length;
+    writeLoadReport(w, m.load);
+    w.lengthFrom(end, 290);
+  }
   if (m.configuration !== undefined) {
     const end = w.length;
     writeConfigurationReport(w, m.configuration);
@@ -1016,14 +1021,6 @@ export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): 
     const end = w.length;
     writeLeadershipReport(w, m.leaderships[i]!);
     w.lengthFrom(end, 154);
-  }
-  if (m.recentChanges != 0) {
-    w.int64(m.recentChanges, 144);
-  }
-  for (let i = m.subtrees.length - 1; i >= 0; i--) {
-    const end = w.length;
-    writeSubtreeReport(w, m.subtrees[i]!);
-    w.lengthFrom(end, 138);
   }
   if (m.logWrites !== undefined) {
     const end = w.length;
@@ -1101,8 +1098,6 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
     certificates: [],
     operations: [],
     failures: [],
-    subtrees: [],
-    recentChanges: 0n,
     leaderships: [],
     clientWatches: 0n,
     clientWatchesMax: 0n,
@@ -1162,12 +1157,6 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
         if (m.logWrites !== undefined) r.leave();
         m.logWrites = readDurationsReport(r, r.end(end));
         break;
-      case 138:
-        m.subtrees.push(readSubtreeReport(r, r.end(end)));
-        break;
-      case 144:
-        m.recentChanges = r.int64();
-        break;
       case 154:
         m.leaderships.push(readLeadershipReport(r, r.end(end)));
         break;
@@ -1220,6 +1209,10 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
       case 282:
         if (m.configuration !== undefined) r.leave();
         m.configuration = readConfigurationReport(r, r.end(end));
+        break;
+      case 290:
+        if (m.load !== undefined) r.leave();
+        m.load = readLoadReport(r, r.end(end));
         break;
       default:
         r.leave();
@@ -1597,29 +1590,134 @@ export function readDurationsReport(r: WireReader, end: number): DurationsReport
   return m;
 }
 
-export function writeSubtreeReport(w: WireWriter, m: Written<SubtreeReport>): void {
+export function writeLoadReport(w: WireWriter, m: Written<LoadReport>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
-  if (m.changes != 0) {
-    w.int64(m.changes, 16);
+  if (m.total !== undefined) {
+    const end = w.length;
+    writeLoadCounts(w, m.total);
+    w.lengthFrom(end, 18);
   }
-  if (m.path !== "") {
-    w.string(m.path, 10);
+  for (let i = m.sources.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeSourceLoad(w, m.sources[i]!);
+    w.lengthFrom(end, 10);
   }
 }
 
-export function readSubtreeReport(r: WireReader, end: number): SubtreeReport {
-  const m: SubtreeReport = {
-    $typeName: "quorate.v1.SubtreeReport",
-    path: "",
-    changes: 0n,
+export function readLoadReport(r: WireReader, end: number): LoadReport {
+  const m: LoadReport = {
+    $typeName: "quorate.v1.LoadReport",
+    sources: [],
   };
   while (r.at < end) {
     switch (r.tag()) {
       case 10:
-        m.path = r.string(end);
+        m.sources.push(readSourceLoad(r, r.end(end)));
+        break;
+      case 18:
+        if (m.total !== undefined) r.leave();
+        m.total = readLoadCounts(r, r.end(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeSourceLoad(w: WireWriter, m: Written<SourceLoad>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.counts !== undefined) {
+    const end = w.length;
+    writeLoadCounts(w, m.counts);
+    w.lengthFrom(end, 42);
+  }
+  if (m.host !== "") {
+    w.string(m.host, 34);
+  }
+  if (m.application !== "") {
+    w.string(m.application, 26);
+  }
+  if (m.user !== "") {
+    w.string(m.user, 18);
+  }
+  if (m.id != 0) {
+    w.int64(m.id, 8);
+  }
+}
+
+export function readSourceLoad(r: WireReader, end: number): SourceLoad {
+  const m: SourceLoad = {
+    $typeName: "quorate.v1.SourceLoad",
+    id: 0n,
+    user: "",
+    application: "",
+    host: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.id = r.int64();
+        break;
+      case 18:
+        m.user = r.string(end);
+        break;
+      case 26:
+        m.application = r.string(end);
+        break;
+      case 34:
+        m.host = r.string(end);
+        break;
+      case 42:
+        if (m.counts !== undefined) r.leave();
+        m.counts = readLoadCounts(r, r.end(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeLoadCounts(w: WireWriter, m: Written<LoadCounts>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.sentBytes != 0) {
+    w.int64(m.sentBytes, 32);
+  }
+  if (m.receivedBytes != 0) {
+    w.int64(m.receivedBytes, 24);
+  }
+  if (m.writes != 0) {
+    w.int64(m.writes, 16);
+  }
+  if (m.reads != 0) {
+    w.int64(m.reads, 8);
+  }
+}
+
+export function readLoadCounts(r: WireReader, end: number): LoadCounts {
+  const m: LoadCounts = {
+    $typeName: "quorate.v1.LoadCounts",
+    reads: 0n,
+    writes: 0n,
+    receivedBytes: 0n,
+    sentBytes: 0n,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.reads = r.int64();
         break;
       case 16:
-        m.changes = r.int64();
+        m.writes = r.int64();
+        break;
+      case 24:
+        m.receivedBytes = r.int64();
+        break;
+      case 32:
+        m.sentBytes = r.int64();
         break;
       default:
         r.leave();

@@ -8,6 +8,7 @@ import {
 } from "@quorate/proto/etcd";
 import { WatchHub } from "../../../node/watches/watch-hub.js";
 import { type Limiter, Limiters } from "../../../operations/limits/limiters.js";
+import { LoadSource } from "../../../operations/load-source.js";
 import { partialNode } from "../../../operations/node.test-support.js";
 import { Operations } from "../../../operations/operations.js";
 import { type Change, type CommandBody, finish } from "../../../state-machine/index.js";
@@ -78,6 +79,7 @@ function openStream(parts: WatchStreamParts, limiter: Limiter) {
   let isDenied = (_key: string): boolean => false;
   let recheck = ignore;
   const access = {
+    source: new LoadSource("", "127.0.0.1:1"),
     isOutdated: false,
     renew() {
       this.isOutdated = false;

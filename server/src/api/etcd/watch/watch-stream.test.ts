@@ -6,6 +6,7 @@ import { eventuallyPasses } from "../../../../../test/eventually.js";
 import { Sweeps } from "../../../node/watches/sweeps.js";
 import type { WatchSink, WatchSpec } from "../../../node/watches/watch.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
+import { LoadSource } from "../../../operations/load-source.js";
 import { type OperatedNode, Operations } from "../../../operations/operations.js";
 import type { WatchAccess } from "../../../operations/watches/watch-access.js";
 import type { Change } from "../../../state-machine/index.js";
@@ -42,6 +43,7 @@ async function openWatch(request: object = {}) {
     },
   } as unknown as OperatedNode & ConstructorParameters<typeof Headers>[0];
   const access = {
+    source: new LoadSource("", "127.0.0.1:1"),
     whileOpen: () => () => undefined,
     check: () => undefined,
     narrowed: (spec: unknown) => spec,

@@ -60,7 +60,7 @@ const MEMBERS_QUORUM_WAIT_MS = 500;
 export function addClusterService(
   server: ServiceServer,
   node: NodeInfo,
-  { state, cluster, quorum }: Pick<Operations, "state" | "cluster" | "quorum">,
+  { state, cluster, quorum, load }: Pick<Operations, "state" | "cluster" | "quorum" | "load">,
   identity: ClusterIdentity,
   callers: Callers,
   backups: Pick<PhysicalBackups, "send">,
@@ -122,7 +122,7 @@ export function addClusterService(
   // yet.
   const unbound = {
     status,
-    report: reportCall(state, identity.reported),
+    report: reportCall(state, load, identity.reported),
     logLevel: logLevelCall(identity.logLevels),
     join: identity.join,
   };

@@ -1,18 +1,21 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import type { CertificateReport, ClusterService, ConfigurationWarning } from "@quorate/proto";
-import { type DurationsReportSchema, ReportResponseSchema } from "@quorate/proto";
+import {
+  type DurationsReportSchema,
+  type LoadReport,
+  LoadReportSchema,
+  ReportResponseSchema,
+} from "@quorate/proto";
 import { bounds } from "../../../bounds.js";
 import type { BackupReport } from "../../../node/backup-report.js";
 import { type Durations, durationBoundsMs } from "../../../node/durations.js";
 import { retainedBytesMax } from "../../../operations/limits/retained-results.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
-import { pathOf } from "../../../operations/path.js";
+import type { LoadCounts, LoadMeter } from "../../../operations/observers/load-meter.js";
 import type { StateReader, StateView } from "../../../operations/state-reader.js";
 import type { ServerOptions } from "../../../options/server-options.js";
 import { leaseBounds } from "../../../state-machine/index.js";
-import { apiBounds } from "../../bounds.js";
 import type { Method } from "../method.js";
-import { busySubtrees } from "./busy-subtrees.js";
 
 /** The data sources from which a node's report is built. */
 export interface Reported {
@@ -58,12 +61,16 @@ export interface Reported {
 /** Reports the node's condition to an administrator. `reported` returns undefined while it starts. */
 export function reportCall(
   state: StateReader,
+  load: LoadMeter,
   reported: () => Reported | undefined,
 ): Method<typeof ClusterService.method.report> {
   return () =>
     state.afterApply((view) => {
       const known = reported();
-      return create(ReportResponseSchema, known === undefined ? {} : reportOf(known, view));
+      return create(
+        ReportResponseSchema,
+        known === undefined ? {} : { ...reportOf(known, view), load: loadReport(load) },
+      );
     });
 }
 
@@ -72,11 +79,6 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
   const { node, timing, operations, sessions, streamWatches, certificateExpiries, turns, backups } = reported;
   const { disk, memory, linkProblems } = node;
   const { user, system } = process.cpuUsage();
-  const recent = view.changeLog.since(view.lastSeq - apiBounds.reportedChangesMax + 1);
-  const subtrees = busySubtrees(
-    recent.map(({ key }) => key),
-    apiBounds.reportedSubtreesMax,
-  );
   const { heapShare } = memory;
   const { unread, logOutput } = reported;
   return {
@@ -127,11 +129,29 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
     ...(node.logPendingMs > 0 ? { logPendingMs: uint(Math.ceil(node.logPendingMs)) } : {}),
     ...(linkProblems.length > 0 ? { links: { problems: linkProblems } } : {}),
     logWrites: durationsReport(node.logWriteTimes),
-    subtrees: subtrees.map(({ key, changes }) => ({ path: pathOf(key), changes: uint(changes) })),
-    recentChanges: uint(recent.length),
     leaderships: node.leadership.recent.map(({ timeMs, term, leader, cause, reason }) => {
       return { timeMs: uint(timeMs), term: uint(term), leader, cause, reason };
     }),
+  };
+}
+
+function loadReport({ sources, total }: LoadMeter): LoadReport {
+  return create(LoadReportSchema, {
+    sources: sources.map(({ id, counts, ...names }) => ({
+      ...names,
+      id: uint(id),
+      counts: countsReport(counts),
+    })),
+    total: countsReport(total),
+  });
+}
+
+function countsReport({ reads, writes, receivedBytes, sentBytes }: LoadCounts) {
+  return {
+    reads: uint(reads),
+    writes: uint(writes),
+    receivedBytes: uint(receivedBytes),
+    sentBytes: uint(sentBytes),
   };
 }
 

@@ -1,0 +1,99 @@
+import { bounds } from "../../bounds.js";
+import { operationBounds } from "../bounds.js";
+import type { LoadSource } from "../load-source.js";
+
+/** What clients have caused. The sizes are those of keys and values, and an estimate for their framing. */
+export interface LoadCounts {
+  reads: number;
+  writes: number;
+  receivedBytes: number;
+  sentBytes: number;
+}
+
+/** The counts of one source. `id` is new if the source was forgotten and has returned. */
+export interface SourceLoad extends Pick<LoadSource, "user" | "application" | "host"> {
+  readonly id: number;
+  readonly counts: LoadCounts;
+}
+
+interface Row {
+  readonly id: number;
+  readonly counts: LoadCounts;
+  latest: LoadSource;
+  /** Its {@link activityOf} when the meter last made room. */
+  earlierActivity: number;
+}
+
+/**
+ * Counts calls and bytes by source. When it is full, it forgets the half that was least active since the last
+ * time, so that any number of quiet sources cannot hide a busy one.
+ */
+export class LoadMeter {
+  readonly #rows = new Map<string, Row>();
+  readonly #forgotten: LoadCounts = noLoad();
+  #lastId = 0;
+
+  /** Counts a call with a request of `bytes`. */
+  called(source: LoadSource, isWrite: boolean, bytes: number): void {
+    const counts = this.#countsOf(source);
+    if (isWrite) counts.writes += 1;
+    else counts.reads += 1;
+    counts.receivedBytes += bytes;
+  }
+
+  /** Counts a response, or the events of a watch. */
+  sent(source: LoadSource, bytes: number): void {
+    this.#countsOf(source).sentBytes += bytes;
+  }
+
+  get sources(): SourceLoad[] {
+    return Array.from(this.#rows.values(), ({ id, counts, latest: { user, application, host } }) => {
+      return { id, user, application, host, counts };
+    });
+  }
+
+  /** The counts of all sources, including the forgotten ones. */
+  get total(): LoadCounts {
+    const total = { ...this.#forgotten };
+    for (const { counts } of this.#rows.values()) addTo(total, counts);
+    return total;
+  }
+
+  #countsOf(source: LoadSource): LoadCounts {
+    const row = this.#rows.get(source.key) ?? this.#add(source);
+    row.latest = source;
+    return row.counts;
+  }
+
+  #add(source: LoadSource): Row {
+    if (this.#rows.size >= operationBounds.loadSourcesMax) this.#makeRoom();
+    const row = { id: ++this.#lastId, counts: noLoad(), latest: source, earlierActivity: 0 };
+    this.#rows.set(source.key, row);
+    return row;
+  }
+
+  #makeRoom(): void {
+    const recent = ({ counts, earlierActivity }: Row): number => activityOf(counts) - earlierActivity;
+    const rows = [...this.#rows.values()].sort((a, b) => recent(a) - recent(b));
+    for (const { latest, counts } of rows.slice(0, rows.length / 2)) {
+      this.#rows.delete(latest.key);
+      addTo(this.#forgotten, counts);
+    }
+    for (const row of this.#rows.values()) row.earlierActivity = activityOf(row.counts);
+  }
+}
+
+function noLoad(): LoadCounts {
+  return { reads: 0, writes: 0, receivedBytes: 0, sentBytes: 0 };
+}
+
+function activityOf({ reads, writes, receivedBytes, sentBytes }: LoadCounts): number {
+  return reads + writes + (receivedBytes + sentBytes) / bounds.costUnitBytes;
+}
+
+function addTo(sum: LoadCounts, counts: LoadCounts): void {
+  sum.reads += counts.reads;
+  sum.writes += counts.writes;
+  sum.receivedBytes += counts.receivedBytes;
+  sum.sentBytes += counts.sentBytes;
+}
