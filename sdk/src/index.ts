@@ -73,7 +73,14 @@ export type {
 export type { TxnBranches, TxnCompare, TxnOp, TxnSpec } from "./kv/txn.js";
 export type { Walk, WalkOptions } from "./kv/walk.js";
 export type { Lease } from "./lease/lease.js";
-export type { LeaseInfo, LeaseStatus, Leases, SavedLease, SaveLeasesOptions } from "./lease/leases.js";
+export type {
+  LeaseInfo,
+  LeaseStatus,
+  LeaseStatusOptions,
+  Leases,
+  SavedLease,
+  SaveLeasesOptions,
+} from "./lease/leases.js";
 export type { ClientInfo } from "./options/client-info.js";
 export type { ConnectionState, ConnectOptions, StateChange } from "./options/options.js";
 export type { BackoffOptions } from "./process/backoff.js";

@@ -17,7 +17,10 @@ const LOOKUPS_MAX = 50;
 
 /** The SDK's calls about leases. `Client` describes the process of a session. */
 export interface LeaseReader<Client> {
-  leaseStatus(id: number): Promise<(LeaseFacts & { readonly client?: Client | undefined }) | undefined>;
+  leaseStatus(
+    id: number,
+    options?: { readonly lockEntry?: string },
+  ): Promise<(LeaseFacts & { readonly client?: Client | undefined }) | undefined>;
   leases(): AsyncIterable<{ readonly id: number; readonly client?: Client | undefined }>;
 }
 
@@ -27,21 +30,33 @@ export interface ContenderTimes {
   readonly acquiredAt: string | null;
 }
 
-/**
- * Adds each contender's process, if the user may see it, or a detached lock's remaining time. Without a
- * reader, they stay unknown.
- */
+/** What a contender's lease tells about it. */
+export interface ContenderOwner<Client> {
+  readonly detached?: { readonly remainingMs: number };
+  readonly client: Client | undefined;
+  /** Set if the node did not show the process to this user. */
+  readonly clientDenied?: true;
+}
+
+/** Adds each contender's process, or a detached lock's remaining time. Without a reader, they stay unknown. */
 export async function withOwners<Each extends Contender, Client>(
   reader: LeaseReader<Client> | undefined,
   contenders: readonly Each[],
-): Promise<(Each & { detached?: { remainingMs: number }; client: Client | undefined })[]> {
+): Promise<(Each & ContenderOwner<Client>)[]> {
   if (reader === undefined) return contenders.map((each) => ({ ...each, client: undefined }));
-  const sessions = contenders.map(({ entry }) => entry.lease);
-  const clients = await clientsOf(reader, sessions);
+  const sessions = contenders.map(({ entry }) => [entry.lease, entry.path] as const);
+  const { clients, denied } = await lookUpClients(reader, new Map(sessions));
   return eachLimited(contenders, async (each) => {
-    const remainingMs = await detachedRemainingMs(each.entry, () => reader.leaseStatus(each.entry.lease));
-    const client = clients.get(each.entry.lease);
-    return { ...each, ...(remainingMs !== undefined && { detached: { remainingMs } }), client };
+    const { lease, path } = each.entry;
+    const remainingMs = await detachedRemainingMs(each.entry, () =>
+      reader.leaseStatus(lease, { lockEntry: path }),
+    );
+    return {
+      ...each,
+      ...(remainingMs !== undefined && { detached: { remainingMs } }),
+      client: clients.get(lease),
+      ...(denied.has(lease) && { clientDenied: true as const }),
+    };
   });
 }
 
@@ -53,19 +68,34 @@ export async function clientsOf<Client>(
   reader: LeaseReader<Client>,
   sessions: Iterable<number>,
 ): Promise<ReadonlyMap<number, Client>> {
-  const ids = new Set([...sessions].filter((id) => id > 0 && Number.isSafeInteger(id)));
-  const found = new Map<number, Client>();
-  if (ids.size > LOOKUPS_MAX) {
-    for await (const { id, client } of reader.leases()) if (client && ids.has(id)) found.set(id, client);
-    return found;
+  return (await lookUpClients(reader, new Map(Array.from(sessions, (id) => [id, undefined])))).clients;
+}
+
+/** `sessions` has, by ID, the path of an entry that the session has in a lock's queue, if one is known. */
+async function lookUpClients<Client>(
+  reader: LeaseReader<Client>,
+  sessions: ReadonlyMap<number, string | undefined>,
+): Promise<{ readonly clients: ReadonlyMap<number, Client>; readonly denied: ReadonlySet<number> }> {
+  const missing = new Map([...sessions].filter(([id]) => id > 0 && Number.isSafeInteger(id)));
+  const clients = new Map<number, Client>();
+  const denied = new Set<number>();
+  const isListed = missing.size > LOOKUPS_MAX;
+  if (isListed) {
+    for await (const { id, client } of reader.leases())
+      if (missing.delete(id) && client) clients.set(id, client);
   }
-  await Promise.all(
-    [...ids].map(async (id) => {
-      const status = await reader.leaseStatus(id).catch(unless("PERMISSION_DENIED"));
-      if (status?.client !== undefined) found.set(id, status.client);
-    }),
-  );
-  return found;
+  // The list omits the sessions of other users, which only their lock entries reveal.
+  const wanted = [...missing].filter(([, lockEntry]) => !isListed || lockEntry !== undefined);
+  await eachLimited(wanted, async ([id, lockEntry]) => {
+    const status = await reader
+      .leaseStatus(id, lockEntry === undefined ? {} : { lockEntry })
+      .catch((error: unknown) => {
+        unless("PERMISSION_DENIED")(error);
+        denied.add(id);
+      });
+    if (status?.client !== undefined) clients.set(id, status.client);
+  });
+  return { clients, denied };
 }
 
 /** The SDK's `history`. */

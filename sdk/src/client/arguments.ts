@@ -30,7 +30,7 @@ import {
   walkOptions,
 } from "../kv/option-readers.js";
 import { txnCall } from "../kv/txn-reader.js";
-import { leaseId, savedLease, saveLeasesOptions } from "../lease/arguments.js";
+import { leaseId, leaseStatusOptions, savedLease, saveLeasesOptions } from "../lease/arguments.js";
 import { parties } from "../recipes/barriers/arguments.js";
 import type { Condition } from "../recipes/barriers/until.js";
 import { cacheOptions } from "../recipes/cache/arguments.js";
@@ -87,7 +87,7 @@ export const clientCalls = {
   config: call("config", path, argument("schemas", schemas), options(configOptions)),
   lease: call("lease", argument("ttlMs", duration), options(mutationOptions)),
   leases: call("leases", options(callOptions)),
-  leaseStatus: call("leaseStatus", leaseId, options(callOptions)),
+  leaseStatus: call("leaseStatus", leaseId, options(leaseStatusOptions)),
   leaseKeys: call("leaseKeys", leaseId, options(callOptions)),
   grantLease: call("grantLease", argument("ttlMs", duration), options(mutationOptions)),
   keepLeaseAlive: call("keepLeaseAlive", leaseId, options(callOptions)),

@@ -10,9 +10,11 @@ export interface LockContender {
   readonly etcdLease?: string;
   /** For a detached lock: the milliseconds until it expires. */
   readonly detached?: { readonly remainingMs: number };
-  /** Its process, by its own report. Only administrators see those of other users. */
+  /** Its process, by its own report. Undefined if it reports none, or if `clientDenied` is set. */
   readonly client: { readonly application: string; readonly host: string; readonly pid: number } | undefined;
-  /** When it joined the queue, in ISO 8601 and by a node's clock; null if that node started later. */
+  /** Set by `who` if the node did not show the process: it runs 0.7.0, or the contender has just left. */
+  readonly clientDenied?: true;
+  /** When it joined the queue, in ISO 8601 and by a node's clock; null before feature level 16. */
   readonly queuedAt: string | null;
   /** When it acquired the lock; null for a waiter, a read-write lock, or compacted history. */
   readonly acquiredAt: string | null;

@@ -1,9 +1,9 @@
 import { argument, call, options } from "../arguments/call.js";
 import { fieldsOf, optionsOf } from "../arguments/option-reader.js";
 import { callOptions } from "../arguments/parameters.js";
-import { flag, positiveNumber, text } from "../arguments/readers.js";
+import { absolutePath, flag, positiveNumber, text } from "../arguments/readers.js";
 import { leaseIdReader, mutationOptions } from "../kv/option-readers.js";
-import type { SavedLease, SaveLeasesOptions } from "./leases.js";
+import type { LeaseStatusOptions, SavedLease, SaveLeasesOptions } from "./leases.js";
 
 /** Validates a lease ID argument. */
 export const leaseId = argument("id", leaseIdReader);
@@ -26,3 +26,9 @@ export const saveLeasesOptions = optionsOf<SaveLeasesOptions>({
 
 /** Argument validators for the methods of `Lease`. */
 export const leaseCalls = { revoke: call("revoke", options(mutationOptions)) };
+
+/** Validates the options of `leaseStatus`. */
+export const leaseStatusOptions = optionsOf<LeaseStatusOptions>({
+  ...callOptions.readers,
+  lockEntry: absolutePath,
+});

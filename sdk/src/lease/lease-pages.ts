@@ -12,7 +12,7 @@ import { int64, wirePath } from "../kv/request.js";
 import type { CallOptions } from "../process/call-options.js";
 import { interruptible } from "../process/interruptible-generator.js";
 import { leaseId } from "./lease-calls.js";
-import type { LeaseInfo, LeaseStatus, SavedLease, SaveLeasesOptions } from "./leases.js";
+import type { LeaseInfo, LeaseStatus, LeaseStatusOptions, SavedLease, SaveLeasesOptions } from "./leases.js";
 
 const { leases: method } = grpcServiceDefinition(LeaseService);
 
@@ -103,7 +103,7 @@ async function* readLeasePages(
 export async function leaseStatus(
   runner: OperationRunner,
   id: LeaseId,
-  options: CallOptions,
+  options: LeaseStatusOptions,
 ): Promise<LeaseStatus | undefined> {
   const { remainingMs, grantedTtlMs, session, keyCount, client, ...ids } = await timeToLive(
     runner,
@@ -150,13 +150,14 @@ function timeToLive(
   runner: OperationRunner,
   id: LeaseId,
   after: string | undefined,
-  options: CallOptions,
+  options: LeaseStatusOptions,
 ): Promise<TimeToLiveResponse> {
   const value = {
     $typeName: "quorate.v1.TimeToLiveRequest" as const,
     leaseId: leaseId(id),
     keys: after !== undefined,
     after: wirePath(after ?? ""),
+    ...(options.lockEntry !== undefined && { lockEntry: wirePath(options.lockEntry) }),
     limit: int64("limit", bounds.listPageNodes),
   };
   return runner.run(

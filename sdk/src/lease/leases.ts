@@ -49,6 +49,15 @@ export interface SaveLeasesOptions extends CallOptions {
   readonly after?: LeaseId;
 }
 
+/** The options of `leaseStatus`. */
+export interface LeaseStatusOptions extends CallOptions {
+  /**
+   * The path of an entry that the lease has in a lock's queue. Permission to read that entry is then enough to
+   * see another user's lease.
+   */
+  readonly lockEntry?: string | undefined;
+}
+
 /** Operations on any lease, by ID. Unlike `Quorate.lease`, these calls do not renew leases automatically. */
 export interface Leases {
   /**
@@ -57,7 +66,7 @@ export interface Leases {
    */
   leases(options?: CallOptions): AsyncIterableIterator<LeaseInfo>;
   /** Returns a lease and its remaining TTL, or undefined if it does not exist. */
-  leaseStatus(id: LeaseId, options?: CallOptions): Promise<LeaseStatus | undefined>;
+  leaseStatus(id: LeaseId, options?: LeaseStatusOptions): Promise<LeaseStatus | undefined>;
   /**
    * Iterates over the paths of the keys attached to a lease, in order, one page at a time. Yields nothing if
    * the lease does not exist.

@@ -103,8 +103,9 @@ export interface ConnectOptions {
    */
   readonly applicationName?: string | undefined;
   /**
-   * Whether sessions carry this process's host name, PID and `applicationName`. Administrators and the
-   * session's own user can read them. Default true, unless the environment has `QUORATE_CLIENT_INFO=off`.
+   * Whether sessions carry this process's host name, PID and `applicationName`. Administrators, the session's
+   * own user and the readers of its locks can see them. Calls carry only the name.
+   * Default true, unless the environment has `QUORATE_CLIENT_INFO=off`.
    */
   readonly sendClientInfo?: boolean | undefined;
   /**

@@ -22,7 +22,11 @@ export function Locks({ me }: { readonly me: Me }) {
   const everybody = locks.flatMap(({ contenders }) => contenders);
   const holders = everybody.filter(({ isHolding }) => isHolding).map(({ entry }) => entry.path);
   const acquired = useAcquired(holders);
-  const clientOf = useClients(everybody.map(({ entry }) => entry.leaseId));
+  const clientOf = useClients(
+    everybody.map(({ entry }) => entry.leaseId),
+    // An administrator sees every session, and may have more locks than fit in a request.
+    me.administrator ? {} : Object.fromEntries(everybody.map(({ entry }) => [entry.leaseId, entry.path])),
+  );
   const shown = locks.filter(({ key, contenders }) =>
     matches(key, ...contenders.flatMap(({ name, entry }) => [name, entry.user, clientOf(entry.leaseId)])),
   );

@@ -41,6 +41,8 @@ export interface LeaseRequest {
    * for none.
    */
   readonly keys?: { readonly after: Key; readonly limit: number } | undefined;
+  /** An entry of a lock's queue, whose readers may see the status of its lease. */
+  readonly lockEntry?: Key;
 }
 
 /** The fields of an operation's request that logs and traces use. */

@@ -5,10 +5,12 @@ import {
   type ClientInfo,
   type CommandBody,
   GROWTH_STOPPED_BYTES,
+  type Key,
   type LeaseId,
   type StateMachine,
 } from "../state-machine/index.js";
 import { errorOf } from "./errors.js";
+import { checkStatus } from "./leases/lease-visibility.js";
 import { type RequestLimits, requestLimitsOf } from "./limits/mutation-limits.js";
 
 /**
@@ -54,11 +56,11 @@ export class StateReader {
 
   /**
    * Returns the process that opened a session, or undefined if it is unknown or the user may not see the
-   * session.
+   * session. See {@link checkStatus} for `lockEntry`.
    */
-  clientOf(user: string, id: LeaseId): ClientInfo | undefined {
+  clientOf(user: string, id: LeaseId, lockEntry?: Key): ClientInfo | undefined {
     const { machine } = this.#node;
-    const isVisible = machine.auth.checkLease(user, id, "none") === undefined;
+    const isVisible = checkStatus(machine, user, id, lockEntry) === undefined;
     return isVisible ? machine.leaseWithoutKeys(id)?.client : undefined;
   }
 

@@ -15,12 +15,15 @@ import { tableLines } from "../../output/table.js";
 import { contendersBelow } from "./contenders.js";
 import { lockKeyOf } from "./lock-name.js";
 
+const DENIED_NOTE =
+  "quorate: note: some clients are not shown. They have just left, or the node runs 0.7.0, which shows another user's client only to administrators";
+
 /** `quorate who [KEY]`: lists the holders and waiters of one lock or of all locks. */
 export const who = defineCommand({
   name: "who",
   summary: "Show the holders and waiters of locks, semaphores and elections; exits 1 if there are none",
   details:
-    "Lists native and etcd clients, each with its name and the application, host and PID of its session. A detached lock shows its remaining time instead. Only administrators see these details for other users, and a serializable read omits them. The workers of a group hold the locks of its partitions. TIME says how long a lock has been held. For a waiter, a read-write lock or compacted history it says when the client queued, and for anything before the node started it is unknown.",
+    "Lists native and etcd clients, each with its name and the application, host and PID of its session. A detached lock shows its remaining time instead. Whoever may read a lock sees these details, but a serializable read omits them. The workers of a group hold the locks of its partitions. TIME says how long a lock has been held. For a waiter, a read-write lock or compacted history it says when the client queued. Times from before feature level 16 are unknown.",
   positionals: {
     key: { describe: "The lock; without it, all locks", completes: "key" },
   },
@@ -72,6 +75,7 @@ export const who = defineCommand({
     const headings = [...(isRecursive ? ["LOCK"] : []), "", "WHO", "TOKEN", "CLIENT", "TIME"];
     const text = (): string => `${fittedLines(headings, cells, context.terminal.columns).join("\n")}\n`;
     context.output.document({ key, contenders }, text, contenders);
+    if (contenders.some(({ clientDenied }) => clientDenied)) context.terminal.error(DENIED_NOTE);
   },
 });
 

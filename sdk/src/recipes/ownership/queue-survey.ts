@@ -23,10 +23,11 @@ class SharedReads<Result> {
 const SURVEY_NODES = 32;
 
 /**
- * The clients that were denied a look at a holder's session. They do not ask again, since each denial is
- * audited and counts as a failed request.
+ * When each client was last denied a look at a holder's session. It does not ask again for a while, since each
+ * denial is audited and counts as a failed request. A denial may also mean that the holder has just left.
  */
-const deniedClients = new WeakSet<ContenderReader>();
+const deniedClients = new WeakMap<ContenderReader, number>();
+const DENIAL_KEPT_MS = 60_000;
 
 export type QueueSurvey = Awaited<ReturnType<typeof survey>>;
 
@@ -73,12 +74,15 @@ export function describeHolder(
 ): Promise<LockContender> {
   return descriptions.join(client, holder.entry.path, async () => {
     const hasNoProcess = holder.kind === "etcd" || holder.entry.lease === 0;
-    if (hasNoProcess || deniedClients.has(client)) return described(holder);
-    const status = await client.leaseStatus(holder.entry.lease, { timeoutMs }).catch((error: unknown) => {
-      if (!(error instanceof PermissionDenied)) throw error;
-      deniedClients.add(client);
-      return undefined;
-    });
+    const deniedAtMs = deniedClients.get(client) ?? Number.NEGATIVE_INFINITY;
+    if (hasNoProcess || performance.now() - deniedAtMs < DENIAL_KEPT_MS) return described(holder);
+    const status = await client
+      .leaseStatus(holder.entry.lease, { timeoutMs, lockEntry: holder.entry.path })
+      .catch((error: unknown) => {
+        if (!(error instanceof PermissionDenied)) throw error;
+        deniedClients.set(client, performance.now());
+        return undefined;
+      });
     const remainingMs = await detachedRemainingMs(holder.entry, async () => status);
     const detached = remainingMs === undefined ? {} : { detached: { remainingMs } };
     return described({ ...holder, ...detached, client: status?.client });

@@ -7,6 +7,7 @@ import {
 } from "#common/recipes/lock-contenders";
 import type { LockContender } from "../../errors/lock-wait.js";
 import type { HistoryOptions } from "../../kv/history.js";
+import type { LeaseStatusOptions } from "../../lease/leases.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { timeLeft } from "../../process/time-left.js";
 import { throwIfAborted } from "../../process/timeout.js";
@@ -57,7 +58,8 @@ export function described(contender: Contender & Partial<LockContender>): LockCo
 function boundReader(client: ContenderReader, left: () => CallOptions) {
   return {
     list: (path: string, options: QueueRead) => client.list(path, { ...options, ...left() }),
-    leaseStatus: (id: number) => client.leaseStatus(id, left()),
+    leaseStatus: (id: number, options?: LeaseStatusOptions) =>
+      client.leaseStatus(id, { ...options, ...left() }),
     leases: () => client.leases(left()),
     history: (path: string, options: HistoryOptions) => client.history(path, { ...options, ...left() }),
   };

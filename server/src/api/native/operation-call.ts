@@ -142,12 +142,17 @@ function freshnessOf({ consistency, minRevision }: GetRequest | ListRequest): Fr
   return consistency === Consistency.SERIALIZABLE ? revision(minRevision) : "linearizable";
 }
 
-function toLeaseRequest({ leaseId: id, keys, after, limit }: TimeToLiveRequest): LeaseRequest {
+function toLeaseRequest({ leaseId: id, keys, after, limit, lockEntry }: TimeToLiveRequest): LeaseRequest {
   const page = {
     after: after === "" ? "" : keyOf(after),
     limit: safeInteger(limit, "a limit"),
   };
-  return { kind: "timeToLive", lease: leaseIdOf(id), keys: keys ? page : undefined };
+  return {
+    kind: "timeToLive",
+    lease: leaseIdOf(id),
+    keys: keys ? page : undefined,
+    ...(lockEntry && { lockEntry: keyOf(lockEntry) }),
+  };
 }
 
 /** Returns the paths that an operation changes, without validating them. */

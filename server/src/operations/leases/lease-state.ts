@@ -3,6 +3,7 @@ import type { Key, LeaseInfo, StateMachine } from "../../state-machine/index.js"
 import type { Problem } from "../errors.js";
 import type { LeaseRequest } from "../operation-request.js";
 import { ResponseBudget } from "../reads/response-budget.js";
+import { checkStatus } from "./lease-visibility.js";
 import { checkKeys, isOwnerless } from "./ownerless-leases.js";
 
 /** Encoding overhead per path (tag and length), in bytes. */
@@ -24,10 +25,13 @@ export interface LeaseState {
 export function leaseState(
   machine: StateMachine,
   user: string,
-  { lease: id, keys: wanted }: LeaseRequest,
+  { lease: id, keys: wanted, lockEntry }: LeaseRequest,
   remainingMs: number,
 ): LeaseState | Problem {
-  const denial = machine.auth.checkLease(user, id, wanted === undefined ? "none" : "list");
+  const denial =
+    wanted === undefined
+      ? checkStatus(machine, user, id, lockEntry)
+      : machine.auth.checkLease(user, id, "list");
   if (denial !== undefined) return denial;
   const lease = machine.leaseInfo(id);
   if (lease === undefined || wanted === undefined) {

@@ -262,6 +262,9 @@ export function readKeepAliveResponse(r: WireReader, end: number): KeepAliveResp
 
 export function writeTimeToLiveRequest(w: WireWriter, m: Written<TimeToLiveRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.lockEntry !== undefined) {
+    w.string(m.lockEntry, 42);
+  }
   if (m.limit != 0) {
     w.int64(m.limit, 32);
   }
@@ -297,6 +300,9 @@ export function readTimeToLiveRequest(r: WireReader, end: number): TimeToLiveReq
         break;
       case 32:
         m.limit = r.int64();
+        break;
+      case 42:
+        m.lockEntry = r.string(end);
         break;
       default:
         r.leave();
