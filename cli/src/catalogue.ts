@@ -23,6 +23,7 @@ const sections: Readonly<Record<string, Loaders>> = {
   "Changes and history": {
     watch: async () => (await import("./commands/watch/watch.js")).watch,
     history: async () => (await import("./commands/history/history.js")).history,
+    audit: async () => (await import("./commands/history/audit.js")).audit,
     diff: async () => (await import("./commands/history/diff.js")).diff,
     rollback: async () => (await import("./commands/history/rollback.js")).rollback,
   },

@@ -24,6 +24,7 @@ export type {
 } from "./auth/auth.js";
 export { connect } from "./client/connect.js";
 export type { Quorate } from "./client/quorate.js";
+export type { AuditedChange, AuditGap, AuditOptions, AuditPage } from "./cluster/audit-page.js";
 export type {
   Cluster,
   LogLevel,

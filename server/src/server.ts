@@ -289,6 +289,7 @@ class Server implements RunningServer {
       reported: () => this.#measured,
       authObstacle: () => this.#authObstacle,
       logLevels,
+      auditLog: options.auditLog,
       join: addJoinService(this.#peerServer, node, clusterId, options.peerTlsCa !== ""),
     };
     const clients = new ClientServices({

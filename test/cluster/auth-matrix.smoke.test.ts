@@ -105,6 +105,7 @@ const cluster: Rows<typeof ClusterService> = {
   saveSnapshot: "stream",
   report: { request: {}, letIn: administrators },
   logLevel: { request: {}, letIn: administrators },
+  searchAudit: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   timeline: { request: {}, letIn: users },
   join: { request: {}, letIn: everybody, refusal: "MEMBERSHIP_REFUSED" },
 };

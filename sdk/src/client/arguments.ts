@@ -1,8 +1,9 @@
 import { argument, call, options } from "../arguments/call.js";
-import { fieldsOf } from "../arguments/option-reader.js";
+import { fieldsOf, optionsOf } from "../arguments/option-reader.js";
 import { callOptions, key, path, queueKey, value, work } from "../arguments/parameters.js";
 import {
   duration,
+  flag,
   historyId,
   nonEmptyText,
   oneOf,
@@ -16,6 +17,7 @@ import {
 } from "../arguments/readers.js";
 import { bounds } from "../bounds.js";
 import { raiseRevisionOptions } from "../cluster/arguments.js";
+import type { AuditOptions } from "../cluster/audit-page.js";
 import type { LogLevel } from "../cluster/cluster.js";
 import { importBatch } from "../cluster/import-batch.js";
 import type { MutationId } from "../errors/quorate-error.js";
@@ -59,6 +61,13 @@ const member = argument("member", nonEmptyText);
 const peerAddress = argument("peerAddress", nonEmptyText);
 
 const logLevel: Reader<LogLevel> = oneOf("trace", "debug", "info", "warn", "error", "fatal", "silent");
+
+const auditOptions = optionsOf<AuditOptions>({
+  ...callOptions.readers,
+  recursive: flag,
+  endpoint: oneEndpoint,
+  cursor: nonEmptyText,
+});
 
 const mutationId = fieldsOf<MutationId>({
   sessionId: positiveNumber,
@@ -142,6 +151,7 @@ export const clientCalls = {
     argument("endpoint", optional(oneEndpoint)),
     options(callOptions),
   ),
+  audit: call("audit", path, options(auditOptions)),
   timeline: call("timeline", argument("endpoint", optional(oneEndpoint)), options(callOptions)),
   members: call("members", options(callOptions)),
   addMember: call("addMember", argument("name", nonEmptyText), peerAddress, options(callOptions)),

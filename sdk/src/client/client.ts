@@ -477,6 +477,10 @@ export class QuorateClient extends Handle implements Quorate {
     return attempt(() => this.#cluster.report(...clientCalls.report(...args)));
   }
 
+  audit(...args: Parameters<Quorate["audit"]>): ReturnType<Quorate["audit"]> {
+    return attempt(() => this.#cluster.audit(...clientCalls.audit(...args)));
+  }
+
   logLevel(...args: Parameters<Quorate["logLevel"]>): ReturnType<Quorate["logLevel"]> {
     return attempt(() => this.#cluster.logLevel(...clientCalls.logLevel(...args)));
   }

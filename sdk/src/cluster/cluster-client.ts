@@ -3,6 +3,7 @@ import { bounds } from "../bounds.js";
 import type { UnaryRunner } from "../calls/unary-runner.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { CallOptions } from "../process/call-options.js";
+import type { AuditOptions, AuditPage } from "./audit-page.js";
 import type { Cluster, LogLevel, RaiseRevisionOptions, SnapshotPiece, TimelineMark } from "./cluster.js";
 import { ClusterClock } from "./cluster-clock.js";
 import { type ImportBatch, importRequest } from "./import-batch.js";
@@ -78,6 +79,21 @@ export class ClusterClient implements Cluster {
       unbound: true,
     };
     return (await this.#unary.call(call, options, endpoint)).level as LogLevel;
+  }
+
+  async audit(
+    path: string,
+    { recursive = false, cursor = "", endpoint, ...options }: AuditOptions,
+  ): Promise<AuditPage> {
+    const request = { $typeName: "quorate.v1.SearchAuditRequest" as const, path, recursive, cursor };
+    const call = { method: service.searchAudit, request, mutation: false, unbound: true };
+    const { kept, records, next, searchedTo } = await this.#unary.call(call, options, endpoint);
+    return {
+      kept,
+      records: records.map((record) => JSON.parse(record)),
+      next: next || undefined,
+      searchedTo: searchedTo || undefined,
+    };
   }
 
   async timeline(endpoint: string | undefined, options: CallOptions): Promise<TimelineMark[]> {

@@ -1,4 +1,5 @@
 import type { CallOptions } from "../process/call-options.js";
+import type { AuditOptions, AuditPage } from "./audit-page.js";
 import type { ImportBatch } from "./import-batch.js";
 import type { Member } from "./member.js";
 import type { NodeReport } from "./node-report.js";
@@ -31,6 +32,11 @@ export interface Cluster {
    * until the node restarts. Requires an administrator if authentication is enabled.
    */
   logLevel(level?: LogLevel, endpoint?: string, options?: CallOptions): Promise<LogLevel>;
+  /**
+   * Searches one node's audit log for the changes of a key. A node records only the calls that it has received
+   * itself. Requires an administrator if authentication is enabled. Works without a quorum.
+   */
+  audit(path: string, options?: AuditOptions): Promise<AuditPage>;
   /**
    * Returns the times of a sample of the revisions that have not been compacted, in ascending order, from the
    * node at `endpoint` or any reachable node. Works without a quorum. Each entry and event has its own `timeMs`.

@@ -5,6 +5,7 @@ const names: Readonly<Record<string, string>> = {
   grant: "lease",
   keepAlive: "keepLeaseAlive",
   timeToLive: "leaseStatus",
+  searchAudit: "audit",
   setQuota: "quota.set",
   getQuota: "quota.get",
   listQuotas: "quota.list",

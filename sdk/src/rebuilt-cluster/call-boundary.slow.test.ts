@@ -67,7 +67,7 @@ const unobservedCalls = [
   // The calls of operators say nothing about whether an instance works.
   ...["status", "report", "logLevel", "timeline", "members", "addMember", "promoteMember", "updateMember"],
   ...["replaceMember", "removeMember", "transferLeadership", "importBatch", "saveSnapshot", "raiseRevision"],
-  "saveLeases",
+  ...["saveLeases", "audit"],
   // It never rejects.
   "close",
 ];

@@ -19,7 +19,7 @@ interface Records {
   /** Whether this node keeps an audit log in a file. */
   readonly kept: boolean;
   readonly records: readonly AuditRecord[];
-  readonly next?: { readonly file: number; readonly end: number };
+  readonly next?: { readonly cursor: string };
 }
 
 const filters = { user: "User", call: "Call", subjects: "Key or name", outcome: "Outcome" } as const;

@@ -1,4 +1,5 @@
 import { appendFile, open, rename, stat, truncate } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "pino";
 import { nextTurn } from "../node/next-turn.js";
 import { observabilityBounds } from "./bounds.js";
@@ -105,6 +106,7 @@ export class AuditLog {
         if (lost === 0) this.#logger.error({ err }, `audit records are lost: ${place} cannot be written`);
         this.#lost += lines.length;
       }
+      if (this.#file !== "-") await sleep(observabilityBounds.auditPauseMs);
     }
   }
 

@@ -6,6 +6,11 @@ const values = {
   auditFileBytesMax: 67_108_864,
   auditFilesKept: 9,
   auditWaitingBytesMax: 8_388_608,
+  /**
+   * Milliseconds between writes to the audit file. A write takes four jobs of the thread pool, which also syncs
+   * the log.
+   */
+  auditPauseMs: 20,
   /** Milliseconds that a stopping node waits for its audit records to be written. */
   auditFlushMs: 1_000,
 

@@ -223,7 +223,7 @@ export const optionDefinitions = {
   }),
   auditLog: optionalOutput({
     help: "File in which to record every change and every denied request; - for stdout",
-    advice: "JSON lines, see [Security](security.md#audit-log). None by default",
+    advice: "JSON lines, see [Security](security.md#audit-log). None by default; `quorate init` sets one",
     default: "",
   }),
   rootTokenFile: path({

@@ -1,4 +1,4 @@
-import { closeSync, openSync } from "node:fs";
+import { accessSync, closeSync, constants, existsSync, openSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isatty } from "node:tty";
 import { makePrivateDirectory } from "@quorate/common/make-directory";
@@ -222,10 +222,16 @@ function openAuditLog({ auditLog: file, dataDir }: ServerOptions, logger: Logger
     // The data directory does not exist at the first start. Any other missing folder may be an unmounted
     // volume.
     if (dirname(resolve(file)) === resolve(dataDir)) makePrivateDirectory(dataDir);
-    if (file !== "-") closeSync(openSync(file, "a", 0o600));
+    // The first record creates the file, so that a node that fails to start leaves its data directory empty.
+    if (file !== "-" && existsSync(file)) closeSync(openSync(file, "a"));
+    else if (file !== "-") accessSync(`${dirname(resolve(file))}/`, constants.W_OK);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new ConfigurationError(`--audit-log ${file} cannot be written: ${reason}`, { cause });
+    const isDiskFull = ["ENOSPC", "EDQUOT"].includes(Reflect.get(Object(cause), "code"));
+    throw new (isDiskFull ? NotThereYet : ConfigurationError)(
+      `--audit-log ${file} cannot be written: ${reason}`,
+      { cause },
+    );
   }
   return new AuditLog(file, logger);
 }

@@ -6,6 +6,7 @@ export async function cluster({ quorate, sdk }: Context): Promise<void> {
   equal((await quorate.status()).role, "leader");
   ok(await quorate.report());
   equal(await quorate.logLevel("warn"), "warn");
+  equal((await quorate.audit("/", { recursive: true })).kept, false);
   ok(Array.isArray(await quorate.timeline()));
   const pieces = await collect(quorate.saveSnapshot());
   equal(Buffer.concat(pieces.map(({ data }) => data)).length, pieces[0]?.totalBytes);

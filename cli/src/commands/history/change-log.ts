@@ -1,4 +1,5 @@
 import { isoTime } from "@quorate/common/iso-time";
+import { shellWord } from "@quorate/common/shell-word";
 import { decodeValue } from "@quorate/common/text-encoding";
 import type { Entry, Quorate, WatchEvent } from "@quorate/sdk";
 import { isSelected } from "../../arguments/prefix.js";
@@ -11,6 +12,11 @@ import { type RevisionRange, readPastChanges } from "./subtree-history.js";
 
 /** A hint appended when a single key has no changes, since the user may have meant its subtree. */
 export const RECURSIVE_HINT = "; add --recursive to include the keys below it";
+
+/** Says where to find changes that the history has lost. */
+export function auditHint({ path, recursive }: Pick<ChangeQuery, "path" | "recursive">): string {
+  return `an administrator sees who made them, and when, with \`quorate audit ${shellWord(path)}${recursive ? " --recursive" : ""}\``;
+}
 
 /** Which changes to print, and how. */
 export interface ChangeQuery extends RevisionRange {
@@ -29,8 +35,7 @@ export async function printChanges(
   context: CommandContext,
 ): Promise<void> {
   const { path, sinceMs } = query;
-  const fromRevision =
-    sinceMs === undefined ? query.fromRevision : await oldestRevision(client, sinceMs, context);
+  const fromRevision = query.fromRevision ?? (await oldestRevision(client, query, context));
   const { patchBetween } = await import("./patch.js");
   const list = context.output.list("versions");
   let printed = 0;
@@ -67,18 +72,19 @@ export async function printChanges(
 }
 
 /**
- * The oldest revision that can be read. Warns if changes since the given time may have been compacted. All
+ * The oldest revision that can be read. Warns if changes that were asked for may have been compacted. All
  * later revisions must be searched, because a change can have an earlier time than its predecessor.
  */
 async function oldestRevision(
   client: Quorate,
-  sinceMs: number,
+  query: ChangeQuery,
   { terminal }: CommandContext,
 ): Promise<number> {
   const [{ compactedRevision }, [oldest]] = await Promise.all([client.status(), client.timeline()]);
-  if (compactedRevision > 0 && !(oldest !== undefined && oldest.timeMs <= sinceMs)) {
+  const isComplete = query.sinceMs !== undefined && oldest !== undefined && oldest.timeMs <= query.sinceMs;
+  if (compactedRevision > 0 && !isComplete) {
     terminal.error(
-      `quorate: changes up to revision ${compactedRevision} have been compacted, and are missing`,
+      `quorate: changes up to revision ${compactedRevision} have been compacted, and are missing; ${auditHint(query)}`,
     );
   }
   return compactedRevision + 1;

@@ -1,4 +1,3 @@
-import { parseTime, timeExamples } from "@quorate/common/point-in-time";
 import type { Version } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
@@ -8,8 +7,9 @@ import { exitCode } from "../../errors/exit-code.js";
 import { changeJson, entryJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import { patternHint } from "../keys/not-found.js";
-import { printChanges, RECURSIVE_HINT } from "./change-log.js";
+import { auditHint, printChanges, RECURSIVE_HINT } from "./change-log.js";
 import { deletedBelow } from "./deleted-below.js";
+import { sinceMsOf, sinceOption } from "./since-option.js";
 import type { RevisionRange } from "./subtree-history.js";
 
 /** `quorate history PATH`: prints the versions of a key, oldest first, one per line. */
@@ -17,13 +17,13 @@ export const history = defineCommand({
   name: "history",
   summary: "Print the retained versions of a key or subtree, oldest first; exits 1 when there are none",
   details:
-    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. Changes from before feature level 16 have no time.",
+    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. Changes from before feature level 16 have no time. Writes to any key, including locks, compact the history; `quorate audit` reaches further back.",
   positionals: {
     path: { describe: "An absolute path", required: true, completes: "key", directory: true },
   },
   options: {
     recursive: { type: "boolean", short: "r", describe: "Include changes to keys below the path" },
-    since: { type: "string", value: "TIME", describe: `Show only changes after this time: ${timeExamples}` },
+    ...sinceOption,
     diff: { type: "boolean", describe: "Show each change as a diff, instead of the new value" },
     from: { type: "string", value: "REVISION", describe: "First revision to show" },
     to: { type: "string", value: "REVISION", describe: "Last revision to show" },
@@ -37,6 +37,7 @@ export const history = defineCommand({
   paged: true,
   examples: [
     ["quorate history /app/db", "Show every version with its revision, operation and value"],
+    ["quorate history /app/db --since 1d", "Show who changed the key in the last day, and when"],
     ["quorate history /app --recursive --since 1h --diff", "Show what changed below /app in the last hour"],
   ],
   async run(argv, context) {
@@ -45,13 +46,7 @@ export const history = defineCommand({
       fromRevision: wholeNumber("from", argv.from, 1),
       toRevision: wholeNumber("to", argv.to, 1),
     };
-    const sinceMs = argv.since === undefined ? undefined : parseTime(argv.since, Date.now());
-    if (argv.since !== undefined && sinceMs === undefined) {
-      throw new CommandFailure(
-        exitCode.usage,
-        `--since: "${argv.since}" is not a time; write ${timeExamples}`,
-      );
-    }
+    const sinceMs = sinceMsOf(argv.since);
     if (sinceMs !== undefined && range.fromRevision !== undefined) {
       throw new CommandFailure(exitCode.usage, "history: give either --since or --from, not both");
     }
@@ -62,6 +57,9 @@ export const history = defineCommand({
       const list = context.output.list("versions");
       let versions = 0;
       for await (const version of client.history(argv.path, range)) {
+        const isCut = version.kind === "delete" || version.entry.version > 1;
+        if (versions === 0 && isCut && range.fromRevision === undefined)
+          context.terminal.error(`quorate: earlier versions have been compacted; ${auditHint(argv)}`);
         await list.add(
           () => versionJson(argv.path, version, client.historyId),
           () => `${versionLine(version)}\n`,
@@ -73,6 +71,8 @@ export const history = defineCommand({
       if (versions > 0) return;
       const deleted = await deletedBelow(client, argv.path);
       const why = deleted === undefined ? patternHint(argv.path) || RECURSIVE_HINT : `, but ${deleted}`;
+      if (range.fromRevision === undefined && (await client.status()).compactedRevision > 0)
+        context.terminal.error(`quorate: earlier versions may have been compacted; ${auditHint(argv)}`);
       throw new CommandFailure(exitCode.failed, `${argv.path}: no version in that range${why}`);
     });
   },

@@ -1,7 +1,7 @@
-import type { LogLevel, Member, Quorate } from "@quorate/sdk";
+import type { LogLevel, Quorate } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
-import { fetchStatuses, NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
-import { isStatus, type StatusResult, whyUnreachable } from "../../cluster/cluster-view.js";
+import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
+import { type ReachedMember, reachMembers } from "../../cluster/member-endpoints.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -27,14 +27,11 @@ export const logLevel = defineCommand({
     const nodes = await withClient(context, { session: "none" }, async (client) => {
       const members = (await client.members()).filter(({ name }) => node === undefined || name === node);
       if (members.length === 0) throw new CommandFailure(exitCode.failed, `there is no member "${node}"`);
-      const advertised = members.map(({ clientEndpoint }) => clientEndpoint).filter((each) => each !== "");
-      const responses = await fetchStatuses(client, [
-        ...new Set([...advertised, ...context.options.endpoints]),
-      ]);
+      const reached = await reachMembers(client, members, context.options.endpoints);
       return Promise.all(
-        members.map(async (member) => ({
+        reached.map(async (member) => ({
           name: member.name,
-          ...(await levelOf(client, member, responses, wanted)),
+          ...(await levelOf(client, member, wanted)),
         })),
       );
     });
@@ -59,18 +56,14 @@ export const logLevel = defineCommand({
   },
 });
 
-/** Uses an endpoint at which the member itself responded, which need not be the one that it advertises. */
 async function levelOf(
   client: Quorate,
-  { name, clientEndpoint }: Member,
-  responses: ReadonlyMap<string, StatusResult>,
+  member: ReachedMember,
   wanted: LogLevel | undefined,
 ): Promise<{ readonly level: LogLevel | null; readonly error?: unknown }> {
-  const endpoint = [...responses].find(([, response]) => isStatus(response) && response.name === name)?.[0];
-  if (endpoint === undefined) {
-    const problem = whyUnreachable(responses.get(clientEndpoint));
-    return { level: null, error: new CommandFailure(exitCode.unavailable, problem) };
-  }
+  if ("problem" in member)
+    return { level: null, error: new CommandFailure(exitCode.unavailable, member.problem) };
+  const { endpoint } = member;
   try {
     return { level: await client.logLevel(wanted, endpoint, { timeoutMs: NODE_STATUS_TIMEOUT_MS }) };
   } catch (error) {

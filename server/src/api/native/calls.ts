@@ -78,6 +78,7 @@ const cluster: Calls<typeof ClusterService> = {
   // The report reveals users and their addresses.
   report: local(reads("administrator")),
   logLevel: local(changes("administrator")),
+  searchAudit: local(reads("administrator")),
   timeline: local(reads("user")),
   // Called without a token, by a node that an administrator has added.
   join: { ...changes("open"), limitsAnonymousAudit: true },

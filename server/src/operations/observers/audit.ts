@@ -1,3 +1,4 @@
+import type { Txn } from "../../state-machine/index.js";
 import { operationBounds } from "../bounds.js";
 import type { Call } from "../calls.js";
 import { isProblem, type Problem } from "../errors.js";
@@ -6,9 +7,11 @@ import {
   type OperationRequest,
   type OpResult,
   type RequestInfo,
+  SUBJECTS_MAX,
   subjectsOf,
 } from "../operation-request.js";
 import { shortPathOf } from "../path.js";
+import { unlistedSpan } from "./unlisted-span.js";
 
 /** Who did what, when, from where, and with what outcome. Never contains a value or a token. */
 export interface AuditRecord {
@@ -20,11 +23,13 @@ export interface AuditRecord {
   readonly user: string;
   /** host:port of the client. */
   readonly address: string;
+  /** For an operation: the name that the client reports for itself, if any. */
+  readonly application?: string | undefined;
   /** An operation such as `put`, or the path of a gRPC method. */
   readonly call: string;
   /** The session and sequence number of a mutation. Retries have the same values. */
-  readonly session?: number;
-  readonly sequence?: number;
+  readonly session?: number | undefined;
+  readonly sequence?: number | undefined;
   /**
    * The keys in the request, up to 32 for a transaction. Keys that are only read are included only if the
    * call was rejected. For other calls, the affected user, role, token or member.
@@ -33,7 +38,7 @@ export interface AuditRecord {
   /** "ok", or the error's code. */
   readonly outcome: string;
   /** The store's revision after the call. */
-  readonly revision?: number;
+  readonly revision?: number | undefined;
   /** For a delete: whether it was recursive, or the end of its range ("" if unbounded). */
   readonly recursive?: true;
   readonly end?: string;
@@ -41,6 +46,11 @@ export interface AuditRecord {
   readonly deleted?: number;
   /** For a transaction: whether its compares succeeded. `subjects` has the keys of both branches. */
   readonly succeeded?: boolean;
+  /**
+   * For a transaction that may change keys besides its `subjects`: the start and end of a range that contains
+   * them. The end is "" if the range is unbounded.
+   */
+  readonly range?: readonly [string, string] | undefined;
   /** For a user update: the user's new roles. */
   readonly roles?: readonly string[];
   /** For a role update: whether the role grants administrator rights. */
@@ -78,6 +88,8 @@ export class Audit {
   #minuteBeganMs = Number.NEGATIVE_INFINITY;
   #anonymousRecords = 0;
   #leftOut = 0;
+  #formattedMs = Number.NaN;
+  #formatted = "";
 
   /** `isToken` recognizes the cluster's tokens. One from a file has no form that would tell. */
   constructor(sink: AuditSink, node: () => string, isToken: (text: string) => boolean = () => false) {
@@ -92,14 +104,21 @@ export class Audit {
     const isDenied = code !== undefined && denialCodes.has(code);
     if (!call.changes && !isDenied) return;
     const { client, sessionId = 0, sequence = 0 } = origin;
-    this.#record({
+    const subjects = isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(request, isDenied);
+    // Written out as one object, because this runs for every change. JSON omits what is undefined.
+    this.#sink.append({
+      time: this.#now(),
+      node: this.#node(),
       user: client.user,
       address: client.address,
+      application: client.source.application === "" ? undefined : safeName(client.source.application),
       call: call.audited,
       outcome: code ?? "ok",
-      subjects: isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(request, isDenied),
-      ...(sessionId === 0 ? {} : { session: sessionId, sequence }),
-      ...(code !== undefined || outcome.revision === undefined ? {} : { revision: outcome.revision }),
+      session: sessionId === 0 ? undefined : sessionId,
+      sequence: sessionId === 0 ? undefined : sequence,
+      revision: code === undefined ? outcome.revision : undefined,
+      subjects: subjects.map(safeName),
+      range: request.kind === "txn" ? unlistedRange(request, subjects.length) : undefined,
       ...extentOf(request, outcome),
     });
   }
@@ -169,12 +188,27 @@ export class Audit {
   }
 
   #record(record: Omit<AuditRecord, "time" | "node">): void {
-    // Truncate the names, because a rejected request may not have been validated.
-    const subjects = record.subjects.map((subject) =>
-      subject.slice(0, operationBounds.pathBytesMax).replace(tokenForms, HIDDEN),
-    );
-    this.#sink.append({ time: new Date().toISOString(), node: this.#node(), ...record, subjects });
+    const subjects = record.subjects.map(safeName);
+    this.#sink.append({ time: this.#now(), node: this.#node(), ...record, subjects });
   }
+
+  /** Formatting a time takes longer than the rest of a record, and many records share a millisecond. */
+  #now(): string {
+    const nowMs = Date.now();
+    if (nowMs !== this.#formattedMs) this.#formatted = new Date(nowMs).toISOString();
+    this.#formattedMs = nowMs;
+    return this.#formatted;
+  }
+}
+
+/** Hides tokens, and truncates the name, because a rejected request may not have been validated. */
+function safeName(name: string): string {
+  return name.slice(0, operationBounds.pathBytesMax).replace(tokenForms, HIDDEN);
+}
+
+function unlistedRange(txn: Txn, listed: number): AuditRecord["range"] {
+  const span = unlistedSpan(txn, listed >= SUBJECTS_MAX);
+  return span && [safeName(shortPathOf(span.from)), span.end && safeName(shortPathOf(span.end))];
 }
 
 function onlyTokenId(subject: string): string {

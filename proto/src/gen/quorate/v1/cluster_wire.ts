@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, ConfigurationReport, ConfigurationWarning, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LoadCounts, LoadReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PingRequest, PingResponse, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, SourceLoad, StatusRequest, StatusResponse, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
+import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, ConfigurationReport, ConfigurationWarning, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LoadCounts, LoadReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PingRequest, PingResponse, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, SearchAuditRequest, SearchAuditResponse, SourceLoad, StatusRequest, StatusResponse, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeSaveSnapshotRequest(w: WireWriter, m: Written<SaveSnapshotRequest>): void {
@@ -1771,6 +1771,91 @@ export function readLeadershipReport(r: WireReader, end: number): LeadershipRepo
         break;
       case 42:
         m.cause = r.string(end);
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeSearchAuditRequest(w: WireWriter, m: Written<SearchAuditRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.cursor !== "") {
+    w.string(m.cursor, 26);
+  }
+  if (m.recursive !== false) {
+    w.bool(m.recursive, 16);
+  }
+  if (m.path !== "") {
+    w.string(m.path, 10);
+  }
+}
+
+export function readSearchAuditRequest(r: WireReader, end: number): SearchAuditRequest {
+  const m: SearchAuditRequest = {
+    $typeName: "quorate.v1.SearchAuditRequest",
+    path: "",
+    recursive: false,
+    cursor: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.path = r.string(end);
+        break;
+      case 16:
+        m.recursive = r.bool();
+        break;
+      case 26:
+        m.cursor = r.string(end);
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeSearchAuditResponse(w: WireWriter, m: Written<SearchAuditResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.searchedTo !== "") {
+    w.string(m.searchedTo, 34);
+  }
+  if (m.next !== "") {
+    w.string(m.next, 26);
+  }
+  for (let i = m.records.length - 1; i >= 0; i--) {
+    w.string(m.records[i]!, 18);
+  }
+  if (m.kept !== false) {
+    w.bool(m.kept, 8);
+  }
+}
+
+export function readSearchAuditResponse(r: WireReader, end: number): SearchAuditResponse {
+  const m: SearchAuditResponse = {
+    $typeName: "quorate.v1.SearchAuditResponse",
+    kept: false,
+    records: [],
+    next: "",
+    searchedTo: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.kept = r.bool();
+        break;
+      case 18:
+        m.records.push(r.string(end));
+        break;
+      case 26:
+        m.next = r.string(end);
+        break;
+      case 34:
+        m.searchedTo = r.string(end);
         break;
       default:
         r.leave();

@@ -32,6 +32,7 @@ import {
 } from "../method.js";
 import { revision } from "../requests.js";
 import { administrationCalls } from "./administration-calls.js";
+import { auditCall } from "./audit-call.js";
 import { toImport } from "./import-request.js";
 import type { JoinMethod } from "./join-call.js";
 import { type LogLevelSetting, logLevelCall } from "./log-level-call.js";
@@ -50,6 +51,8 @@ export interface ClusterIdentity {
   readonly authObstacle: () => string | undefined;
   /** Undefined if the node has no log of its own. */
   readonly logLevels: LogLevelSetting | undefined;
+  /** The value of `--audit-log`. */
+  readonly auditLog: string;
   readonly join: JoinMethod;
 }
 
@@ -124,6 +127,7 @@ export function addClusterService(
     status,
     report: reportCall(state, load, identity.reported),
     logLevel: logLevelCall(identity.logLevels),
+    searchAudit: auditCall(identity.auditLog),
     join: identity.join,
   };
   const bound = {
