@@ -66,7 +66,7 @@ describe("top", () => {
       };
       using screen = new Screen(80, env);
       screen.type("echo before; quorate top --interval 200ms; echo after $?");
-      const first = await screen.shows(/LATEST CHANGES/);
+      const first = await screen.shows(/APPLICATION/);
       expect(first.join("\n")).not.toContain("before");
       await eventually(async () => screen.lines()[1] !== first[1], "another look");
       const lines = screen.lines();

@@ -105,7 +105,7 @@ it("an etcd client that holds the lock is found behind a long queue", async () =
   });
 });
 
-it("a user sees only the locks that it may read, and not the processes of other users", async () => {
+it("a user sees only the locks that it may read, with the processes of other users in them", async () => {
   await using secured = await startCluster();
   await using open = await connect(secured.endpoints, patient);
   const { token: rootToken } = await open.auth.enable();
@@ -120,9 +120,9 @@ it("a user sees only the locks that it may read, and not the processes of other 
   });
   await Promise.all([root.writeLock("/shop/a"), root.lock("/secret")]);
   await expect(ann.who("/secret")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
-  expect((await ann.who("/shop/a")).holders).toMatchObject([{ state: "holds", client: undefined }]);
+  expect((await ann.who("/shop/a")).holders).toMatchObject([{ state: "holds", client: { pid: process.pid } }]);
   await timesOut(() => ann.readLock("/shop/a", brief), {
-    message: expect.stringMatching(/held by another caller$/),
+    message: expect.stringContaining(`(PID ${process.pid})`),
     wait: { reason: "busy" },
   });
   const locks = ann.lockManager("/shop");

@@ -123,7 +123,7 @@ describe.runIf(program !== undefined)("the console with authentication", () => {
     await page.goto(`${address()}#/coordination/locks`);
     await page.getByText("the nightly report").waitFor();
     expect(await page.getByText("the guard").count()).toBe(0);
-    expect(await page.getByText("(PID").count()).toBe(0);
+    await page.getByText(`(PID ${process.pid})`).waitFor();
     expect(await page.locator(".lock button").allTextContents()).toEqual(["Force release…"]);
     await page.goto(`${address()}#/coordination/services`);
     await page.getByText("10.0.0.7:80").waitFor();

@@ -1,3 +1,4 @@
+import { appendFileSync } from "node:fs";
 import { appendFile, open, rename, stat, truncate } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "pino";
@@ -62,6 +63,15 @@ export class AuditLog {
   /** The number of records lost since the last successful write. */
   get lost(): number {
     return this.#lost;
+  }
+
+  /** Creates the file, for programs that follow it. Never throws. */
+  create(): void {
+    try {
+      if (this.#file !== "-") appendFileSync(this.#file, "", { mode: 0o600 });
+    } catch {
+      // The first record reports the problem.
+    }
   }
 
   /** Queues a record for writing. Never throws. */

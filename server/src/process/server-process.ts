@@ -139,6 +139,7 @@ async function serve(
       return renderMetrics(measured, etcdMetricDefinitions);
     },
   });
+  auditLog?.create();
   // Start only now: long iterations delay no client while the state loads.
   turns.start();
 }
@@ -222,7 +223,7 @@ function openAuditLog({ auditLog: file, dataDir }: ServerOptions, logger: Logger
     // The data directory does not exist at the first start. Any other missing folder may be an unmounted
     // volume.
     if (dirname(resolve(file)) === resolve(dataDir)) makePrivateDirectory(dataDir);
-    // The first record creates the file, so that a node that fails to start leaves its data directory empty.
+    // The file is created later, so that a node that fails to start leaves its data directory empty.
     if (file !== "-" && existsSync(file)) closeSync(openSync(file, "a"));
     else if (file !== "-") accessSync(`${dirname(resolve(file))}/`, constants.W_OK);
   } catch (cause) {
