@@ -120,7 +120,9 @@ it("a user sees only the locks that it may read, with the processes of other use
   });
   await Promise.all([root.writeLock("/shop/a"), root.lock("/secret")]);
   await expect(ann.who("/secret")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
-  expect((await ann.who("/shop/a")).holders).toMatchObject([{ state: "holds", client: { pid: process.pid } }]);
+  expect((await ann.who("/shop/a")).holders).toMatchObject([
+    { state: "holds", client: { pid: process.pid } },
+  ]);
   await timesOut(() => ann.readLock("/shop/a", brief), {
     message: expect.stringContaining(`(PID ${process.pid})`),
     wait: { reason: "busy" },
