@@ -6,11 +6,13 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { codeBlocks } from "../readme/code-block.js";
 import { type Installation, install } from "./installation.js";
+import { useFromNext } from "./next-app.js";
 import { ownRuntime, type Runtime, withoutCompiler, withPackageManager } from "./runtimes.js";
 import { use } from "./usage.js";
 
-// `npm run installs`: installs and uses the packages in empty folders, on a PATH without a compiler. A git URL
-// installs the last commit. It is not part of `npm test`, because it needs a registry and a POSIX shell.
+// `npm run installs [PART…]`: installs and uses the packages in empty folders, on a PATH without a compiler.
+// A git URL installs the last commit. It is not part of `npm test`, because it needs a registry and a POSIX
+// shell.
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const run = promisify(execFile);
@@ -106,14 +108,31 @@ async function tryPnpm(packed: (name: string) => string, folder: string, machine
   show(pnpm, "`quorate`, from its archive", added);
 }
 
+async function tryNext(packed: (name: string) => string, folder: string): Promise<void> {
+  const app = await install(ownRuntime, folder, NPM_INSTALL, [
+    packed("quorate"),
+    "next",
+    "react",
+    "react-dom",
+  ]);
+  await useFromNext(ownRuntime, app.folder);
+  show("npm", "`quorate` and Next.js", app);
+}
+
+const parts = ["npm@11", "npm@12", "pnpm", "next"];
+const chosen = process.argv.length > 2 ? process.argv.slice(2) : parts;
 const folder = mkdtempSync(join(tmpdir(), "quorate-installs-"));
 try {
+  if (!chosen.every((part) => parts.includes(part))) throw new Error(`the parts are ${parts.join(", ")}`);
   const packed = await pack(join(folder, "packed"));
   const machine = await withoutCompiler(ownRuntime, join(folder, "bin"));
   console.log("| Installed | With | Time | Processor time | Size |");
   console.log("| --- | --- | --- | --- | --- |");
-  for (const npm of ["npm@11", "npm@12"]) await tryNpm(npm, packed, join(folder, npm), machine);
-  await tryPnpm(packed, join(folder, "pnpm"), machine);
+  for (const part of chosen) {
+    if (part === "next") await tryNext(packed, join(folder, part));
+    else if (part === "pnpm") await tryPnpm(packed, join(folder, part), machine);
+    else await tryNpm(part, packed, join(folder, part), machine);
+  }
 } catch (error) {
   console.error(String(error));
   process.exitCode = 1;

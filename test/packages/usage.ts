@@ -21,26 +21,11 @@ await quorate.close();`;
  * Starts a cluster on disk with one `quorate`, runs README's program and a locking program of each module
  * type against it, and reads their writes with another `quorate`.
  */
-export async function use(
+export function use(
   { env, version }: Runtime,
   { server, command, programs, sdk }: Readonly<Record<"server" | "command" | "programs" | "sdk", string>>,
 ): Promise<void> {
-  const dataDir = mkdtempSync(join(programs, "data-"));
-  const cluster = spawn(server, ["dev", "--port", "0", "--data-dir", dataDir], {
-    cwd: programs,
-    env,
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-  try {
-    let printed = "";
-    for await (const text of cluster.stdout.setEncoding("utf8").iterator({ destroyOnReturn: false })) {
-      printed += text;
-      if (/^ready: /m.test(printed)) break;
-    }
-    // The cluster would stop if its output were closed.
-    cluster.stdout.resume();
-    const endpoint = /^ready: (\S+)/m.exec(printed)?.[1];
-    if (endpoint === undefined) throw new Error(`no cluster came up: ${printed}`);
+  return withDevCluster(server, programs, env, async (endpoint) => {
     const here = { cwd: programs, env: { ...env, QUORATE_ENDPOINTS: endpoint } };
     const example = readmeExample(join(root, "README.md"));
     writeFileSync(join(programs, "app.mjs"), example.main.replace('from "quorate"', `from "${sdk}"`));
@@ -54,9 +39,43 @@ export async function use(
     const got = await run(command, ["get", "/installed"], here);
     const answers = [imported, old, got].map(({ stdout }) => stdout.trim());
     if (answers.some((answer) => answer !== version)) throw new Error(`${server} and ${sdk}: got ${answers}`);
+  });
+}
+
+/** Runs `work` while the command `server` runs a cluster on disk in `folder`. */
+export function withDevCluster(
+  server: string,
+  folder: string,
+  env: NodeJS.ProcessEnv,
+  work: (endpoint: string) => Promise<void>,
+): Promise<void> {
+  const args = ["dev", "--port", "0", "--data-dir", mkdtempSync(join(folder, "data-"))];
+  return withProgram(server, args, { cwd: folder, env }, /^ready: (\S+)\s/m, work);
+}
+
+/** Starts a program, and calls `work` with the address that `ready` finds in its output. Then stops it. */
+export async function withProgram(
+  file: string,
+  args: readonly string[],
+  options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv },
+  ready: RegExp,
+  work: (address: string) => Promise<void>,
+): Promise<void> {
+  const child = spawn(file, args, { ...options, stdio: ["ignore", "pipe", "inherit"] });
+  try {
+    let printed = "";
+    for await (const text of child.stdout.setEncoding("utf8").iterator({ destroyOnReturn: false })) {
+      printed += text;
+      if (ready.test(printed)) break;
+    }
+    // The program would stop if its output were closed.
+    child.stdout.resume();
+    const address = ready.exec(printed)?.[1];
+    if (address === undefined) throw new Error(`${file} did not come up: ${printed}`);
+    await work(address);
   } finally {
-    const ended = cluster.exitCode === null ? once(cluster, "exit") : undefined;
-    cluster.kill("SIGINT");
+    const ended = child.exitCode === null ? once(child, "exit") : undefined;
+    child.kill("SIGINT");
     await ended;
   }
 }

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { Worker } from "node:worker_threads";
+import { Worker, type WorkerOptions } from "node:worker_threads";
 import type { EndpointPool } from "../../endpoints/endpoint-pool.js";
 import type { TlsOptions } from "../../endpoints/tls-source.js";
 import { Internal } from "../../errors/quorate-error.js";
@@ -49,6 +49,11 @@ function program(): URL {
   );
 }
 
+/** Avoids `new Worker`, for which Turbopack would bundle every file beside this one, and their imports. */
+function startWorker(options: WorkerOptions): Worker {
+  return Reflect.construct(Worker, [program(), options]);
+}
+
 /**
  * A thread that renews a session's lease while the application's own thread is busy. It has its own
  * connections, and steps in once half of the TTL has passed without a renewal.
@@ -94,7 +99,7 @@ export class LeaseThread {
       clockMs: performance.now(),
     };
     await new Promise<void>((resolve, reject) => {
-      const worker = new Worker(program(), {
+      const worker = startWorker({
         workerData,
         name: "quorate-lease",
         // Do not inherit the application's flags, such as a debugger port or preloaded modules.
