@@ -8,6 +8,10 @@ it.each([
   ],
   ["Name resolution failed for target dns:nohost.invalid:7400", "unknown host"],
   [
+    "No connection established. Last error: 80AC:error:0A000460:SSL routines:ssl3_read_bytes:tlsv1 alert no application protocol:../rec_layer_s3.c:918:SSL alert number 120\n. Resolution note: ",
+    "the server does not speak gRPC: check that this is the right port",
+  ],
+  [
     "No connection established. Last error: Protocol error (2026-01-02T03:04:05.678Z). Resolution note: ",
     "the server does not speak gRPC: check that this is the right port",
   ],

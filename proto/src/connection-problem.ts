@@ -19,7 +19,10 @@ const meanings: readonly (readonly [found: RegExp, meaning: string, mayBeExpiry?
     "the server closed the connection without responding: it is stopping, is down behind a proxy, or requires TLS. To use TLS, pass --tls-ca (`tls` in the SDK, --peer-tls-ca between nodes)",
   ],
   [/EMFILE|ENFILE/, "this process has too many open files"],
-  [/Protocol error/, "the server does not speak gRPC: check that this is the right port"],
+  [
+    /Protocol error|alert no application protocol/,
+    "the server does not speak gRPC: check that this is the right port",
+  ],
   [/alert certificate required/, "the server requires a client certificate, but none was presented"],
   [
     CLOSED_AT_ONCE,

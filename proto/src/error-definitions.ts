@@ -123,7 +123,8 @@ export const errorDefinitions = {
     exitCode: 1,
     meaning:
       "a read or watch requested a revision that was compacted: start from the current state, or keep more history",
-    remedy: "on the command line, read without --revision, or watch with --initial or --relist",
+    remedy:
+      "older values remain only in backups: see `quorate runbook deleted-keys`; for a watch, pass --initial or --relist",
   },
   FUTURE_REVISION: {
     mutation: "refused",

@@ -3,6 +3,7 @@ import type { UnaryCalls, UnaryRunner } from "../calls/unary-runner.js";
 import type { ClusterClient } from "../cluster/cluster-client.js";
 import type { HistoryBinding } from "../endpoints/history-binding.js";
 import { callName } from "../errors/call-name.js";
+import { inCall } from "../errors/in-call.js";
 import { InvalidArgument, type QuorateError } from "../errors/quorate-error.js";
 import { readHistory } from "../kv/history.js";
 import { KvClient } from "../kv/kv-client.js";
@@ -149,7 +150,9 @@ export class CallRoutes implements ClientSessions, TransactionClient {
 
   /** Commits one attempt of `transact`. */
   txn(spec: TxnSpec, options: MutationOptions): Promise<TxnOutcome> {
-    return this.routeWrite("transact", options, (kv, remaining) => kv.txn(spec, remaining));
+    return this.routeWrite("transact", options, (kv, remaining) =>
+      inCall("transact", kv.txn(spec, remaining)),
+    );
   }
 
   // Locks, and whatever else a session owns
@@ -164,7 +167,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     // The wait for the next session would otherwise end after `requestTimeoutMs`.
     const waitsIndefinitely = sessions.isUnsettled && options.timeoutMs === undefined;
     const timed = waitsIndefinitely ? { ...options, timeoutMs: Number.POSITIVE_INFINITY } : options;
-    return this.#runOnSession(sessions, action, timed, start);
+    return inCall(action, this.#runOnSession(sessions, action, timed, start));
   }
 
   /** Waits for a session that has not ended, for a recipe that then makes its own calls on it. */

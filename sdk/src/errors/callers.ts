@@ -31,3 +31,12 @@ export function withCallers(error: unknown): unknown {
   error.stack = `${stack}${added}`;
   return error;
 }
+
+/** Replaces an error's message, also in its stack trace. */
+export function reword(error: QuorateError, message: string): void {
+  const reworded = (stack = ""): string => stack.replace(error.message, () => message);
+  const parts = stacks.get(error);
+  if (parts !== undefined) stacks.set(error, { ...parts, stack: reworded(parts.stack) });
+  error.stack = reworded(error.stack);
+  error.message = message;
+}

@@ -12,6 +12,7 @@ import type { ConfigVersion, StoredState } from "#common/recipes/config-state";
 import { ConfigPaths } from "#common/recipes/configurations";
 import { snapshotText } from "#common/recipes/reader-snapshots";
 import type { ErrorBoundary } from "../../errors/error-boundary.js";
+import { inCall } from "../../errors/in-call.js";
 import {
   Compacted,
   type DocumentIssue,
@@ -195,7 +196,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
         `publish: documents.${unknown}: unknown document; the documents are ${names}`,
       );
     }
-    return this.#publish(new Map(Object.entries(documents)), options);
+    return inCall("publish", this.#publish(new Map(Object.entries(documents)), options));
   }
 
   /**
@@ -227,7 +228,10 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       });
       this.#assertValid("keepSchema", check(Object.fromEntries(valuesAfter(stored))));
     }
-    const { revision, succeeded } = await this.#commit(schemaChange(this.#paths, stored, schema), options);
+    const { revision, succeeded } = await inCall(
+      "keepSchema",
+      this.#commit(schemaChange(this.#paths, stored, schema), options),
+    );
     if (!succeeded) this.#conflict("keepSchema", stored.revision, "another client published first");
     await this.#shownAt(revision, options);
     return { revision };
@@ -270,7 +274,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const { documents } = this.#version(revision);
     const change = rollbackChange(this.#stored, documents);
     const ifRevision = this.problem?.revision ?? this.revision;
-    return this.#publish(change, { ifRevision, note: `rolled back to revision ${revision}`, ...options });
+    const note = `rolled back to revision ${revision}`;
+    return inCall("rollback", this.#publish(change, { ifRevision, note, ...options }));
   }
 
   /** Stops the updates; the documents stay as they are. Never rejects. */

@@ -1,4 +1,5 @@
 import { parseObject } from "#common/json";
+import { inCall } from "../../errors/in-call.js";
 import { onAbort, onceAborted } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
@@ -120,7 +121,7 @@ export class Registration extends Handle implements AsyncDisposable {
     this.#publish(update);
     const published = this.#details;
     try {
-      await this.#key.written();
+      await inCall("update", this.#key.written());
       this.#accepted = published;
     } catch (error) {
       // Revert a rejected update, so that later updates do not include its fields. An update made in the

@@ -1,3 +1,4 @@
+import { inCall } from "../../errors/in-call.js";
 import { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
 import type { AcquireOptions, WaitListener } from "../ownership/options.js";
@@ -38,7 +39,7 @@ export class Leadership extends Held {
   /** Announces a new value to observers. Throws Fenced when the leadership was lost. */
   async proclaim(...args: [value: string]): Promise<void> {
     const [announced] = leadershipCalls.proclaim(...args);
-    await this.#client.put(this.path, announced, { lease: "session", fence: this });
+    await inCall("proclaim", this.#client.put(this.path, announced, { lease: "session", fence: this }));
   }
 
   /** Gives up the leadership. Resolves when the next candidate can take over. */

@@ -1,3 +1,4 @@
+import { inCall } from "../../errors/in-call.js";
 import { DeadlineExceeded, InvalidArgument, OutcomeUnknown, TooLarge } from "../../errors/quorate-error.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
@@ -58,7 +59,10 @@ export class IdAllocator extends Handle {
   async #take(): Promise<void> {
     try {
       // All callers share the block, so it must not depend on the lock of the first one.
-      const first = await transact(this.#client, (tx) => this.#reserve(tx), { fence: null });
+      const first = await inCall(
+        `ids ${this.key}`,
+        transact(this.#client, (tx) => this.#reserve(tx), { fence: null }),
+      );
       this.#next = first;
       this.#end = first + this.#block;
     } catch (error) {

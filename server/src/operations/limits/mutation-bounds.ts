@@ -93,6 +93,16 @@ export function checkedPutTtl(ttlMs: number): number {
   );
 }
 
+/** The most sequential puts below `key` that a transaction can apply. */
+function sequentialPutsOf({ then, otherwise }: Txn, key: string): number {
+  const countOf = (operations: Txn["then"]): number =>
+    operations.reduce((count, each) => {
+      if (each.kind === "txn") return count + sequentialPutsOf(each, key);
+      return each.kind === "put" && each.sequential && each.key === key ? count + 1 : count;
+    }, 0);
+  return Math.max(countOf(then), countOf(otherwise));
+}
+
 function checkTxnLimits(txn: Txn, operationsMax: number, agreed: RequestLimits): void {
   const defect = checkTxn(txn, operationsMax);
   switch (defect?.kind) {
@@ -107,7 +117,9 @@ function checkTxnLimits(txn: Txn, operationsMax: number, agreed: RequestLimits):
     case "duplicateKey":
       throw new RequestError(
         "INVALID_ARGUMENT",
-        `a transaction must not change a key more than once, but this one can change ${shortPathOf(defect.key)} twice`,
+        sequentialPutsOf(txn, defect.key) > 1
+          ? `a transaction takes only one sequential put below ${shortPathOf(defect.key)}, because the new key is named after the revision; so it can send one message for each queue and priority: combine the messages, or use several queues or priorities`
+          : `a transaction must not change a key more than once, but this one can change ${shortPathOf(defect.key)} twice`,
       );
     case "tooDeep":
       throw new RequestError(
