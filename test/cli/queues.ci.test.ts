@@ -40,3 +40,22 @@ it("queue consume exits after --count messages", async () => {
   expect(await output("queue", "consume", "/queues/few", "--count", "2", "--", "cat")).toBe("12");
   expect(await output("queue", "count", "/queues/few")).toMatch(/^ready {3}1\ndelayed 0\ntaken {3}0\n/);
 });
+
+it("interrupting queue consume uses up no attempt of the running job's message", async () => {
+  await output("queue", "send", "/queues/long", "job");
+  const args = [
+    "queue",
+    "consume",
+    "/queues/long",
+    "--",
+    "sh",
+    "-c",
+    "echo $QUORATE_ATTEMPT; exec sleep 600",
+  ];
+  for (const attempt of ["1", "2", "2"]) {
+    await using consuming = new CliProcess(args, { endpoints: cluster.endpoints });
+    await consuming.prints(/\d\n/);
+    consuming.signal("SIGTERM");
+    expect((await consuming.end()).stdout).toBe(`${attempt}\n`);
+  }
+});

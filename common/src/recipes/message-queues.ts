@@ -119,6 +119,11 @@ export function deliveriesOf(message: string): string {
   return `${message}/deliveries`;
 }
 
+/** Returns the path of the key whose version counts those of the deliveries that use up no attempt. */
+export function interruptionsOf(message: string): string {
+  return `${message}/interruptions`;
+}
+
 /** The message that a receiver's lock belongs to; undefined for any other key. */
 export function messageOfClaim(path: string): string | undefined {
   return /^(.*)\/claim\/[0-9]{16}$/.exec(path)?.[1];

@@ -65,6 +65,8 @@ export const queueConsume = defineCommand({
         context.terminal.error(
           `quorate: ${command[0]} was stopped for ${message.path}, so the message is not done: ${why}`,
         );
+        // The reason of the abort tells `consume` that the job has not failed.
+        stop.throwIfAborted();
         throw new Error(`stopped: ${why}`);
       }
       if (code !== exitCode.ok) {

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { setImmediate } from "node:timers/promises";
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
@@ -428,4 +429,41 @@ describe("a message queue", () => {
     const message = await mail.receive();
     expect([message.text(), message.attempt]).toEqual(["a", 1]);
   });
+});
+
+it.each(["signal", "close"])("a shutdown by %s uses up no attempt, but marks a redelivery", async (how) => {
+  const node = await startNode();
+  const mail = (await open(node)).queue(path, { attemptsMax: 2 });
+  await mail.send("long job");
+  const attempts: number[] = [];
+  for (let shutdowns = 1; shutdowns <= 3; shutdowns += 1) {
+    const [client, stop] = [await open(node), new AbortController()];
+    const work = async (signal: AbortSignal, { attempt }: Message): Promise<void> => {
+      attempts.push(attempt);
+      await once(signal, "abort");
+      signal.throwIfAborted();
+    };
+    const consuming = client.queue(path, { attemptsMax: 2 }).consume(work, { signal: stop.signal });
+    const ended = consuming.catch(() => undefined);
+    await eventually(() => attempts.length === shutdowns);
+    if (how === "signal") stop.abort();
+    else await client.close();
+    await ended;
+  }
+  expect(attempts).toEqual([1, 2, 2]);
+  await (await mail.receive()).retry();
+  expect(await mail.count()).toMatchObject({ dead: 0 });
+  await (await mail.receive()).retry();
+  expect(await mail.count()).toMatchObject({ dead: 1 });
+});
+
+it("names the limit of one message for each queue and priority in a transaction", async () => {
+  const client = await open(await startNode());
+  const mail = client.queue(path);
+  const then = [mail.sendOp("a"), mail.sendOp("b", { priority: 1 })];
+  await expect(client.txn({ then: [...then, mail.sendOp("c")] })).rejects.toThrow(
+    "one message for each queue",
+  );
+  await client.txn({ then });
+  expect(await mail.count()).toMatchObject({ ready: 2 });
 });

@@ -3,6 +3,7 @@ import { bounds } from "../../bounds.js";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { isFinal, isTemporary } from "../../errors/classification.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
+import { inCall } from "../../errors/in-call.js";
 import { OutcomeUnknown, type QuorateError, QuotaExceeded } from "../../errors/quorate-error.js";
 import { thrownText } from "../../errors/thrown-text.js";
 import { compare } from "../../kv/compare.js";
@@ -27,7 +28,8 @@ import type { QueueClient, WorkSource } from "../ownership/queue-client.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
 import { whileWaiting } from "../ownership/waiting.js";
 import { queueCalls } from "./arguments.js";
-import { giveBack, Message } from "./message.js";
+import { giveBack } from "./claim.js";
+import { Message } from "./message.js";
 import type { ConsumeOptions, MessageOptions, QueueCount, QueueOptions, SendOptions } from "./options.js";
 import { Claimant } from "./receive.js";
 
@@ -102,7 +104,13 @@ export class MessageQueue extends Handle {
   async send(
     ...args: [value: string | Uint8Array, options?: SendOptions]
   ): Promise<{ readonly path: string }> {
-    const [value, { priority = 0, delayMs = 0, ...mutation }] = queueCalls.send(...args);
+    return inCall("queue.send", this.#send(...queueCalls.send(...args)));
+  }
+
+  async #send(
+    value: string | Uint8Array,
+    { priority = 0, delayMs = 0, ...mutation }: SendOptions,
+  ): Promise<{ readonly path: string }> {
     const left = timeLeft({ timeoutMs: await this.#admit(mutation) });
     const lane =
       delayMs === 0
@@ -115,7 +123,8 @@ export class MessageQueue extends Handle {
   /**
    * Returns an operation that sends a message as part of a transaction: pass it in `then` of `txn`, or to
    * `tx.add` in `transact`. The message is sent if and only if the transaction commits, so a compare on a key
-   * of your own makes the send idempotent. `lengthMax` does not apply to it.
+   * of your own makes the send idempotent. `lengthMax` does not apply to it. A transaction takes one
+   * message for each queue and priority.
    *
    * @example
    * await quorate.txn({
@@ -131,23 +140,25 @@ export class MessageQueue extends Handle {
   /** Waits for a message. `timeoutMs` limits the wait, which is unlimited by default. */
   async receive(...args: [options?: AcquireOptions]): Promise<Message> {
     const [options] = queueCalls.receive(...args);
-    return this.#receive("queue.receive", options);
+    return this.#receive("queue.receive", options, () => false);
   }
 
-  /** `action` is the name of the public call, for error messages. */
+  /** `action` is the name of the public call, for error messages. For `isShuttingDown`, see `Delivery`. */
   async #receive(
     action: string,
     { signal, timeoutMs = Number.POSITIVE_INFINITY }: AcquireOptions,
+    isShuttingDown: () => boolean,
   ): Promise<Message> {
     const deadline = new Deadline(timeoutMs);
     try {
       const client = await this.#sessions.onSession(action, { signal, timeoutMs });
       for (;;) {
         const waiting = { signal, timeoutMs: deadline.leftMs };
-        const message = await whileWaiting(client, this.#paths.root, waiting, (stop) =>
-          this.#next(client, stop.signal),
+        const claiming = whileWaiting(client, this.#paths.root, waiting, (stop) =>
+          this.#next(client, stop.signal, isShuttingDown),
         );
-        if (message.attempt <= this.#attemptsMax) return message;
+        const { message, attempts } = await inCall(action, claiming);
+        if (attempts <= this.#attemptsMax) return message;
         const reason = "no receiver reported an outcome";
         await message.retry({ reason, ...waiting }).finally(() => message[Symbol.asyncDispose]());
       }
@@ -159,8 +170,9 @@ export class MessageQueue extends Handle {
   /**
    * Runs `work` on one message at a time. If `work` returns, the message is acknowledged, even if its signal
    * was aborted; so unfinished work must throw, for example with `signal.throwIfAborted()`. If `work` throws,
-   * the message is redelivered later. Resolves after `countMax` messages, or when `signal` is aborted and the
-   * current work has returned. If no node responds at that point, the last outcome is reported in the
+   * the message is redelivered later. Work that ends with the abort of `signal`, or with the client's `close`,
+   * uses up none of the message's attempts. Resolves after `countMax` messages, or when `signal` is aborted
+   * and the current work has returned. If no node responds at that point, the last outcome is reported in the
    * background. Rejects if the client is closed, or if permission is denied or storage is full before the
    * first message is received (receiving writes two keys). If that happens later, the call waits and emits a
    * process warning. Inside the function of a lock, it also stops when that lock is lost.
@@ -189,7 +201,10 @@ export class MessageQueue extends Handle {
    * thousand.
    */
   async count(...args: [options?: CallOptions]): Promise<QueueCount> {
-    const [options] = queueCalls.count(...args);
+    return inCall("queue.count", this.#count(...queueCalls.count(...args)));
+  }
+
+  async #count(options: CallOptions): Promise<QueueCount> {
     const left = timeLeft(options);
     let nowMs: number | undefined;
     const count = { ready: 0, delayed: 0, taken: 0, dead: 0 };
@@ -231,7 +246,10 @@ export class MessageQueue extends Handle {
    * number.
    */
   async redrive(...args: [options?: CallOptions]): Promise<number> {
-    const [options] = queueCalls.redrive(...args);
+    return inCall("queue.redrive", this.#redrive(...queueCalls.redrive(...args)));
+  }
+
+  async #redrive(options: CallOptions): Promise<number> {
     const left = timeLeft(options);
     const { dead } = this.#paths;
     let count = 0;
@@ -260,15 +278,21 @@ export class MessageQueue extends Handle {
     }
   }
 
-  async #next(client: QueueClient, signal: AbortSignal): Promise<Message> {
+  async #next(
+    client: QueueClient,
+    signal: AbortSignal,
+    isShuttingDown: () => boolean,
+  ): Promise<{ readonly message: Message; readonly attempts: number }> {
     const claimant = this.#claimants.get(client) ?? new Claimant(client, this.#paths, this.#clock);
     this.#claimants.set(client, claimant);
     for (;;) {
       const claim = await claimant.next(signal);
-      if (!client.lapsed && !signal.aborted)
-        return new Message(client, this.#paths, claim, this.#attemptsMax, this.#clock);
+      if (!client.lapsed && !signal.aborted) {
+        const delivery = { claim, attemptsMax: this.#attemptsMax, isShuttingDown };
+        return { message: new Message(client, this.#paths, delivery, this.#clock), attempts: claim.attempts };
+      }
       // The session may have expired, so deliver no message until a keepalive succeeds.
-      void giveBack(client, claim, true);
+      void giveBack(client, claim, "unseen");
       signal.throwIfAborted();
       await pause(RETRY_PAUSE_MS);
     }
@@ -276,12 +300,14 @@ export class MessageQueue extends Handle {
 
   async #consume(consuming: Consuming): Promise<void> {
     const { stopped } = consuming;
+    const isShuttingDown = (): boolean => stopped.aborted || this.#sessions.closed.aborted;
     while (!stopped.aborted && consuming.left > 0) {
       // Decrement before receiving, so that concurrent consumers do not exceed `countMax`.
       consuming.left -= 1;
       let isDone = false;
       try {
-        const message = await consuming.warning.of(this.#receive("queue.consume", { signal: stopped }));
+        const receiving = this.#receive("queue.consume", { signal: stopped }, isShuttingDown);
+        const message = await consuming.warning.of(receiving);
         consuming.hasBegun = true;
         isDone = await processMessage(message, consuming);
       } catch (error) {

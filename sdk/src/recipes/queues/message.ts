@@ -1,26 +1,25 @@
-import { claimOf, deliveriesOf, type MessageLocation, type QueuePaths } from "#common/recipes/message-queues";
+import { claimOf, type QueuePaths } from "#common/recipes/message-queues";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
+import { inCall } from "../../errors/in-call.js";
 import { Closed, OutcomeUnknown, type QuorateError } from "../../errors/quorate-error.js";
-import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
 import type { Ownership } from "../../kv/options.js";
 import type { TxnOp } from "../../kv/txn.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { leaveQueue } from "../ownership/departure.js";
-import { entryPath } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { noteRelease } from "../ownership/running-work.js";
 import { messageCalls } from "./arguments.js";
+import { type Claim, giveBack } from "./claim.js";
 import type { RetryOptions } from "./options.js";
 
-/** A message, and the key (claim) that locks it for one receiver. */
-export interface Claim {
-  readonly place: MessageLocation;
-  readonly entry: Entry;
-  readonly token: number;
-  readonly attempt: number;
+/** A claim that is handed to a receiver. */
+interface Delivery {
+  readonly claim: Claim;
+  readonly attemptsMax: number;
+  /** Whether the receiver is stopping. A message that it then returns has not failed. */
+  readonly isShuttingDown: () => boolean;
 }
 
 /**
@@ -38,6 +37,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   readonly #paths: QueuePaths;
   readonly #claim: Claim;
   readonly #attemptsMax: number;
+  readonly #isShuttingDown: () => boolean;
   readonly #clock: ClusterClock;
   /** Checks the session's clock on access, so that a paused process sees the loss before its timers fire. */
   readonly #lost = lazyAbortController(() => this.#client.lapsed);
@@ -53,8 +53,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   constructor(
     client: QueueClient,
     paths: QueuePaths,
-    claim: Claim,
-    attemptsMax: number,
+    { claim, attemptsMax, isShuttingDown }: Delivery,
     clock: ClusterClock,
   ) {
     super();
@@ -63,6 +62,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
     this.#paths = paths;
     this.#claim = claim;
     this.#attemptsMax = attemptsMax;
+    this.#isShuttingDown = isShuttingDown;
     this.#unsubscribe = client.onLapse((reason) => this.#end(reason));
   }
 
@@ -86,11 +86,12 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   }
 
   /**
-   * The delivery count: 1 for the first delivery, and higher if another receiver may already have processed
-   * the message.
+   * The number of this attempt: 1 for the first delivery, and higher if another receiver may already have
+   * processed the message. A delivery that ended in an orderly shutdown does not raise it above 2.
    */
   get attempt(): number {
-    return this.#claim.attempt;
+    const { attempts, isRedelivery } = this.#claim;
+    return Math.max(attempts, isRedelivery ? 2 : 1);
   }
 
   get value(): Uint8Array {
@@ -133,7 +134,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   done(...args: [options?: CallOptions]): Promise<void> {
     const [options] = messageCalls.done(...args);
     noteRelease(this);
-    return this.#settle([], options);
+    return inCall("message.done", this.#settle([], options));
   }
 
   /**
@@ -141,17 +142,21 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    * letter instead.
    */
   retry(...args: [options?: RetryOptions]): Promise<void> {
-    const [{ delayMs = 0, reason = "", ...call }] = messageCalls.retry(...args);
+    return inCall("message.retry", this.#retry(...messageCalls.retry(...args)));
+  }
+
+  #retry({ delayMs = 0, reason = "", ...call }: RetryOptions): Promise<void> {
     noteRelease(this);
-    const { attempt, priority, path } = this;
-    if (attempt >= this.#attemptsMax) {
+    const { priority, path } = this;
+    const { attempts } = this.#claim;
+    if (attempts >= this.#attemptsMax) {
       const letter = this.#paths.deadLetter(path);
       return this.#settle([op.put(letter, this.value), op.put(`${letter}/reason`, reason)], call);
     }
     const now = this.#clock.now();
     this.#retried = now;
     return now.then((nowMs) => {
-      const lane = this.#paths.laterLane({ dueMs: nowMs + delayMs, priority, deliveries: attempt });
+      const lane = this.#paths.laterLane({ dueMs: nowMs + delayMs, priority, deliveries: attempts });
       return this.#settle([op.put(lane, this.value, { sequential: true })], call);
     });
   }
@@ -184,25 +189,10 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    */
   #end(reason: QuorateError, gone?: Promise<void>): void {
     if (this.#lost.signal.aborted) return;
+    const ending = this.#isShuttingDown() ? "interrupted" : "abandoned";
     this.#givenBack =
-      gone ?? this.#client.work.releaseAfterUse(this, () => giveBack(this.#client, this.#claim));
+      gone ?? this.#client.work.releaseAfterUse(this, () => giveBack(this.#client, this.#claim, ending));
     this.#lost.abort(reason);
     this.#unsubscribe();
   }
-}
-
-/**
- * Returns a message to the queue, and resolves once another receiver can get it. Never rejects. `unseen`
- * means that the claim completed too late for its receiver to see the message; a first claim then does not
- * count as a delivery.
- */
-export function giveBack(
-  client: QueueClient,
-  { place, token, attempt }: Claim,
-  unseen = false,
-): Promise<void> {
-  const key = claimOf(place.path);
-  const isFirst = attempt === place.deliveries + 1;
-  const counted = unseen && isFirst ? [deliveriesOf(place.path)] : [];
-  return leaveQueue(client, { key, path: entryPath(key, token), token }, counted);
 }

@@ -1,6 +1,7 @@
 import {
   claimOf,
   deliveriesOf,
+  interruptionsOf,
   type MessageLocation,
   messageOfClaim,
   type QueuePaths,
@@ -15,7 +16,7 @@ import { retryTemporary } from "../../process/retry.js";
 import { untilDeadline } from "../../process/timeout.js";
 import type { WatchEvent } from "../../watch/watch-event.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { type Claim, giveBack } from "./message.js";
+import { type Claim, giveBack } from "./claim.js";
 
 /**
  * The minimum and maximum number of unclaimed messages that one scan finds, so that receivers can claim
@@ -156,7 +157,7 @@ export class Claimant {
     try {
       const claim = await retryTemporary(() => claimOrGiveBack(this.#client, place, signal), signal);
       if (claim === undefined) return false;
-      if (!receiver.take(claim)) void giveBack(this.#client, claim, true);
+      if (!receiver.take(claim)) void giveBack(this.#client, claim, "unseen");
     } catch (error) {
       receiver.fail(error);
     }
@@ -224,7 +225,7 @@ async function claimOrGiveBack(
     return await untilDeadline(claiming, Number.POSITIVE_INFINITY, late, signal);
   } catch (error) {
     claiming.then(
-      (claim) => (claim === undefined ? undefined : giveBack(client, claim, true)),
+      (claim) => (claim === undefined ? undefined : giveBack(client, claim, "unseen")),
       () => undefined,
     );
     throw error;
@@ -244,17 +245,19 @@ async function claimPlace(
         op.get(path),
         op.put(claimOf(path), "", { sequential: true, lease: "session" }),
         op.put(deliveriesOf(path), "", { returnPrevious: true }),
+        op.get(interruptionsOf(path)),
       ],
       // Allow this write to exceed the quota slightly. Otherwise a queue at its quota could never be drained.
       usesReserve: true,
     },
     { timeoutMs: Number.POSITIVE_INFINITY, withdraw },
   );
-  const [read, put, counted] = outcome.results;
+  const [read, put, counted, interrupted] = outcome.results;
   if (!outcome.succeeded || read?.kind !== "get" || read.entry === undefined) return undefined;
-  if (put?.kind !== "put" || counted?.kind !== "put") return undefined;
-  const attempt = place.deliveries + (counted.previous?.version ?? 0) + 1;
-  return { place, entry: read.entry, token: outcome.revision, attempt };
+  if (put?.kind !== "put" || counted?.kind !== "put" || interrupted?.kind !== "get") return undefined;
+  const earlier = place.deliveries + (counted.previous?.version ?? 0);
+  const attempts = earlier - (interrupted.entry?.version ?? 0) + 1;
+  return { place, entry: read.entry, token: outcome.revision, attempts, isRedelivery: earlier > 0 };
 }
 
 /** Resolves when a message may have become available, or the clock needs to be checked again. */
