@@ -228,7 +228,7 @@ const values = {
   queueLengthMax: 100_000,
   /** Maximum number of messages that one `consume` call processes concurrently. */
   queueConcurrencyMax: 1_000,
-  /** Maximum keys in `lockAll`. They are acquired sequentially, so more would be slow. */
+  /** Maximum keys in `lockAll`. As a fence, each takes one of the 128 operations of a transaction. */
   lockedKeysMax: 100,
   /**
    * Maximum parties of a barrier. One transaction admits them all, so this is somewhat below the limit on its

@@ -54,6 +54,7 @@ export { op } from "./kv/op.js";
 export type {
   DeleteOptions,
   GetOptions,
+  JointOwnership,
   LeaseChoice,
   ListOptions,
   MutationOptions,
@@ -109,7 +110,7 @@ export type { PickOptions } from "./recipes/discovery/pick.js";
 export type { Registration } from "./recipes/discovery/registration.js";
 export type { CampaignOptions, Leadership } from "./recipes/election/leadership.js";
 export type { Leader, ObserveOptions } from "./recipes/election/observe.js";
-export type { DetachedLock } from "./recipes/locks/detached-lock.js";
+export type { DetachedLock, DetachedLockId } from "./recipes/locks/detached-lock.js";
 export type { Lock } from "./recipes/locks/lock.js";
 export type { MultiLock } from "./recipes/locks/multi-lock.js";
 export type { Permit } from "./recipes/locks/semaphore.js";

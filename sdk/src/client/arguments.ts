@@ -23,11 +23,11 @@ import { importBatch } from "../cluster/import-batch.js";
 import type { MutationId } from "../errors/quorate-error.js";
 import {
   deleteOptions,
+  fence,
   getOptions,
   historyOptions,
   listOptions,
   mutationOptions,
-  ownership,
   putOptions,
   walkOptions,
 } from "../kv/option-readers.js";
@@ -40,7 +40,7 @@ import { configOptions } from "../recipes/config/arguments.js";
 import { schemas } from "../recipes/config/schema-reader.js";
 import { discoverOptions, registerOptions } from "../recipes/discovery/arguments.js";
 import { observeOptions } from "../recipes/election/arguments.js";
-import { detachedLock, distinctKeys } from "../recipes/locks/arguments.js";
+import { detachedLock, detachedLockId, distinctKeys, keyOrKeys } from "../recipes/locks/arguments.js";
 import {
   acquireOptions,
   campaignOptions,
@@ -105,11 +105,11 @@ export const clientCalls = {
   restoreLease: call("restoreLease", argument("lease", savedLease), options(mutationOptions)),
   lock: call("lock", key, options(lockOptions)),
   tryLock: call("tryLock", key, options(lockOptions)),
-  withLock: call("withLock", key, work, options(lockOptions)),
+  withLock: call("withLock", argument("key", keyOrKeys), work, options(lockOptions)),
   lockDetached: call("lockDetached", key, argument("ttlMs", duration), options(detachedLockOptions)),
   tryLockDetached: call("tryLockDetached", key, argument("ttlMs", duration), options(detachedLockOptions)),
   renewLock: call("renewLock", argument("lock", detachedLock), options(callOptions)),
-  releaseLock: call("releaseLock", argument("lock", detachedLock), options(callOptions)),
+  releaseLock: call("releaseLock", argument("lock", detachedLockId), options(callOptions)),
   readLock: call("readLock", key, options(lockOptions)),
   writeLock: call("writeLock", key, options(lockOptions)),
   barrier: call("barrier", key, argument("parties", parties), options(acquireOptions)),
@@ -119,7 +119,7 @@ export const clientCalls = {
   requestRelease: call("requestRelease", key, options(releaseRequestOptions)),
   who: call("who", key, options(callOptions)),
   lockManager: call("lockManager", argument("directory", queueKey)),
-  fenced: call("fenced", argument("ownership", ownership)),
+  fenced: call("fenced", argument("ownership", fence)),
   semaphore: call("semaphore", key, argument("permits", positiveNumber), options(lockOptions)),
   trySemaphore: call("trySemaphore", key, argument("permits", positiveNumber), options(lockOptions)),
   campaign: call("campaign", key, argument("name", textValue), options(campaignOptions)),

@@ -3,6 +3,7 @@ import type { ClusterClient } from "../cluster/cluster-client.js";
 import type { Member } from "../cluster/member.js";
 import type { NodeStatus } from "../cluster/node-status.js";
 import { attempt } from "../errors/attempt.js";
+import { inCall } from "../errors/in-call.js";
 import type { Entry } from "../kv/entry.js";
 import { readHistory, type Version } from "../kv/history.js";
 import type { MutationOptions } from "../kv/options.js";
@@ -35,7 +36,7 @@ import { acquireReadLock, acquireWriteLock } from "../recipes/locks/read-write-l
 import { requestRelease } from "../recipes/locks/request-release.js";
 import { runWhileLocked } from "../recipes/locks/run-while-locked.js";
 import { Permit } from "../recipes/locks/semaphore.js";
-import { runOnce, withWaitLimit } from "../recipes/locks/with-lock.js";
+import { hasOneKey, runOnce, type WithLockArguments, withWaitLimit } from "../recipes/locks/with-lock.js";
 import { FencedWrites } from "../recipes/ownership/fenced-writes.js";
 import type {
   DetachedLockOptions,
@@ -43,6 +44,7 @@ import type {
   RunOptions,
   WithLockOptions,
 } from "../recipes/ownership/options.js";
+import type { SessionClient } from "../recipes/ownership/queue-client.js";
 import type { OwnedWork } from "../recipes/ownership/run-while-owned.js";
 import { type LockContenders, who } from "../recipes/ownership/who.js";
 import { PartitionWorker } from "../recipes/partitions/partition-worker.js";
@@ -242,7 +244,9 @@ export class QuorateClient extends Handle implements Quorate {
   grantLease(
     ...args: Parameters<Quorate["grantLease"]>
   ): Promise<{ readonly id: number; readonly ttlMs: number }> {
-    return attempt(() => grantLease(this.#routes.runner, ...clientCalls.grantLease(...args)));
+    return attempt(() =>
+      inCall("grantLease", grantLease(this.#routes.runner, ...clientCalls.grantLease(...args))),
+    );
   }
 
   keepLeaseAlive(...args: Parameters<Quorate["keepLeaseAlive"]>): Promise<number> {
@@ -250,7 +254,9 @@ export class QuorateClient extends Handle implements Quorate {
   }
 
   revokeLease(...args: Parameters<Quorate["revokeLease"]>): Promise<void> {
-    return attempt(() => revokeLease(this.#routes.runner, ...clientCalls.revokeLease(...args)));
+    return attempt(() =>
+      inCall("revokeLease", revokeLease(this.#routes.runner, ...clientCalls.revokeLease(...args))),
+    );
   }
 
   saveLeases(...args: Parameters<Quorate["saveLeases"]>): Promise<SavedLease[]> {
@@ -259,7 +265,9 @@ export class QuorateClient extends Handle implements Quorate {
   }
 
   restoreLease(...args: Parameters<Quorate["restoreLease"]>): Promise<void> {
-    return attempt(() => restoreLease(this.#routes.runner, ...clientCalls.restoreLease(...args)));
+    return attempt(() =>
+      inCall("restoreLease", restoreLease(this.#routes.runner, ...clientCalls.restoreLease(...args))),
+    );
   }
 
   // Locks and semaphores
@@ -278,14 +286,20 @@ export class QuorateClient extends Handle implements Quorate {
     );
   }
 
-  async withLock<Result>(
-    ...args: [key: string, work: OwnedWork<Lock, Result>, options?: WithLockOptions]
-  ): Promise<Result> {
-    const [key, , { holdMaxMs, ...options }] = clientCalls.withLock(...args);
-    const lock = await this.#routes.routeAcquire("withLock", withWaitLimit(options), (session, remaining) =>
-      Lock.acquire(session, key, remaining),
-    );
-    return runOnce(lock, this.#routes.work.protect(args[1]), { signal: options.signal, holdMaxMs });
+  async withLock<Result>(...args: WithLockArguments<Result>): Promise<Result> {
+    const [, , { holdMaxMs, ...options }] = clientCalls.withLock(...args);
+    const run = async <Owned extends Lock | MultiLock>(
+      acquire: (session: SessionClient, remaining: WithLockOptions) => Promise<Owned>,
+      work: OwnedWork<Owned, Result>,
+    ): Promise<Result> => {
+      const lock = await this.#routes.routeAcquire("withLock", withWaitLimit(options), acquire);
+      return runOnce(lock, this.#routes.work.protect(work), { signal: options.signal, holdMaxMs });
+    };
+    if (hasOneKey(args))
+      return run((session, remaining) => Lock.acquire(session, args[0], remaining), args[1]);
+    // The caller may change its array while the call waits for a session.
+    const keys = [...args[0]];
+    return run((session, remaining) => MultiLock.acquire(session, keys, remaining), args[1]);
   }
 
   async runWhileLocked<Result>(
@@ -339,11 +353,13 @@ export class QuorateClient extends Handle implements Quorate {
   }
 
   who(...args: Parameters<Quorate["who"]>): Promise<LockContenders> {
-    return attempt(() => who(this.#routes.contenderReader, ...clientCalls.who(...args)));
+    return attempt(() => inCall("who", who(this.#routes.contenderReader, ...clientCalls.who(...args))));
   }
 
   requestRelease(...args: Parameters<Quorate["requestRelease"]>): Promise<boolean> {
-    return attempt(() => requestRelease(this, ...clientCalls.requestRelease(...args)));
+    return attempt(() =>
+      inCall("requestRelease", requestRelease(this, ...clientCalls.requestRelease(...args))),
+    );
   }
 
   fenced(...args: Parameters<Quorate["fenced"]>): FencedWrites {
@@ -359,7 +375,7 @@ export class QuorateClient extends Handle implements Quorate {
       withWaitLimit(options),
       (session, remaining) => Lock.acquire(session, key, remaining),
     );
-    return this.#detach(lock, ttlMs, options);
+    return inCall("lockDetached", this.#detach(lock, ttlMs, options));
   }
 
   async tryLockDetached(...args: Parameters<Quorate["tryLockDetached"]>): Promise<DetachedLock | undefined> {
@@ -369,7 +385,7 @@ export class QuorateClient extends Handle implements Quorate {
       withWaitLimit(options),
       (session, remaining) => Lock.tryAcquire(session, key, remaining),
     );
-    return lock && this.#detach(lock, ttlMs, options);
+    return lock && inCall("tryLockDetached", this.#detach(lock, ttlMs, options));
   }
 
   #detach(lock: Lock, ttlMs: number, options: DetachedLockOptions): Promise<DetachedLock> {
@@ -380,11 +396,11 @@ export class QuorateClient extends Handle implements Quorate {
   }
 
   renewLock(...args: Parameters<Quorate["renewLock"]>): Promise<number> {
-    return attempt(() => renewLock(this, ...clientCalls.renewLock(...args)));
+    return attempt(() => inCall("renewLock", renewLock(this, ...clientCalls.renewLock(...args))));
   }
 
   releaseLock(...args: Parameters<Quorate["releaseLock"]>): Promise<boolean> {
-    return attempt(() => releaseLock(this, ...clientCalls.releaseLock(...args)));
+    return attempt(() => inCall("releaseLock", releaseLock(this, ...clientCalls.releaseLock(...args))));
   }
 
   // Elections
@@ -404,7 +420,7 @@ export class QuorateClient extends Handle implements Quorate {
   }
 
   leader(...args: Parameters<Quorate["leader"]>): Promise<Leader | undefined> {
-    return attempt(() => leaderOf(this, ...clientCalls.leader(...args)));
+    return attempt(() => inCall("leader", leaderOf(this, ...clientCalls.leader(...args))));
   }
 
   observe(...args: Parameters<Quorate["observe"]>): AsyncGenerator<Leader | undefined, void, undefined> {

@@ -6,6 +6,7 @@ import type { HistoryOptions, Version } from "../kv/history.js";
 import type {
   DeleteOptions,
   GetOptions,
+  JointOwnership,
   ListOptions,
   MutationOptions,
   Ownership,
@@ -30,7 +31,7 @@ import type { DiscoverOptions, RegisterOptions } from "../recipes/discovery/opti
 import type { Registration } from "../recipes/discovery/registration.js";
 import type { CampaignOptions, Leadership } from "../recipes/election/leadership.js";
 import type { Leader, ObserveOptions } from "../recipes/election/observe.js";
-import type { DetachedLock } from "../recipes/locks/detached-lock.js";
+import type { DetachedLock, DetachedLockId } from "../recipes/locks/detached-lock.js";
 import type { Lock } from "../recipes/locks/lock.js";
 import type { MultiLock } from "../recipes/locks/multi-lock.js";
 import type { Permit } from "../recipes/locks/semaphore.js";
@@ -183,14 +184,22 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * `work`, if the lock is not acquired within `timeoutMs`, 30 s by default. If the lock was or may have been
    * lost, aborts the signal of `work`, waits for `work`, and rejects with Fenced or SessionExpired even if
    * `work` has returned. After `holdMaxMs`, it does not wait for `work`. Once `work` has started, every
-   * QuorateError has the outcome `unknown`. A mutex does not exclude `readLock`, `writeLock` or `semaphore`
-   * on the same key; for shared and exclusive work, use `lockManager`.
+   * QuorateError has the outcome `unknown`. For shared and exclusive work, use `lockManager`.
    */
   withLock<Result>(key: string, work: OwnedWork<Lock, Result>, options?: WithLockOptions): Promise<Result>;
   /**
+   * Runs `work` under up to 100 mutexes, which it acquires like `lockAll`. The writes of `work` are fenced by
+   * all of them, and the loss of one counts as the loss of all.
+   */
+  withLock<Result>(
+    keys: readonly string[],
+    work: OwnedWork<MultiLock, Result>,
+    options?: WithLockOptions,
+  ): Promise<Result>;
+  /**
    * Waits for a mutex. `timeoutMs` bounds the wait; by default it is unbounded. The `wait` of its
-   * DeadlineExceeded says who held the lock, or that no node responded. A mutex does not exclude `readLock`,
-   * `writeLock` or `semaphore` on the same key, and emits a process warning if it sees one of them.
+   * DeadlineExceeded says who held the lock, or that no node responded. Rejects with InvalidArgument while
+   * the key is in use as a read-write lock or a semaphore.
    */
   lock(key: string, options?: LockOptions): Promise<Lock>;
   /** Acquires a mutex if it has no holder and no waiters; otherwise resolves with undefined immediately. */
@@ -214,16 +223,16 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   renewLock(lock: DetachedLock, options?: CallOptions): Promise<number>;
   /**
    * Releases a detached lock. Resolves with false if it was no longer held, and never affects a later holder.
-   * Needs no session.
+   * Its `key` and `token` are enough. Rejects with InvalidArgument if they belong to a lock that is not
+   * detached. Needs no session.
    */
-  releaseLock(lock: DetachedLock, options?: CallOptions): Promise<boolean>;
+  releaseLock(lock: DetachedLock | DetachedLockId, options?: CallOptions): Promise<boolean>;
   /**
    * Waits for a read lock. Any number of readers can hold it together, but never while there is a writer. A
-   * reader that arrives after a waiting writer waits for that writer. Only `writeLock` excludes readers;
-   * `lock` and `withLock` on the same key do not.
+   * reader that arrives after a waiting writer waits for that writer.
    */
   readLock(key: string, options?: LockOptions): Promise<Lock>;
-  /** Waits for the write lock of the same key, which excludes every reader and writer, but no mutex. */
+  /** Waits for the write lock of the same key, which excludes every reader and writer. */
   writeLock(key: string, options?: LockOptions): Promise<Lock>;
   /**
    * Returns the standard Web Locks API for the read-write locks in a directory. Use it in place of
@@ -238,7 +247,7 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   who(key: string, options?: CallOptions): Promise<LockContenders>;
   /**
    * Acquires up to 100 mutexes together: either all of them or none. Other clients can request overlapping
-   * sets in any order without a deadlock.
+   * sets in any order without a deadlock. If all are free, this takes one round trip.
    */
   lockAll(keys: readonly string[], options?: LockOptions): Promise<MultiLock>;
   /**
@@ -251,7 +260,7 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * Returns write methods that attach the fencing token of a lock or leadership automatically. They throw
    * Fenced and change nothing once the key has another owner.
    */
-  fenced(ownership: Ownership): FencedWrites;
+  fenced(ownership: Ownership | JointOwnership): FencedWrites;
   /**
    * Waits for one of `permits` permits. It waits while that many are taken, whatever number their holders
    * gave. Rejects with InvalidArgument while the key is in use as another kind of lock.

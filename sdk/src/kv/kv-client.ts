@@ -1,8 +1,10 @@
 import { type OperationResponse, type OperationRunner, unexpectedResponse } from "../calls/operation.js";
+import { inCall } from "../errors/in-call.js";
 import { InvalidArgument } from "../errors/quorate-error.js";
 import { compare } from "./compare.js";
 import { CompareFailed } from "./compare-failed.js";
 import { type Entry, entryOf } from "./entry.js";
+import { isJoint, underAll } from "./joint-fence.js";
 import { op } from "./op.js";
 import type { DeleteOptions, GetOptions, ListOptions, MutationOptions, PutOptions } from "./options.js";
 import {
@@ -45,66 +47,71 @@ export class KvClient {
   }
 
   put(path: string, value: string | Uint8Array, options: PutOptions): Promise<PutOutcome> {
-    if (options.ifModRevision !== undefined) return this.#putIf(path, value, options, options.ifModRevision);
+    if (needsTxn(options)) return this.#putInTxn(path, value, options);
     const request = putRequest(path, value, options, options.fence, this.#runner.sessionId);
     return this.#runner.run({ case: "put", value: request }, toPutOutcome, options);
   }
 
-  async #putIf(
-    path: string,
-    value: string | Uint8Array,
-    options: PutOptions,
-    ifModRevision: number,
-  ): Promise<PutOutcome> {
-    if (options.sequential === true) {
+  async #putInTxn(path: string, value: string | Uint8Array, options: PutOptions): Promise<PutOutcome> {
+    const { lease, ttlMs, sequential, returnPrevious, ifModRevision } = options;
+    if (sequential === true && ifModRevision !== undefined) {
       throw new InvalidArgument("put: `sequential` creates a new key, which has no mod revision to compare");
     }
-    const { lease, ttlMs, returnPrevious } = options;
-    const change = putOperation(path, value, { lease, ttlMs, returnPrevious });
-    const outcome = await this.#txnIf(path, ifModRevision, options, change);
+    const change = putOperation(path, value, { lease, ttlMs, sequential, returnPrevious });
+    const outcome = await inCall("put", this.#txnOf(path, change, options));
     const result = outcome.results[0];
     if (outcome.succeeded && result?.kind === "put") {
       const { kind: _, ...written } = result;
       return written;
     }
-    throw compareFailed("put", path, ifModRevision, outcome);
+    throw compareFailed("put", path, options, outcome);
   }
 
   delete(path: string, options: DeleteOptions): Promise<DeleteOutcome> {
-    if (options.ifModRevision !== undefined) return this.#deleteIf(path, options, options.ifModRevision);
+    if (needsTxn(options)) return this.#deleteInTxn(path, options);
     const request = deleteRequest(path, options, options.fence);
     return this.#runner.run({ case: "delete", value: request }, toDeleteOutcome, options);
   }
 
-  async #deleteIf(path: string, options: DeleteOptions, ifModRevision: number): Promise<DeleteOutcome> {
+  async #deleteInTxn(path: string, options: DeleteOptions): Promise<DeleteOutcome> {
     const { recursive, returnPrevious } = options;
     const change: TxnOp = { kind: "delete", path, options: { recursive, returnPrevious } };
-    const outcome = await this.#txnIf(path, ifModRevision, options, change);
+    const outcome = await inCall("delete", this.#txnOf(path, change, options));
     const result = outcome.results[0];
     if (outcome.succeeded && result?.kind === "delete") {
       return { revision: result.revision, deleted: result.deleted, previous: result.previous };
     }
-    throw compareFailed("delete", path, ifModRevision, outcome);
+    throw compareFailed("delete", path, options, outcome);
   }
 
-  #txnIf(
+  #txnOf(
     path: string,
-    ifModRevision: number,
-    { fence, timeoutMs, signal }: PutOptions | DeleteOptions,
     change: TxnOp,
+    { ifModRevision, fence, timeoutMs, signal }: PutOptions | DeleteOptions,
   ): Promise<TxnOutcome> {
-    const compares = [compare.modRevision(path).equals(ifModRevision)];
+    const condition =
+      ifModRevision === undefined
+        ? {}
+        : { compares: [compare.modRevision(path).equals(ifModRevision)], otherwise: [op.get(path)] };
     const fenced = fence === undefined ? {} : { fence };
-    return this.txn(
-      { compares, then: [change], otherwise: [op.get(path)] },
-      { ...fenced, timeoutMs, signal },
-    );
+    return this.txn({ ...condition, then: [change] }, { ...fenced, timeoutMs, signal });
   }
 
   txn(spec: RecipeTxn, options: MutationOptions): Promise<TxnOutcome> {
-    const request = txnRequest(spec, options.fence, this.#runner.sessionId);
+    const { fence } = options;
+    if (!isJoint(fence)) return this.#send(spec, fence, options);
+    return underAll(fence, spec, (guarded, first) => this.#send(guarded, first, options));
+  }
+
+  #send(spec: RecipeTxn, fence: MutationOptions["fence"], options: MutationOptions): Promise<TxnOutcome> {
+    const request = txnRequest(spec, fence, this.#runner.sessionId);
     return this.#runner.run({ case: "txn", value: request }, toTxnOutcome, options);
   }
+}
+
+/** Whether a put or a delete has a condition that only a transaction can express. */
+function needsTxn({ ifModRevision, fence }: PutOptions | DeleteOptions): boolean {
+  return ifModRevision !== undefined || isJoint(fence);
 }
 
 function toEntry(response: OperationResponse): Entry | undefined {
@@ -137,9 +144,14 @@ function toTxnOutcome(response: OperationResponse): TxnOutcome {
   return txnOutcome(response.value);
 }
 
-function compareFailed(action: string, path: string, expected: number, outcome: TxnOutcome): CompareFailed {
+function compareFailed(
+  action: string,
+  path: string,
+  { ifModRevision }: PutOptions | DeleteOptions,
+  outcome: TxnOutcome,
+): CompareFailed {
   const result = outcome.results[0];
   const current = result?.kind === "get" ? result.entry : undefined;
   const found = current === undefined ? "the key does not exist" : `it is ${current.modRevision}`;
-  return new CompareFailed(`${action} ${path}: mod revision is not ${expected}: ${found}`, current);
+  return new CompareFailed(`${action} ${path}: mod revision is not ${ifModRevision}: ${found}`, current);
 }

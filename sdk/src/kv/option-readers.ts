@@ -12,6 +12,7 @@ import {
   durationUpTo,
   flag,
   historyId,
+  listOf,
   oneOf,
   optional,
   positiveNumber,
@@ -21,6 +22,7 @@ import {
   wholeNumber,
 } from "../arguments/readers.js";
 import { bounds } from "../bounds.js";
+import { propertyOf } from "../errors/property.js";
 import type { HistoryOptions } from "./history.js";
 import { isLeaseIdText, type LeaseId } from "./lease-id.js";
 import { noFence } from "./missing-lock.js";
@@ -28,6 +30,7 @@ import type {
   DeleteFields,
   DeleteOptions,
   GetOptions,
+  JointOwnership,
   LeaseChoice,
   ListOptions,
   MutationOptions,
@@ -45,6 +48,21 @@ export const ownership: Reader<Ownership> = fieldsOf<Ownership>({
   token: positiveNumber,
   shared: optional(flag),
 });
+
+/** Validates a list of at least one lock. */
+export function someLocks<Lock>(lock: Reader<Lock>): Reader<Lock[]> {
+  return (value) => {
+    const locks = listOf(lock, bounds.lockedKeysMax)(value);
+    if (locks.length === 0) throw new BadArgument("expected at least one lock, got none");
+    return locks;
+  };
+}
+
+const jointOwnership = fieldsOf<JointOwnership>({ locks: someLocks(ownership) });
+
+/** Accepts an ownership, or the result of `lockAll`. */
+export const fence: Reader<Ownership | JointOwnership> = (value) =>
+  propertyOf(value, "locks") === undefined ? ownership(value) : jointOwnership(value);
 
 /** Validates a lease ID. */
 export const leaseIdReader: Reader<LeaseId> = (value) =>
@@ -89,7 +107,7 @@ export const historyOptions = optionsOf<HistoryOptions>({
 export const mutationOptions = optionsOf<MutationOptions>({
   ...callOptions.readers,
   fence: condition(
-    (value) => (value === null ? noFence() : ownership(value)),
+    (value) => (value === null ? noFence() : fence(value)),
     "check that the lock was acquired, or pass null to write without a fence",
   ),
 });

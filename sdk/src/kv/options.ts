@@ -14,6 +14,12 @@ export interface Ownership {
   readonly shared?: boolean | undefined;
 }
 
+/** Ownership of several mutexes, as `lockAll` returns it. As a fence, it requires that all of them are held. */
+export interface JointOwnership {
+  /** The locks. */
+  readonly locks: readonly Ownership[];
+}
+
 /** The lease to attach a key to: an ID, a `Lease` or `LeaseStatus`, or the client's own session. */
 export type LeaseChoice =
   number | { readonly id: number; readonly exactId?: `${bigint}` | undefined } | "session";
@@ -91,9 +97,10 @@ export interface MutationOptions extends CallOptions {
   /**
    * Apply the mutation only while this lock or leadership is held; otherwise it fails with FENCED. For a
    * write of keys inside the function of `withLock` or the like, the default is that function's lock. `null`
-   * means no fence. Undefined is rejected, because `tryLock` returns it when the lock is taken.
+   * means no fence. Undefined is rejected, because `tryLock` returns it when the lock is taken. The
+   * result of `lockAll` can fence writes of keys, but not calls on leases or quotas.
    */
-  readonly fence?: Ownership | null;
+  readonly fence?: Ownership | JointOwnership | null;
 }
 
 /** Options of `put`. */

@@ -12,8 +12,16 @@ import {
 } from "@quorate/proto";
 import { InvalidArgument } from "../errors/quorate-error.js";
 import { ABSENT_LEASE_ID } from "../errors/ttl-unsupported.js";
+import { isJoint } from "./joint-fence.js";
 import { wireLeaseId } from "./lease-id.js";
-import type { DeleteFields, GetOptions, ListOptions, Ownership, PutFields, ReadOptions } from "./options.js";
+import type {
+  DeleteFields,
+  GetOptions,
+  ListOptions,
+  MutationOptions,
+  PutFields,
+  ReadOptions,
+} from "./options.js";
 import type { RecipeTxn, Relation as RelationName, TxnCompare, TxnOp } from "./txn.js";
 
 // Messages are built as object literals, which is several times faster than create(). The compiler checks
@@ -58,8 +66,11 @@ function consistencyOf(choice: ReadOptions["consistency"]): Consistency {
 }
 
 /** Converts a fence to its wire form. */
-export function fenceOf(fence: Ownership | null | undefined): Fence | undefined {
+export function fenceOf(fence: MutationOptions["fence"]): Fence | undefined {
   if (fence === undefined || fence === null) return undefined;
+  if (isJoint(fence)) {
+    throw new InvalidArgument("fence: a call on a lease or a quota takes only one lock; pass one of `locks`");
+  }
   return {
     $typeName: "quorate.v1.Fence",
     key: wirePath(fence.key),
@@ -106,7 +117,7 @@ export function putRequest(
   path: string,
   value: string | Uint8Array,
   fields: PutFields,
-  fence: Ownership | null | undefined,
+  fence: MutationOptions["fence"],
   sessionId: number,
 ): PutRequest {
   return {
@@ -124,7 +135,7 @@ export function putRequest(
 export function deleteRequest(
   path: string,
   fields: DeleteFields,
-  fence: Ownership | null | undefined,
+  fence: MutationOptions["fence"],
 ): DeleteRequest {
   return {
     $typeName: "quorate.v1.DeleteRequest",
@@ -135,11 +146,7 @@ export function deleteRequest(
   };
 }
 
-export function txnRequest(
-  spec: RecipeTxn,
-  fence: Ownership | null | undefined,
-  sessionId: number,
-): TxnRequest {
+export function txnRequest(spec: RecipeTxn, fence: MutationOptions["fence"], sessionId: number): TxnRequest {
   return {
     $typeName: "quorate.v1.TxnRequest",
     compares: (spec.compares ?? []).map(compareOf),

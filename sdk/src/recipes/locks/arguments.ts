@@ -1,9 +1,9 @@
 import { BadArgument } from "../../arguments/bad-argument.js";
 import { fieldsOf } from "../../arguments/option-reader.js";
 import { queueKey } from "../../arguments/parameters.js";
-import { listOf, positiveNumber, type Reader } from "../../arguments/readers.js";
+import { listOf, optional, positiveNumber, type Reader } from "../../arguments/readers.js";
 import { bounds } from "../../bounds.js";
-import type { DetachedLock } from "./detached-lock.js";
+import type { DetachedLock, DetachedLockId } from "./detached-lock.js";
 
 /** Validates a list of distinct lock keys. Acquiring the same key twice would deadlock. */
 export const distinctKeys: Reader<string[]> = (given) => {
@@ -14,9 +14,19 @@ export const distinctKeys: Reader<string[]> = (given) => {
   throw new BadArgument(`expected each key once, got ${JSON.stringify(twice)} twice`);
 };
 
+/** Validates one lock key, or a list of them. */
+export const keyOrKeys: Reader<string | string[]> = (given) =>
+  Array.isArray(given) ? distinctKeys(given) : queueKey(given);
+
 /** Validates a detached lock, which may have been parsed from JSON. */
 export const detachedLock = fieldsOf<Omit<DetachedLock, "shared">>({
   key: queueKey,
   token: positiveNumber,
   lease: positiveNumber,
+});
+
+/** Validates the key and the token of a detached lock, and its lease if that is known. */
+export const detachedLockId = fieldsOf<DetachedLockId>({
+  ...detachedLock.readers,
+  lease: optional(positiveNumber),
 });

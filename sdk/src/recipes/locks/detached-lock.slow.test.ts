@@ -69,3 +69,15 @@ it("lockDetached fails if the lock is broken before it moves to its lease", asyn
   await expect(client.lockDetached("/l", 5_000)).rejects.toMatchObject({ code: "FENCED" });
   expect(node.store.entries.size).toBe(0);
 });
+
+it("releases a detached lock by its key and token, and no other lock", async () => {
+  const client = await open(await startNode());
+  const { key, token, lease } = await client.lockDetached("/l", 60_000);
+  expect(await client.releaseLock({ key, token: token + 1 })).toBe(false);
+  expect(await client.releaseLock({ key, token })).toBe(true);
+  expect(await client.leaseStatus(lease)).toBeUndefined();
+  const next = await client.lock("/l");
+  expect(await client.releaseLock({ key, token })).toBe(false);
+  await expect(client.releaseLock({ key, token: next.token })).rejects.toThrow("not that of a detached lock");
+  await client.put("/a", "", { fence: next });
+});

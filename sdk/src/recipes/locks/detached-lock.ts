@@ -1,8 +1,9 @@
+import { detachedRemainingMs, revokeIfEmpty } from "#common/recipes/lock-holders";
 import { isFinal } from "../../errors/classification.js";
-import { Fenced, LeaseNotFound } from "../../errors/quorate-error.js";
+import { Fenced, InvalidArgument, LeaseNotFound } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
-import type { GetOptions, Ownership, PutOptions } from "../../kv/options.js";
-import type { PutOutcome } from "../../kv/outcome.js";
+import type { DeleteOptions, GetOptions, Ownership, PutOptions } from "../../kv/options.js";
+import type { DeleteOutcome, PutOutcome } from "../../kv/outcome.js";
 import type { Leases } from "../../lease/leases.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { RestartPause } from "../../process/retry.js";
@@ -22,8 +23,15 @@ export interface DetachedLock extends Ownership {
   readonly lease: number;
 }
 
+/** Identifies a detached lock, as `who` shows it. */
+export interface DetachedLockId extends Pick<Ownership, "key" | "token"> {
+  /** The lock's lease, if it is known. A release then takes one round trip, and always revokes the lease. */
+  readonly lease?: number | undefined;
+}
+
 /** The client methods that detached locks use. None of them needs a session. */
-interface LeaseClient extends Pick<Leases, "grantLease" | "keepLeaseAlive" | "revokeLease"> {
+interface LeaseClient extends Pick<Leases, "grantLease" | "keepLeaseAlive" | "leaseStatus" | "revokeLease"> {
+  delete(path: string, options?: DeleteOptions): Promise<DeleteOutcome>;
   get(path: string, options?: GetOptions): Promise<Entry | undefined>;
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
 }
@@ -98,14 +106,36 @@ export async function renewLock(
 /** Releases a detached lock; see `Quorate.releaseLock`. */
 export async function releaseLock(
   client: LeaseClient,
-  lock: DetachedLock,
+  { key, token, lease }: DetachedLockId,
   options: CallOptions,
 ): Promise<boolean> {
+  const fence = { key, token };
   try {
-    await client.revokeLease(lock.lease, { ...options, fence: lock });
+    if (lease === undefined) return await releaseByToken(client, fence, options);
+    await client.revokeLease(lease, { ...options, fence });
     return true;
   } catch (error) {
     if (error instanceof Fenced) return false;
     throw error;
   }
+}
+
+/** Deletes the lock's entry. The caller does not know the lease, so that stays if it has other keys. */
+async function releaseByToken(client: LeaseClient, fence: Ownership, given: CallOptions): Promise<boolean> {
+  const { key, token } = fence;
+  const left = timeLeft(given);
+  const options = (): CallOptions => ({ ...given, ...left() });
+  const entry = await client.get(entryPath(key, token), { ...options(), keysOnly: true });
+  if (entry?.createRevision !== token || entry.lease === 0) return false;
+  const readLease = () => client.leaseStatus(entry.lease, options());
+  const status = await readLease();
+  if (status === undefined) return false;
+  if ((await detachedRemainingMs(entry, async () => status)) === undefined) {
+    throw new InvalidArgument(
+      `releaseLock ${key}: token ${token} is not that of a detached lock; ask its holder with requestRelease, or remove it with \`quorate unlock\``,
+    );
+  }
+  await client.delete(entry.path, { ...options(), recursive: true, fence });
+  await revokeIfEmpty(readLease, () => client.revokeLease(entry.lease, options()));
+  return true;
 }

@@ -6,6 +6,8 @@ import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
+import { compare } from "../../kv/compare.js";
+import { op } from "../../kv/op.js";
 
 steadyClock();
 
@@ -88,6 +90,98 @@ describe("lockAll", () => {
       message: 'lockAll: keys: expected each key once, got "/a" twice',
     });
     await expect(client.lockAll([])).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+  });
+});
+
+describe("several locks", () => {
+  const keysOf = (count: number): string[] => Array.from({ length: count }, (_, n) => `/l/${100 + n}`);
+
+  it("keeps only the keys before a busy one while it waits", async () => {
+    const taken = await other.lock("/l/b");
+    const { promise: isWaiting, resolve: onWait } = Promise.withResolvers<void>();
+    const waiting = client.lockAll(["/l/c", "/l/b", "/l/a", "/l/d"], { onWait });
+    await isWaiting;
+    await eventually(
+      () =>
+        queued()
+          .map((path) => path[3])
+          .sort()
+          .join("") === "abb",
+    );
+    await (await other.lock("/l/c")).release();
+    await taken.release();
+    await (await waiting).release();
+    expect(queued()).toEqual([]);
+  });
+
+  it("fences every kind of write with all of 100 locks", async () => {
+    const fence = await client.lockAll(keysOf(100));
+    expect((await client.put("/s", "", { fence, sequential: true })).path).toMatch(/^\/s\/\d{16}$/);
+    await client.fenced(fence).put("/a", "1", { ifModRevision: 0 });
+    await expect(client.put("/a", "2", { fence, ifModRevision: 0 })).rejects.toThrow("mod revision is not 0");
+    await client.transact(async (tx) => tx.put("/b", `${(await tx.get("/a"))?.text()}`), { fence });
+    expect((await client.txn({ then: [op.get("/b")], fence })).results).toHaveLength(1);
+    expect(await client.delete("/b", { fence })).toMatchObject({ deleted: 1 });
+    await expect(client.grantLease(5_000, { fence })).rejects.toThrow("takes only one lock");
+  });
+
+  it("the cluster rejects a write if only the last of its locks is lost", async () => {
+    const locks = await Promise.all(keysOf(3).map((key) => client.lock(key)));
+    const fence = JSON.parse(JSON.stringify({ locks }));
+    await locks[2].release();
+    const writes = [
+      client.put("/a", "", { fence }),
+      client.delete("/l", { fence, recursive: true }),
+      client.txn({ compares: [compare.exists("/none")], otherwise: [op.put("/a", "")], fence }),
+      client.txn({ then: [op.get("/a")], fence }),
+      client.transact((tx) => tx.put("/a", ""), { fence }),
+      client.queue("/mail").send("", { fence }),
+    ].map((write) => write.catch((error) => error.code));
+    expect(await Promise.all(writes)).toEqual(Array(6).fill("FENCED"));
+    expect(queued().sort()).toEqual([locks[0].path, locks[1].path]);
+  });
+
+  it("withLock runs its function under several keys, and releases them", async () => {
+    const keys = await client.withLock(["/l/b", "/l/a"], async (_signal, { locks }) => {
+      expect(await other.tryLock("/l/b")).toBeUndefined();
+      await client.put("/a", "");
+      return locks.map(({ key }) => key);
+    });
+    expect([keys, queued()]).toEqual([["/l/a", "/l/b"], ["/a"]]);
+  });
+
+  it("withLock fences the function's writes, and rejects, if one lock is broken", async () => {
+    let refusal: unknown;
+    const running = client.withLock(["/l/a", "/l/b"], async (_signal, { locks }) => {
+      // The session applies both in order, so the client cannot know of the loss when it sends the put.
+      const breaking = client.delete(locks[1].path, { fence: null });
+      refusal = await client.put("/a", "").catch((error) => error);
+      await breaking;
+    });
+    await expect(running).rejects.toMatchObject({ code: "FENCED", outcome: "unknown" });
+    expect(refusal).toMatchObject({ code: "FENCED" });
+    expect(queued()).toEqual([]);
+  });
+
+  it("closing the client keeps all keys of withLock until its function has ended", async () => {
+    const [started, finish] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const work = (): Promise<void> => {
+      started.resolve();
+      return finish.promise;
+    };
+    const running = client.withLock(["/l/a", "/l/b"], work).catch(() => undefined);
+    await started.promise;
+    const closing = client.close();
+    expect([await other.tryLock("/l/a"), await other.tryLock("/l/b")]).toEqual([undefined, undefined]);
+    finish.resolve();
+    await Promise.all([running, closing]);
+    expect(queued()).toEqual([]);
+  });
+
+  it("withLock releases all keys after holdMaxMs", async () => {
+    const hanging = client.withLock(["/l/a", "/l/b"], () => new Promise(() => undefined), { holdMaxMs: 20 });
+    await expect(hanging).rejects.toMatchObject({ code: "FENCED" });
+    expect(queued()).toEqual([]);
   });
 });
 

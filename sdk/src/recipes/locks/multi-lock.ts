@@ -1,26 +1,26 @@
-import type { Ownership } from "../../kv/options.js";
-import { abortWith, onceAborted } from "../../process/abort-listeners.js";
+import type { JointOwnership, Ownership } from "../../kv/options.js";
+import { onceAborted } from "../../process/abort-listeners.js";
 import { Handle } from "../../process/handle.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { Contender } from "../ownership/contender.js";
-import { Held } from "../ownership/held.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
+import { noteRelease } from "../ownership/running-work.js";
 import { WaitAccount } from "../ownership/wait-account.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
 import { Lock } from "./lock.js";
+import { acquireInOrder } from "./ordered-acquisition.js";
 
 /**
- * Several mutexes held together. They are acquired in the order of their keys, whatever order they were given
- * in, so that clients that want some of the same keys cannot deadlock.
+ * Several mutexes held together. Pass it as `fence`, so that a write is applied only while all are held.
  *
  * Invariant: it is held only while all of its locks are. If one may have been lost, the others are released.
  *
  * @example
  * await using locks = await quorate.lockAll(["/accounts/ann", "/accounts/ben"]);
+ * await quorate.put("/transfers/7", "done", { fence: locks });
  */
-export class MultiLock extends Handle implements AsyncDisposable {
-  /** The locks, in key order. Pass the one that protects a write as its `fence`. */
+export class MultiLock extends Handle implements JointOwnership, AsyncDisposable {
+  /** The locks, in key order. */
   readonly locks: readonly Lock[];
   /** Reading the locks' signals checks the session's clock. */
   readonly #lost = lazyAbortController(() => this.locks.some(({ signal }) => signal.aborted));
@@ -33,39 +33,15 @@ export class MultiLock extends Handle implements AsyncDisposable {
 
   /** Acquires all of the locks; see `Quorate.lockAll`. */
   static acquire(client: QueueClient, keys: readonly string[], options: LockOptions): Promise<MultiLock> {
-    const { value, holdMaxMs } = options;
-    const onWait = atMostOnce(options.onWait);
-    const what = keys.join(", ");
+    const { value = "", holdMaxMs } = options;
     const account = new WaitAccount(client, options.timeoutMs);
+    const request = { client, value, account, onWait: atMostOnce(options.onWait) };
     const acquire = async ({ signal }: AbortController): Promise<MultiLock> => {
-      for (;;) {
-        const locks: Lock[] = [];
-        const waiting = new AbortController();
-        const forget = abortWith(waiting, [signal]);
-        try {
-          for (const key of [...keys].sort()) {
-            const listeners = { onQueued: account.request(key, [key]) };
-            const each = { signal: waiting.signal, onWait };
-            const lock = new Lock(await Contender.acquire(client, key, value ?? "", each, { listeners }));
-            locks.push(lock);
-            onceAborted(lock.signal, () => waiting.abort(lock.signal.reason));
-          }
-          waiting.signal.throwIfAborted();
-          if (holdMaxMs !== undefined) for (const lock of locks) Held.contenderOf(lock).limitHold(holdMaxMs);
-          return new MultiLock(locks);
-        } catch (error) {
-          // If a lock already held was lost while waiting for another, start over. The releases below also
-          // abort `waiting`.
-          const wasLost = waiting.signal.aborted && !signal.aborted;
-          // A release that times out continues in the background.
-          for (const lock of locks) lock.release().catch(() => undefined);
-          if (!wasLost) throw error;
-        } finally {
-          forget();
-        }
-      }
+      const contenders = await acquireInOrder(request, keys, signal);
+      if (holdMaxMs !== undefined) for (const contender of contenders) contender.limitHold(holdMaxMs);
+      return new MultiLock(contenders.map((contender) => new Lock(contender)));
     };
-    return whileWaiting(client, what, options, acquire, account);
+    return whileWaiting(client, keys.join(", "), options, acquire, account);
   }
 
   /** Aborted once any of the locks has been released or may have been lost. */
@@ -91,7 +67,8 @@ export class MultiLock extends Handle implements AsyncDisposable {
    * `Lock.release`.
    */
   async release(): Promise<void> {
-    await Promise.all(this.locks.map((lock) => lock.release()));
+    noteRelease(this);
+    await this.#releaseEach();
   }
 
   /** Calls `release` at the end of an `await using` block. */
@@ -102,6 +79,10 @@ export class MultiLock extends Handle implements AsyncDisposable {
   #lose(reason: unknown): void {
     if (this.#lost.signal.aborted) return;
     this.#lost.abort(reason);
-    this.release().catch(() => undefined);
+    this.#releaseEach().catch(() => undefined);
+  }
+
+  #releaseEach(): Promise<unknown> {
+    return Promise.all(this.locks.map((lock) => lock.release()));
   }
 }

@@ -1,6 +1,13 @@
 import { attempt } from "../../errors/attempt.js";
 import { InvalidArgument } from "../../errors/quorate-error.js";
-import type { DeleteOptions, MutationOptions, Ownership, PutOptions } from "../../kv/options.js";
+import { isJoint, keysOf } from "../../kv/joint-fence.js";
+import type {
+  DeleteOptions,
+  JointOwnership,
+  MutationOptions,
+  Ownership,
+  PutOptions,
+} from "../../kv/options.js";
 import type { DeleteOutcome, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
 import type { TxnSpec } from "../../kv/txn.js";
 import { Handle } from "../../process/handle.js";
@@ -18,9 +25,9 @@ interface Writer {
  */
 export class FencedWrites extends Handle {
   readonly #client: Writer;
-  readonly #fence: Ownership;
+  readonly #fence: Ownership | JointOwnership;
 
-  constructor(client: Writer, fence: Ownership) {
+  constructor(client: Writer, fence: Ownership | JointOwnership) {
     super();
     this.#client = client;
     this.#fence = fence;
@@ -43,8 +50,8 @@ export class FencedWrites extends Handle {
 
   /** The lock or leadership that fences the writes. */
   toJSON(): Readonly<Record<string, unknown>> {
-    const { key, token } = this.#fence;
-    return { key, token };
+    const described = ({ key, token }: Ownership) => ({ key, token });
+    return isJoint(this.#fence) ? { locks: this.#fence.locks.map(described) } : described(this.#fence);
   }
 }
 
@@ -53,12 +60,12 @@ export class FencedWrites extends Handle {
  * @throws InvalidArgument if the options already contain a different fence, which would otherwise be ignored.
  */
 function under<Options extends object>(
-  fence: Ownership,
+  fence: Ownership | JointOwnership,
   options: Options | undefined,
-): (Options & { readonly fence: Ownership }) | { readonly fence: Ownership } | Options {
+): (Options & Pick<MutationOptions, "fence">) | Pick<MutationOptions, "fence"> | Options {
   if (options === undefined) return { fence };
   if (typeof options !== "object" || options === null) return options;
   const { fence: other } = options as { readonly fence?: unknown };
   if (other === undefined || other === fence) return { ...options, fence };
-  throw new InvalidArgument(`fence: these writes already carry the fence of ${fence.key}`);
+  throw new InvalidArgument(`fence: these writes already carry the fence of ${keysOf(fence)}`);
 }

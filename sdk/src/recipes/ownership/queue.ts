@@ -4,6 +4,7 @@ import { Compacted, InvalidArgument } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";
 import type { Listing } from "../../kv/outcome.js";
+import { sequentialPath } from "../../kv/sequential-path.js";
 import type { TxnOp } from "../../kv/txn.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { retryTemporary } from "../../process/retry.js";
@@ -54,13 +55,8 @@ const ENTERING_NODES = 2;
 /** The factor by which each backward scan widens. */
 const LOOK_BACK_GROWTH = 16;
 
-/** Digits of the revision in the name of a sequential key. */
-const SEQUENCE_DIGITS = 16;
-
-/** Path of the entry that a sequential put created at a revision. */
-export function entryPath(key: string, revision: number): string {
-  return `${key}/${String(revision).padStart(SEQUENCE_DIGITS, "0")}`;
-}
+/** Path of the queue entry with a token. */
+export const entryPath = sequentialPath;
 
 /** Whether `entry` is a native API client's entry in the queue for `key`. */
 export function isQueued(key: string, entry: Entry | undefined): entry is Entry {

@@ -1,6 +1,7 @@
 import { duration } from "../../errors/duration.js";
 import { Closed, Fenced, OwnershipLost } from "../../errors/quorate-error.js";
-import type { MutationOptions, Ownership } from "../../kv/options.js";
+import { keysOf, locksOf } from "../../kv/joint-fence.js";
+import type { JointOwnership, MutationOptions, Ownership } from "../../kv/options.js";
 import { onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
 import { warn } from "../../process/warning.js";
@@ -12,11 +13,11 @@ import { enclosingMarkers, runMarked } from "../../process/work-context.js";
  */
 const OWN_FUNCTION_WAIT_MS = 1_000;
 
-/** A lock, leadership, partition, cron run or message. */
-interface Owned extends Ownership {
+/** One or several locks, a leadership, a partition, a cron run or a message. */
+type Owned = (Ownership | JointOwnership) & {
   /** Aborted once it has been released or may have been lost. */
   readonly signal: AbortSignal;
-}
+};
 
 /** One call of an application's function under a lock. */
 class Run {
@@ -25,8 +26,8 @@ class Run {
   /** Whether the function has released the lock itself, and so means to continue without it. */
   hasReleased = false;
   hasCalledClose = false;
-  /** Releases the lock, if a closing client has postponed that. */
-  release: (() => unknown) | undefined;
+  /** The releases of its locks that a closing client has postponed. */
+  readonly releases: (() => unknown)[] = [];
 
   constructor(client: RunningWork, owned: Owned) {
     this.client = client;
@@ -66,7 +67,7 @@ export class RunningWork {
       );
     } finally {
       this.#runs.delete(run);
-      run.release?.();
+      for (const release of run.releases) release();
       if (this.#onIdle !== undefined) this.#wakeClosers();
     }
   }
@@ -84,13 +85,13 @@ export class RunningWork {
    */
   withFence<Options extends MutationOptions>(action: string, options: Options): Options {
     if (options.fence !== undefined) return options;
-    let fence: Ownership | undefined;
+    let fence: Owned | undefined;
     for (const run of enclosingMarkers()) {
       if (!(run instanceof Run) || run.client !== this || run.hasReleased) continue;
-      const { key, signal } = run.owned;
+      const { signal } = run.owned;
       if (signal.aborted) {
         if (this.#isClosed) throw new Closed("the client is closed");
-        const message = `${action}: not applied, because the calling function no longer holds ${key}; a write that does not need the lock can pass { fence: null }`;
+        const message = `${action}: not applied, because the calling function no longer holds ${keysOf(run.owned)}; a write that does not need the lock can pass { fence: null }`;
         throw new Fenced(message, { cause: signal.reason });
       }
       fence = run.owned;
@@ -126,7 +127,7 @@ export class RunningWork {
         const [first] = this.#runs;
         warn(
           "QUORATE_WORK_OUTLASTS_CLOSE",
-          `close: the function that holds ${first?.owned.key} has not ended within ${duration(timeoutMs)}, so the session is left to expire; let it end when its signal is aborted`,
+          `close: the function that holds ${first && keysOf(first.owned)} has not ended within ${duration(timeoutMs)}, so the session is left to expire; let it end when its signal is aborted`,
         );
         resolve(false);
       });
@@ -166,7 +167,9 @@ export class RunningWork {
   releaseAfterUse({ key, token }: Ownership, release: () => Promise<void>): Promise<void> {
     if (this.#onIdle === undefined) return release();
     for (const run of this.#runs) {
-      if (run.owned.key === key && run.owned.token === token) run.release = release;
+      if (locksOf(run.owned).some((lock) => lock.key === key && lock.token === token)) {
+        run.releases.push(release);
+      }
     }
     return Promise.resolve();
   }
@@ -191,7 +194,7 @@ export class RunningWork {
  * Called when the application releases `owned`. If its own function does so, that function's later writes
  * are not fenced. A release by other code takes the lock away from the function, like a loss.
  */
-export function noteRelease(owned: Ownership): void {
+export function noteRelease(owned: Ownership | JointOwnership): void {
   for (const run of enclosingMarkers()) {
     if (run instanceof Run && run.owned === owned) run.hasReleased = true;
   }

@@ -3,9 +3,8 @@ import { argument, call, options } from "../../arguments/call.js";
 import { optionsOf } from "../../arguments/option-reader.js";
 import { work } from "../../arguments/parameters.js";
 import { durationOrInfinity, listOf, type Reader } from "../../arguments/readers.js";
-import { bounds } from "../../bounds.js";
 import { propertyOf } from "../../errors/property.js";
-import { ownership } from "../../kv/option-readers.js";
+import { ownership, someLocks } from "../../kv/option-readers.js";
 import type { Ownership } from "../../kv/options.js";
 import type { GateOptions } from "./gated-transaction.js";
 import { isPoolOrConnection } from "./sql-connection.js";
@@ -28,9 +27,7 @@ const gatedLock: Reader<GatedLock> = (given) => {
 
 const gatedLocks: Reader<GatedLock[]> = (given) => {
   const several = propertyOf(given, "locks") ?? given;
-  if (!Array.isArray(several)) return [gatedLock(given)];
-  if (several.length === 0) throw new BadArgument("expected at least one lock, got none");
-  return listOf(gatedLock, bounds.lockedKeysMax)(several);
+  return Array.isArray(several) ? someLocks(gatedLock)(several) : [gatedLock(given)];
 };
 
 const anything: Reader<unknown> = (given) => given;
