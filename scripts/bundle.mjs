@@ -83,12 +83,12 @@ const testing = {
   compiled: join(root, "server/dist"),
   of: ["proto", "common", "server"],
   input: { "in-process": "in-process.js" },
-  // Inject a manual clock, so that leases expire only when a test advances time.
+  // Inject the real clock and timers, so that a test's fake ones do not affect the servers.
   inject: Object.fromEntries(
     [
       ...["performance", "setTimeout", "setInterval", "setImmediate"],
       ...["clearTimeout", "clearInterval", "clearImmediate"],
-    ].map((name) => [name, [withSlashes(join(root, "server/dist/process/virtual-clock.js")), name]]),
+    ].map((name) => [name, [withSlashes(join(root, "server/dist/process/real-timers.js")), name]]),
   ),
   // Use CommonJS, because Jest cannot load an ES module without a flag.
   output: { format: "cjs" },

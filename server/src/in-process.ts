@@ -5,13 +5,12 @@ import { type RunningServer, startServer } from "./server.js";
 import { memoryStorage } from "./storage/memory-storage.js";
 
 export { advanceReportedTime } from "./node/advanced-time.js";
-export { advanceClock } from "./process/virtual-clock.js";
 
 /**
  * Starts an in-process server for testing programs that use Quorate. It installs no signal handlers, prints
  * nothing and never exits the process.
  *
- * `scripts/bundle.mjs` bundles it for `@quorate/testing`, with a clock that can be advanced.
+ * `scripts/bundle.mjs` bundles it for `@quorate/testing`, with timers that a test cannot replace.
  *
  * @param given options keyed by flag name; omitted options take their defaults.
  * @param onFatal called with an error that requires the server to stop.

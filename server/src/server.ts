@@ -55,6 +55,10 @@ export interface RunningServer {
    * closed.
    */
   stop(): Promise<void>;
+  /** For an application's tests; see `Node.advanceLeases`. */
+  advanceLeases(ms: number, renewed: ReadonlySet<unknown>): boolean;
+  /** See `Node.hasOverdueLeases`. */
+  readonly hasOverdueLeases: boolean;
 }
 
 /** Optional parts of a server. */
@@ -239,6 +243,14 @@ class Server implements RunningServer {
     // is a voter short.
     const awaitsVote = this.#parts.options.autoReplace === "on" && this.#node.isLearner;
     return awaitsVote ? { ready: false, reason: "waiting to be promoted to a voter" } : readiness;
+  }
+
+  advanceLeases(ms: number, renewed: ReadonlySet<unknown>): boolean {
+    return this.#node?.advanceLeases(ms, renewed) === true;
+  }
+
+  get hasOverdueLeases(): boolean {
+    return this.#node?.hasOverdueLeases === true;
   }
 
   get #authObstacle(): string | undefined {

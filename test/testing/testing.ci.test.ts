@@ -2,7 +2,7 @@ import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect, type Quorate } from "@quorate/sdk";
+import { connect, fenceGate, type Quorate } from "@quorate/sdk";
 import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { root } from "../cli/cli-run.js";
@@ -20,7 +20,7 @@ afterEach(async () => {
 async function start(...given: Parameters<typeof startCluster>): Promise<[TestCluster, Quorate]> {
   const cluster = await startCluster(...given);
   open.push(cluster);
-  // A TTL long enough that advancing the clock does not expire the session.
+  // A TTL long enough for a busy machine.
   const quorate = await connect(cluster.endpoints, { sessionTtlMs: 3_600_000 });
   open.push(quorate);
   return [cluster, quorate];
@@ -209,4 +209,52 @@ it("expires a key with a TTL when the clock is advanced", async () => {
   expect(await quorate.get("/cooldown")).toBeDefined();
   await cluster.advance(41_000);
   expect(await quorate.get("/cooldown")).toBeUndefined();
+});
+
+it.each([1, 3] as const)(
+  "advances %i servers by a day, and expires only what nobody renews",
+  async (nodes) => {
+    const [cluster, quorate] = await start({ nodes });
+    const [lock, renewed] = [await quorate.lock("/lock"), await quorate.lease(60_000)];
+    await quorate.put("/keys/renewed", "", { lease: renewed });
+    await quorate.put("/keys/abandoned", "", { lease: await quorate.grantLease(60_000) });
+    await Promise.all(
+      Array.from({ length: 500 }, (_, n) => quorate.put(`/keys/${n}`, "", { ttlMs: 3_600_000 })),
+    );
+    await quorate.put("/keys/two-days", "", { ttlMs: 2 * 86_400_000 });
+    const left = async () => (await quorate.list("/keys")).nodes.map(({ path }) => path);
+    await cluster.advance(86_400_000);
+    expect(await left()).toEqual(["/keys/renewed", "/keys/two-days"]);
+    if (nodes > 1) await cluster.changeLeader();
+    await cluster.advance(86_400_000);
+    expect(await left()).toEqual(["/keys/renewed"]);
+    await quorate.put("/a", "", { fence: lock });
+  },
+);
+
+it("advance expires the session of a client that is cut off, and leaves other clusters alone", async () => {
+  allowWarnings("QUORATE_SESSION_EXPIRED");
+  const [[cluster, quorate], [, elsewhere]] = [await start(), await start()];
+  const lock = await quorate.lock("/lock");
+  await elsewhere.put("/a", "", { ttlMs: 600_000 });
+  cluster.reachable = false;
+  await cluster.advance(86_400_000);
+  cluster.reachable = true;
+  await eventually(() => lock.signal.aborted, "the owner to be told");
+  expect(await elsewhere.get("/a")).toBeDefined();
+});
+
+it("a fence gate says that a new cluster has restarted its tokens", () => {
+  expect(() => fenceGate.check({ key: "/lock", token: 2 }, [])).toThrow(/newer than the table quorate_fence/);
+});
+
+it("lockAll sends its requests for 100 free keys without waiting for a response", async () => {
+  const [cluster, quorate] = await start();
+  const keys = Array.from({ length: 100 }, (_, n) => `/items/${n}`);
+  await Promise.all(keys.map((key) => quorate.put(key, "data")));
+  // One round trip for each key would take 50 s.
+  cluster.delayMs = 250;
+  const { locks } = await quorate.lockAll(keys, { timeoutMs: 20_000 });
+  cluster.delayMs = 0;
+  expect(locks).toHaveLength(100);
 });

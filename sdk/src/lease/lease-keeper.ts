@@ -2,6 +2,7 @@ import { bounds } from "../bounds.js";
 import { mostInformativeError } from "../errors/most-informative-error.js";
 import type { HistoryChanged, QuorateError } from "../errors/quorate-error.js";
 import { elapsedMs } from "../process/elapsed.js";
+import { processWide } from "../process/process-wide.js";
 import { LeaseClock, type SharedValidity } from "./lease-clock.js";
 import type { Renewer } from "./renewer.js";
 
@@ -9,6 +10,9 @@ import type { Renewer } from "./renewer.js";
 const KEEP_ALIVES_PER_TTL = 3;
 /** The number of unresponsive nodes that a keepalive can try in sequence within one TTL. */
 const NODES_PER_TTL = 6;
+
+/** The leases that this process is renewing. `advance` of a test cluster does not expire them. */
+const renewedLeases = processWide("renewed-leases", new Set<{ readonly leaseId: number }>());
 
 /** How long a keepalive waits for one node before also trying another, in milliseconds. */
 export function hedgeDelayMsOf(ttlMs: number): number {
@@ -68,6 +72,7 @@ export class LeaseKeeper {
     this.#options = options;
     const { sentAtMs, ttlMs, shared } = options;
     shared?.markResponsive();
+    renewedLeases.add(options);
     this.#clock = new LeaseClock(sentAtMs, ttlMs, () => options.onLapse(this.#lastError), undefined, shared);
     this.#scheduleKeepAlive(performance.now());
   }
@@ -153,6 +158,7 @@ export class LeaseKeeper {
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
+    renewedLeases.delete(this.#options);
     clearTimeout(this.#timer);
     // Cancel in-flight keepalives, so that they cannot renew the lease again.
     this.#cancellation.abort();

@@ -7,7 +7,7 @@ import {
   SpaceExceeded,
 } from "@quorate/sdk";
 import { makeFolder } from "./folder.js";
-import { CLOCK_STEP_MS, HEARTBEAT_MS, Parts, readyPath } from "./parts.js";
+import { Parts, readyPath } from "./parts.js";
 import { loadServer, type ServerBundle } from "./server-bundle.js";
 
 /** Options of `startCluster`. */
@@ -132,17 +132,23 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Advances the servers' lease clock by `ms`, at a rate of at most 20,000 ms per second. Leases with a
-   * shorter TTL expire. This includes the sessions of running clients, which renew by the real clock, so give
-   * clients that must survive a longer `sessionTtlMs`. All clusters in a process share one clock.
+   * Lets `ms` pass at once for leases, sessions and keys with a TTL, and resolves when those that are due
+   * have expired. The sessions and `lease`s that clients in this process are renewing stay alive, unless
+   * `reachable` is false; to end a session, call `expireSession`.
    */
   async advance(ms: number): Promise<void> {
     checkMs("cluster.advance", ms);
-    for (let left = ms; left > 0; left -= CLOCK_STEP_MS) {
-      this.#bundle.advanceClock(Math.min(left, CLOCK_STEP_MS));
-      await sleep(HEARTBEAT_MS);
-    }
-    // Lease expiry goes through the log, and this linearizable read waits until it is applied.
+    const { servers } = this.#parts;
+    // See `lease-keeper.ts` in the SDK.
+    const keepers: Iterable<{ readonly leaseId: number }> =
+      Reflect.get(globalThis, Symbol.for("quorate.renewed-leases")) ?? [];
+    const renewed = new Set(this.reachable ? Array.from(keepers, ({ leaseId }) => leaseId) : []);
+    // This read completes only once there is a leader.
+    do await this.#operator.get(readyPath);
+    while (!servers.some((server) => server.advanceLeases(ms, renewed)));
+    do await sleep(POLL_INTERVAL_MS);
+    while (servers.some((server) => server.hasOverdueLeases));
+    // An expiry goes through the log, and this linearizable read waits until it is applied.
     await this.#operator.get(readyPath);
   }
 

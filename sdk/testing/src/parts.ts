@@ -5,9 +5,7 @@ import { freePorts } from "./ports.js";
 import type { InProcessServer, ServerBundle } from "./server-bundle.js";
 import { TcpProxy } from "./tcp-proxy.js";
 
-/** Servers treat a larger clock step as a process pause, during which no lease may expire. */
-export const CLOCK_STEP_MS = 400;
-export const HEARTBEAT_MS = 20;
+const HEARTBEAT_MS = 20;
 const ELECTION_TIMEOUT_MS = 200;
 /**
  * The storage limit in bytes. It is small enough for `fillSpace` to be quick, yet ordinary test writes leave
@@ -21,7 +19,7 @@ export const readyPath = "/quorate-testing/ready";
 export class Parts {
   readonly #folder: string;
   proxies: readonly TcpProxy[] = [];
-  #servers: readonly InProcessServer[] = [];
+  servers: readonly InProcessServer[] = [];
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -58,7 +56,7 @@ export class Parts {
         ),
       ),
     );
-    this.#servers = started.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+    this.servers = started.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
     for (const each of started) if (each.status === "rejected") throw each.reason;
     const operator = await connect(
       numbers.map((node) => address(node, 0)),
@@ -72,7 +70,7 @@ export class Parts {
   /** Stops the servers and removes their files. Never rejects. */
   async stop(): Promise<void> {
     for (const proxy of this.proxies) proxy.close();
-    await Promise.allSettled(this.#servers.map((server) => server.stop()));
+    await Promise.allSettled(this.servers.map((server) => server.stop()));
     await removeFolder(this.#folder);
   }
 }

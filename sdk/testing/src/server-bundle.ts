@@ -3,6 +3,9 @@ import { createRequire } from "node:module";
 /** A server in this process. */
 export interface InProcessServer {
   stop(): Promise<void>;
+  /** Shortens the leases that are not in `renewed`. Returns false if this server is not ready to lead. */
+  advanceLeases(ms: number, renewed: ReadonlySet<unknown>): boolean;
+  readonly hasOverdueLeases: boolean;
 }
 
 /** The exports of the server bundle; see `server/src/in-process.ts`. */
@@ -11,7 +14,6 @@ export interface ServerBundle {
     options: Readonly<Record<string, string>>,
     onFatal: (error: unknown) => void,
   ): Promise<InProcessServer>;
-  advanceClock(ms: number): void;
   advanceReportedTime(ms: number): void;
 }
 

@@ -434,6 +434,23 @@ export class Node {
   }
 
   /**
+   * For an application's tests: takes `ms` off the remaining time of every lease whose ID is not in `renewed`.
+   * Returns false and does nothing unless this node is the leader and has started the lease timers.
+   */
+  advanceLeases(ms: number, renewed: ReadonlySet<unknown>): boolean {
+    const { leases, proposalRoute } = this.#parts;
+    if (!leases.advance(ms, renewed)) return false;
+    proposalRoute.advance(ms);
+    this.#turns.schedule();
+    return true;
+  }
+
+  /** Whether this node leads, and has leases that are due and not yet deleted. */
+  get hasOverdueLeases(): boolean {
+    return this.#parts.leases.hasOverdue;
+  }
+
+  /**
    * Changes the membership or the leader. `done` is called once, when this node has applied it, or with a
    * failure.
    */

@@ -39,7 +39,9 @@ export const fenceGate = {
     requireExclusive("fenceGate.check", ownership);
     if (rows.length > 0) return;
     const { key, token } = ownership;
-    throw new Fenced(`${key}: an owner with a higher token than ${token} has already written`);
+    throw new Fenced(
+      `${key}: an owner with a higher token than ${token} has already written; if there was no other owner, the cluster is newer than the table quorate_fence and its tokens have started again: in tests, empty that table for each new cluster`,
+    );
   },
   /**
    * Runs `work` in a PostgreSQL transaction that passes the gate first, so that no other owner writes between

@@ -79,6 +79,12 @@ export class ProposalRoute {
     }
   }
 
+  /** Adds `ms` to the time for which this node has led, and thereby to the cluster's elapsed time. */
+  advance(ms: number): void {
+    this.#noteTerm();
+    this.#led.sinceMs -= ms;
+  }
+
   #noteTerm(): void {
     const { isLeader, term } = this.#parts.raft;
     if (isLeader && term !== this.#led.term) this.#led = { term, sinceMs: performance.now() };
