@@ -117,12 +117,29 @@ describe("key history", () => {
     const { code, stderr } = await quorate(["rollback", "/tenants"]);
     expect(code).toBe(1);
     expect(stderr).toContain(`3 keys below it were deleted at revision ${revision}`);
+    expect(stderr).toContain(`but 1 key below it was deleted at revision ${revision + 2}`);
     const [, exporting = "", revisionBefore = ""] =
-      /`quorate (export \S+ --revision) (\d+) \|/.exec(stderr) ?? [];
+      /Before that.*`quorate (export \S+ --revision) (\d+) \|/.exec(stderr) ?? [];
     const input = await output([...exporting.split(" "), revisionBefore]);
     await output(["import"], { input });
     expect(await textOf("/tenants/b")).toBe("b");
     expect(await textOf("/tenants/d")).toBeUndefined();
+  });
+
+  it("import writes an export under another path, and reports a TTL that it removes", async () => {
+    for (const key of ["/blue", "/blue/db"]) await client.put(key, key);
+    await client.put("/green/db", "old", { ttlMs: 3_600_000 });
+    const input = await output(["export", "/blue"]);
+    const { stderr } = await quorate(["import", "--changed", "--from", "/blue", "--to", "/green/"], {
+      input,
+    });
+    expect([await textOf("/green"), await textOf("/green/db")]).toEqual(["/blue", "/blue/db"]);
+    expect(stderr).toContain("removes the TTL or lease of 1 key");
+    for (const options of [
+      ["--to", "/red"],
+      ["--from", "/blu", "--to", "/red"],
+    ])
+      expect(await quorate(["import", ...options], { input })).toMatchObject({ code: 2 });
   });
 });
 
@@ -256,7 +273,12 @@ describe("a subtree", () => {
     expect(await output(["cp", "/cp", "/copy"])).toMatch(/^copied 3 keys at revision \d+\n$/);
     expect((await quorate(["cp", "/cp", "/copy"])).stderr).toContain("there are 3 keys at /copy already");
     await output(["cp", "/cp", "/copy", "--overwrite"]);
-    await output(["mv", "/cp", "/moved"]);
+    await client.quota.set("/cp", { keysMax: 5 });
+    const moved = await quorate(["mv", "/cp", "/moved"]);
+    expect(moved).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("the quota of /cp stays there"),
+    });
     expect(await textOf("/moved/a/b")).toBe("/cp/a/b");
     expect((await client.stat("/moved")).keys).toBe(3);
     expect((await client.stat("/cp")).keys).toBe(0);

@@ -9,9 +9,6 @@ import { argumentName } from "./argument-name.js";
  */
 export const DURATION_MS_MAX = 24 * 60 * 60 * 1_000;
 
-/** The longest TTL of a key, in milliseconds: a leap year. */
-export const KEY_TTL_MS_MAX = 366 * DURATION_MS_MAX;
-
 /** A larger bare number is rejected: it was probably meant as milliseconds, which the SDK uses. */
 const BARE_SECONDS_MAX = 999;
 

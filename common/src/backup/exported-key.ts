@@ -94,6 +94,11 @@ export interface ImportRecord extends ExportedValue {
   readonly remainingMs?: number;
 }
 
+/** A key as an export has it, with its value decoded. */
+export interface ExportedKey extends Omit<ImportRecord, "value" | "encoding"> {
+  readonly value: Uint8Array;
+}
+
 function originOf(fields: Readonly<Record<string, unknown>>): Pick<ImportRecord, "origin"> {
   const { createRevision, lease, queued, history } = fields;
   if (typeof createRevision !== "number" || !isLeaseId(lease)) return {};

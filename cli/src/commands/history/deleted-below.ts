@@ -1,3 +1,4 @@
+import { type Deletion, DeletionFinder, type FoundDeletions } from "@quorate/common/deletions";
 import { shellWord } from "@quorate/common/shell-word";
 import type { Quorate, WatchEvent, WatchProgress } from "@quorate/sdk";
 import { count } from "../../output/quantity.js";
@@ -8,47 +9,38 @@ import { count } from "../../output/quantity.js";
  */
 const UNSERVED_TIMEOUT_MS = 5_000;
 
-/** A change that deleted keys below a path. */
-interface Deletion {
-  readonly revision: number;
-  readonly keys: number;
-  /** The first deleted key. If it exists again, the keys are assumed to have been restored. */
-  readonly first: string;
-}
-
 /**
- * Returns a hint on how to restore keys deleted under a path. Returns undefined if nothing is missing, the
- * deletion is not in the history, or the user lacks watch permission.
+ * Returns a hint on how to undo the latest deletion under a path, and a larger one before it. Returns undefined
+ * if nothing is missing, the deletion is not in the history, or the user lacks watch permission.
  */
 export async function deletedBelow(client: Quorate, path: string): Promise<string | undefined> {
   try {
-    const deletion = await largestDeletion(client, path);
-    if (deletion === undefined || (await client.get(deletion.first)) !== undefined) return undefined;
-    return restoreAdvice(path, deletion);
+    const { latest, earlier } = await deletionsBelow(client, path);
+    const advice: string[] = [];
+    for (const deletion of [latest, (earlier?.keys ?? 0) > (latest?.keys ?? 0) ? earlier : undefined]) {
+      // If its first key exists again, the keys are assumed to have been restored.
+      if (deletion !== undefined && (await client.get(deletion.first)) === undefined)
+        advice.push(restoreAdvice(path, deletion));
+    }
+    if (advice.length === 0) return undefined;
+    return `${advice.join(". Before that, ")}, see \`quorate runbook deleted-keys\``;
   } catch {
     return undefined;
   }
 }
 
-/**
- * Finds the change in the retained history that deleted the most keys under a path, preferring the latest on
- * a tie. Keys deleted with a lease are ignored, because their owners recreate them.
- */
-async function largestDeletion(client: Quorate, path: string): Promise<Deletion | undefined> {
+/** Searches the retained history. */
+async function deletionsBelow(client: Quorate, path: string): Promise<FoundDeletions> {
   const { Compacted } = await import("@quorate/sdk");
   try {
-    return await largestSince(client, path, 1);
+    return await deletionsSince(client, path, 1);
   } catch (error) {
     if (!(error instanceof Compacted) || error.revision === 0) throw error;
-    return await largestSince(client, path, error.revision);
+    return await deletionsSince(client, path, error.revision);
   }
 }
 
-async function largestSince(
-  client: Quorate,
-  path: string,
-  fromRevision: number,
-): Promise<Deletion | undefined> {
+async function deletionsSince(client: Quorate, path: string, fromRevision: number): Promise<FoundDeletions> {
   const changes: AsyncIterable<WatchEvent | WatchProgress> = client.watch(path, {
     recursive: true,
     events: ["delete"],
@@ -57,22 +49,18 @@ async function largestSince(
     fromRevision,
     unservedTimeoutMs: UNSERVED_TIMEOUT_MS,
   });
-  let largest: Deletion | undefined;
-  let lastDeletion: Deletion | undefined;
+  const finder = new DeletionFinder();
   for await (const change of changes) {
     // The first progress event marks the end of the history.
     if (change.kind === "progress") break;
-    if (change.path === path || (change.previous?.lease ?? 0) !== 0) continue;
-    lastDeletion =
-      change.revision === lastDeletion?.revision
-        ? { ...lastDeletion, keys: lastDeletion.keys + 1 }
-        : { revision: change.revision, keys: 1, first: change.path };
-    if (lastDeletion.keys >= (largest?.keys ?? 0)) largest = lastDeletion;
+    if (change.path !== path) finder.add(change);
   }
-  return largest;
+  return finder.finish();
 }
 
-function restoreAdvice(path: string, { revision, keys }: Deletion): string {
+function restoreAdvice(path: string, { revision, lastRevision, keys }: Deletion): string {
   const before = `quorate export ${shellWord(path)} --revision ${revision - 1}`;
-  return `${count(keys, "key")} below it ${keys === 1 ? "was" : "were"} deleted at revision ${revision}: \`${before} | quorate import\` restores them, see \`quorate runbook deleted-keys\``;
+  const when =
+    revision === lastRevision ? `revision ${revision}` : `revisions ${revision} to ${lastRevision}`;
+  return `${count(keys, "key")} below it ${keys === 1 ? "was" : "were"} deleted at ${when}: \`${before} | quorate import\` restores them`;
 }

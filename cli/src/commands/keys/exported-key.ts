@@ -1,11 +1,8 @@
-import { type ImportRecord, parseExportRecord } from "@quorate/common/backup/exported-key";
+import { type ExportedKey, parseExportRecord } from "@quorate/common/backup/exported-key";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
-/** A key as `quorate export` printed it. */
-export interface ExportedKey extends Omit<ImportRecord, "value" | "encoding"> {
-  readonly value: Uint8Array;
-}
+export type { ExportedKey };
 
 /**
  * Parses one line of an export as JSON.

@@ -1,4 +1,6 @@
 import { open } from "node:fs/promises";
+import { endsLease, reasonToLeave } from "@quorate/common/backup/import-plan";
+import { classifyKeys } from "@quorate/common/backup/saved-state";
 import type { Quorate } from "@quorate/sdk";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { withoutSlash } from "../../arguments/option.js";
@@ -16,7 +18,7 @@ import { pathWithSlash, subtreeOf } from "./foreign-names.js";
 import { type ImportRules, importBatch, writeLine } from "./import-batch.js";
 import { LeftAlone } from "./left-alone.js";
 import { Pruning } from "./prune.js";
-import { classifyKeys } from "./saved-state.js";
+import { relocateKeys, relocationOf } from "./relocation.js";
 import { addSlashes } from "./slashes.js";
 
 /** `quorate import`: imports the output of `quorate export`. */
@@ -24,7 +26,7 @@ export const importCommand = defineCommand({
   name: "import",
   summary: "Import keys from the output of `quorate export`",
   details:
-    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if such a number or time may be a setting.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if such a number or time may be a setting.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
@@ -41,6 +43,18 @@ export const importCommand = defineCommand({
       multiple: true,
       completes: "key",
       describe: "Also restore messages, numbers and times at and below this path, even if that repeats work",
+    },
+    from: {
+      type: "string",
+      value: "PATH",
+      completes: "key",
+      describe: "With --to: the path that the file's keys are at or below",
+    },
+    to: {
+      type: "string",
+      value: "PATH",
+      completes: "key",
+      describe: "Write the keys here instead of at --from",
     },
     slash: {
       type: "boolean",
@@ -59,6 +73,10 @@ export const importCommand = defineCommand({
     ["quorate import app.yaml --changed --dry-run", "Preview the changes"],
     ["quorate import app.jsonl --prune /app", "Also delete the keys that were added since the export"],
     [
+      "quorate export /app/blue | quorate import --from /app/blue --to /app/green",
+      "Copy a subtree of any size",
+    ],
+    [
       "quorate export /app --endpoints a:7400 | quorate import --endpoints b:7400",
       "Copy keys from one cluster to another",
     ],
@@ -70,16 +88,27 @@ export const importCommand = defineCommand({
         "import: --prune needs a file, because a pipe that ends early would delete the remaining keys",
       );
     }
+    const relocation = relocationOf(argv.from, argv.to);
     const changed = argv.changed || prune !== undefined;
     const included = recipes.map((root) => subtreeOf(withoutSlash(root)));
     const includesState = (key: string): boolean => included.some((isWithin) => isWithin(key));
     const rules = { changed, dryRun, leased, includesState, fenced: readFence(fenceKey, fenceToken) };
     const pruning = prune === undefined ? undefined : new Pruning(withoutSlash(prune));
-    const tally: Tally = { read: 0, keys: 0, created: 0, overwritten: 0, flagged: 0, slashless: 0 };
+    const tally: Tally = {
+      read: 0,
+      keys: 0,
+      created: 0,
+      overwritten: 0,
+      detached: 0,
+      flagged: 0,
+      slashless: 0,
+    };
     const left = new LeftAlone();
     const input = file === "-" ? context.terminal.input() : await opened(file);
     const found = parseExportedKeys(readLines(rejectGzip(input), "import", SPLIT_ADVICE));
-    const keys = selectKeys(checkKeys(slash ? addSlashes(found) : found, tally, pruning), rules, left);
+    const named = slash ? addSlashes(found) : found;
+    const placed = relocation === undefined ? named : relocateKeys(named, relocation);
+    const keys = selectKeys(checkKeys(placed, tally, pruning), rules, left);
     let deleted: number | undefined;
     // Checking a file needs no cluster.
     if (dryRun && !changed) for await (const _ of keys) tally.keys += 1;
@@ -121,13 +150,17 @@ interface Tally {
   /** The numbers of writes. They are told apart reliably only with --changed. */
   created: number;
   overwritten: number;
+  /** The number of writes that make a key with a TTL or a lease permanent. It is known only with --changed. */
+  detached: number;
   /** The number of keys that had flags in Consul. */
   flagged: number;
   /** The number of etcd keys that --slash would turn into paths. */
   slashless: number;
 }
 
-function* notes({ read, flagged, slashless }: Tally): Generator<string> {
+function* notes({ read, detached, flagged, slashless }: Tally): Generator<string> {
+  if (detached > 0)
+    yield `quorate: the import removes the TTL or lease of ${count(detached, "key")}, which the file has as permanent`;
   if (flagged > 0)
     yield `quorate: ${count(flagged, "key")} had flags, which are lost: Quorate keys have no flags`;
   if (slashless > 0)
@@ -151,6 +184,7 @@ async function importKeys(
       else tally.keys += 1;
       if (step.kind !== "write") continue;
       tally[step.present === undefined ? "created" : "overwritten"] += 1;
+      if (endsLease(step)) tally.detached += 1;
       if (rules.dryRun && !output.structured) terminal.out(writeLine(step));
     }
     await terminal.ready();
@@ -213,12 +247,9 @@ async function* selectKeys(
   rules: ImportRules,
   left: LeftAlone,
 ): AsyncGenerator<ExportedKey> {
-  for await (const { exported, isState } of classifyKeys(keys)) {
-    const { key, leased, origin, remainingMs } = exported;
-    // A lock's entry never returns to its lease: its client has been told that it lost the lock.
-    const canReturn = !isState && (origin?.history !== undefined || remainingMs !== undefined);
-    if (leased && !rules.leased && !canReturn) left.add("lease", key);
-    else if (!leased && isState && !rules.includesState(key)) left.add("recipe", key);
-    else yield exported;
+  for await (const classified of classifyKeys(keys)) {
+    const reason = reasonToLeave(classified, rules);
+    if (reason === undefined) yield classified.exported;
+    else left.add(reason, classified.exported.key);
   }
 }

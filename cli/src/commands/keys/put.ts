@@ -1,4 +1,5 @@
-import { KEY_TTL_MS_MAX, parseDurationMs } from "../../arguments/duration.js";
+import { KEY_TTL_MS_MAX } from "@quorate/common/key-ttl";
+import { parseDurationMs } from "../../arguments/duration.js";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";

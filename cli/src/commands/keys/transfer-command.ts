@@ -17,7 +17,8 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
   return defineCommand({
     name,
     summary: `${verb} a key and everything below it, in one transaction`,
-    details: "Fails if the subtree is too large for one transaction, or if the source changes concurrently.",
+    details:
+      "Fails if the subtree is too large for one transaction, or if the source changes concurrently. Quotas stay at their paths.",
     positionals: {
       from: {
         describe: "The key, or the root of a subtree",
@@ -39,8 +40,18 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
     examples: [[`quorate ${name} /app/blue /app/green`, `${verb} a subtree atomically`]],
     async run({ from, to, overwrite, fenceKey, fenceToken }, context) {
       const fenced = readFence(fenceKey, fenceToken);
-      const { keys, revision } = await withClient(context, { session: "brief", uploads: true }, (client) =>
-        transfer(client, { from, to, move, overwrite, fenced }),
+      const { keys, revision } = await withClient(
+        context,
+        { session: "brief", uploads: true },
+        async (client) => {
+          const quota = move ? await client.quota.get(from) : undefined;
+          const result = await transfer(client, { from, to, move, overwrite, fenced });
+          if (quota !== undefined)
+            context.terminal.error(
+              `quorate: the quota of ${from} stays there: use \`quorate quota set\` for ${to}`,
+            );
+          return result;
+        },
       );
       context.output.document(
         { from, to, keys, revision },

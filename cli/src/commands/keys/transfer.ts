@@ -3,13 +3,12 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
 import { TXN_BYTES_MAX, TXN_OPS_MAX } from "./bounds.js";
-import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
+import { wholeStore } from "./foreign-names.js";
 import { notFound } from "./not-found.js";
+import { below, type Relocation, relocated } from "./relocation.js";
 
 /** A subtree to copy or move. */
-export interface Transfer {
-  readonly from: string;
-  readonly to: string;
+export interface Transfer extends Relocation {
   /** Whether to delete the source. */
   readonly move: boolean;
   /** Whether keys at the destination may be overwritten. */
@@ -34,8 +33,6 @@ export async function transfer(
   }
   const { compare, op } = await import("@quorate/sdk");
   const entries = await entriesAt(client, from);
-  const target = (path: string): string =>
-    path === from ? to : nameOfBytes(Buffer.concat([destination, bytesOfName(path).subarray(source.length)]));
   const { succeeded, revision } = await client.txn(
     {
       compares: [
@@ -45,7 +42,7 @@ export async function transfer(
         ...(overwrite ? [] : [compare.version(to, { recursive: true }).equals(0)]),
       ],
       then: [
-        ...entries.map(({ path, value }) => op.put(target(path), value)),
+        ...entries.map(({ path, value }) => op.put(relocated(path, { from, to }), value)),
         ...(move ? [op.delete(from, { recursive: true })] : []),
       ],
     },
@@ -61,14 +58,6 @@ export async function transfer(
   );
 }
 
-/**
- * Returns the prefix shared by all descendants of a key. Uses bytes, because the names of non-path keys are
- * escaped.
- */
-function below(path: string): Buffer {
-  return bytesOfName(path === "/" ? path : `${path}/`);
-}
-
 async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
   const entries: Entry[] = [];
   let bytes = 0;
@@ -81,7 +70,7 @@ async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
     const { keys, bytes: held } = await client.stat(from);
     throw new CommandFailure(
       exitCode.failed,
-      `${from} holds ${count(keys, "key")} with ${count(held, "byte")}, which exceeds the limits of one transaction (${count(entriesMax, "key")}, ${TXN_BYTES_MAX} bytes): transfer smaller subtrees one at a time, or use \`quorate export\` and \`quorate import\``,
+      `${from} holds ${count(keys, "key")} with ${count(held, "byte")}, which exceeds the limits of one transaction (${count(entriesMax, "key")}, ${TXN_BYTES_MAX} bytes): transfer smaller subtrees one at a time, or pipe \`quorate export\` into \`quorate import --from PATH --to PATH\``,
     );
   }
   if (entries.length === 0) throw notFound(from, "no such key");

@@ -1,5 +1,6 @@
+import { KEY_TTL_MS_MAX } from "@quorate/common/key-ttl";
 import type { TxnCompare, TxnOp } from "@quorate/sdk";
-import { KEY_TTL_MS_MAX, parseDurationMs } from "../../arguments/duration.js";
+import { parseDurationMs } from "../../arguments/duration.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 

@@ -1,6 +1,6 @@
-import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
-import { isRecipeState, progressOf } from "@quorate/common/recipes/recipe-state";
-import { decodeValue } from "@quorate/common/text-encoding";
+import { queuePositionOf } from "../recipes/lock-queues.js";
+import { isRecipeState, progressOf } from "../recipes/recipe-state.js";
+import { decodeValue } from "../text-encoding.js";
 import type { ExportedKey } from "./exported-key.js";
 
 /** An exported key, and whether the export shows it to be the state of a recipe. */
@@ -18,7 +18,9 @@ export function mayBeProgress({ origin, leased, value }: ExportedKey): boolean {
  * Finds the state of recipes in an export. The record of a job's last run is known only by the job's lock,
  * whose entries follow it, so a key that holds a time is yielded after the keys below it.
  */
-export async function* classifyKeys(keys: AsyncIterable<ExportedKey>): AsyncGenerator<ClassifiedKey> {
+export async function* classifyKeys(
+  keys: AsyncIterable<ExportedKey> | Iterable<ExportedKey>,
+): AsyncGenerator<ClassifiedKey> {
   // Each key here is a prefix of the next, so the length of a path bounds their number.
   const times: { readonly exported: ExportedKey; isState: boolean }[] = [];
   for await (const exported of keys) {

@@ -1,0 +1,2 @@
+/** The longest TTL of a key, in milliseconds: a leap year. */
+export const KEY_TTL_MS_MAX = 366 * 86_400_000;
