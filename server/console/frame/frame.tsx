@@ -7,6 +7,7 @@ import { forgetDrafts, hasDrafts } from "../keys/drafts.js";
 import { KeysPage } from "../keys/keys-page.js";
 import { ReadOnly } from "../parts/change-button.js";
 import { Icon } from "../parts/icon.js";
+import { Notice } from "../parts/notice.js";
 import { SecurityPage } from "../security/security-page.js";
 import { addressOf, type Page, pages, type Route, useRoute } from "./route.js";
 import { SignIn } from "./sign-in.js";
@@ -92,6 +93,7 @@ export function Frame() {
         <ReadOnly.Provider value={me.readOnly === true}>
           <Shown route={route} me={me} />
         </ReadOnly.Provider>
+        <Notice />
       </main>
     </div>
   );

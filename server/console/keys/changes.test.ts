@@ -1,28 +1,33 @@
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { hasMarks, linesBetween, marked, merged } from "./changes.js";
+import { linesBetween } from "./changes.js";
 
-const base = "a\nb\nc\nd\ne";
+const side = (lines, without) => lines.flatMap(({ kind, text }) => (kind === without ? [] : text)).join("\n");
 
-it("merges edits to different lines, but not edits to the same line", () => {
-  expect(merged("A\nb\nc\nd\ne", base, "a\nb\nc\nd\nE")).toBe("A\nb\nc\nd\nE");
-  expect(merged("a\nb\nX\nd\ne", base, "a\nb\nY\nd\ne")).toBeUndefined();
-  expect(merged("a\nb\nX\nd\ne", base, "a\nb\nX\nd\ne")).toBe("a\nb\nX\nd\ne");
-});
-
-it("marks merge conflicts, and detects unresolved markers", () => {
-  const both = marked("A\nb\nX\nd\ne", base, "a\nb\nY\nd\nE") ?? "";
-  expect(both).toBe("A\nb\n<<<<<<< yours\nX\n=======\nY\n>>>>>>> theirs\nd\nE");
-  expect([hasMarks(both), hasMarks("A\nb\nX\nd\nE")]).toEqual([true, false]);
-});
-
-it("reports removed and added lines, and skips the diff of very long texts", () => {
+it("reports removed and added lines", () => {
   expect(linesBetween("a\nb", "a\nc")).toEqual([
     { kind: "same", text: "a" },
     { kind: "gone", text: "b" },
     { kind: "new", text: "c" },
   ]);
   expect(linesBetween("a", "")).toEqual([{ kind: "gone", text: "a" }]);
-  const long = "x\n".repeat(20_000);
-  expect(linesBetween(long, long)).toBeUndefined();
-  expect(merged(long, long, long)).toBeUndefined();
+});
+
+it("a diff contains both texts", () => {
+  const text = fc.array(fc.constantFrom("a", "b", "c", "")).map((lines) => lines.join("\n"));
+  fc.assert(
+    fc.property(text, text, (before, after) => {
+      const lines = linesBetween(before, after);
+      expect([side(lines, "new"), side(lines, "gone")]).toEqual([before, after]);
+    }),
+    { seed: 1 },
+  );
+});
+
+it("compares texts of any length, and with any number of changes", () => {
+  const long = "x\n".repeat(200_000);
+  expect(linesBetween(`${long}a`, `b\n${long}a`).filter(({ kind }) => kind !== "same")).toHaveLength(1);
+  const [before, after] = ["x", "y"].map((line) => `first\n${`${line}\n`.repeat(5_000)}last`);
+  const lines = linesBetween(before, after);
+  expect([side(lines, "new"), side(lines, "gone"), lines.length]).toEqual([before, after, 10_002]);
 });

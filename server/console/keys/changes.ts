@@ -1,7 +1,45 @@
-import { diff3Merge, diffComm } from "node-diff3";
+import { diffArrays } from "diff";
 
-/** The maximum combined line count for a diff. More would take seconds. */
-const COMPARED_LINES_MAX = 10_000;
+/** The maximum number of changed lines for which a minimal diff is computed, since the cost is quadratic. */
+const EDITS_MAX = 2_000;
+
+/** A change that replaces the lines from `from` to `to` (exclusive) with `lines`. */
+export interface Hunk {
+  readonly from: number;
+  readonly to: number;
+  readonly lines: readonly string[];
+}
+
+/**
+ * The changes that turn one list of lines into another, in order. If there are too many, one hunk replaces
+ * everything from the first change to the last.
+ */
+export function hunksBetween(before: readonly string[], after: readonly string[]): Hunk[] {
+  const parts = diffArrays([...before], [...after], { maxEditLength: EDITS_MAX });
+  if (parts === undefined) {
+    const { head, tail } = commonEnds(before, after);
+    return [{ from: head, to: before.length - tail, lines: after.slice(head, after.length - tail) }];
+  }
+  const hunks: Hunk[] = [];
+  let at = 0;
+  for (const { added, removed, value } of parts) {
+    const start = at;
+    if (!added) at += value.length;
+    if (!added && !removed) continue;
+    const { from = start, lines = [] } = (hunks.at(-1)?.to === start ? hunks.pop() : undefined) ?? {};
+    hunks.push({ from, to: at, lines: added ? lines.concat(value) : lines });
+  }
+  return hunks;
+}
+
+/** The numbers of equal items at the start and at the end of two sequences. The two parts do not overlap. */
+export function commonEnds(one: ArrayLike<string>, other: ArrayLike<string>) {
+  const shorter = Math.min(one.length, other.length);
+  let [head, tail] = [0, 0];
+  while (head < shorter && one[head] === other[head]) head += 1;
+  while (head + tail < shorter && one[one.length - 1 - tail] === other[other.length - 1 - tail]) tail += 1;
+  return { head, tail };
+}
 
 /** A line of a diff: unchanged, removed or added. */
 export interface Line {
@@ -9,49 +47,20 @@ export interface Line {
   readonly text: string;
 }
 
-/** The line diff of two texts; undefined if they are too long to compare. */
-export function linesBetween(before: string, after: string): Line[] | undefined {
-  const [earlier, later] = [linesOf(before), linesOf(after)];
-  if (earlier.length + later.length > COMPARED_LINES_MAX) return undefined;
-  return diffComm(earlier, later).flatMap((part): Line[] => {
-    if ("common" in part) return part.common.map((text) => ({ kind: "same", text }));
-    return [
-      ...part.buffer1.map((text): Line => ({ kind: "gone", text })),
-      ...part.buffer2.map((text): Line => ({ kind: "new", text })),
-    ];
-  });
+/** The line diff of two texts. */
+export function linesBetween(before: string, after: string): Line[] {
+  const earlier = linesOf(before);
+  const as = (kind: Line["kind"], lines: readonly string[]): Line[] => lines.map((text) => ({ kind, text }));
+  const parts: Line[][] = [];
+  let at = 0;
+  for (const { from, to, lines } of hunksBetween(earlier, linesOf(after))) {
+    parts.push(as("same", earlier.slice(at, from)), as("gone", earlier.slice(from, to)), as("new", lines));
+    at = to;
+  }
+  return [...parts, as("same", earlier.slice(at))].flat();
 }
 
 /** An empty text has no lines, so a diff against it shows only additions or only removals. */
 function linesOf(text: string): string[] {
   return text === "" ? [] : text.split("\n");
-}
-
-/** A three-way merge; undefined if the edits conflict, or the texts are too long to compare. */
-export function merged(mine: string, base: string, theirs: string): string | undefined {
-  const parts = partsOf(mine, base, theirs);
-  if (parts === undefined || parts.some(({ ok }) => ok === undefined)) return undefined;
-  return parts.flatMap(({ ok = [] }) => ok).join("\n");
-}
-
-const marks = ["<<<<<<< yours", "=======", ">>>>>>> theirs"] as const;
-
-/** A three-way merge with conflict markers; undefined if the texts are too long to compare. */
-export function marked(mine: string, base: string, theirs: string): string | undefined {
-  const [before, between, after] = marks;
-  const lines = partsOf(mine, base, theirs)?.flatMap(({ ok, conflict }) =>
-    conflict === undefined ? (ok ?? []) : [before, ...conflict.a, between, ...conflict.b, after],
-  );
-  return lines?.join("\n");
-}
-
-/** Whether a text contains unresolved conflict markers. */
-export function hasMarks(text: string): boolean {
-  return text.includes(marks[0]) || text.includes(marks[2]);
-}
-
-function partsOf(mine: string, base: string, theirs: string) {
-  const [a, o, b] = [mine.split("\n"), base.split("\n"), theirs.split("\n")];
-  if (a.length + o.length + b.length > COMPARED_LINES_MAX) return undefined;
-  return diff3Merge(a, o, b, { excludeFalseConflicts: true });
 }

@@ -1,24 +1,48 @@
+import { useMemo } from "preact/hooks";
 import { LongText } from "../parts/long-text.js";
-import { linesBetween } from "./changes.js";
+import { counted } from "../parts/quantity.js";
+import { type Line, linesBetween } from "./changes.js";
 
 /** The number of context lines around a change. */
 const AROUND = 3;
+/** The maximum number of lines that are drawn. More would take seconds. */
+const SHOWN_LINES_MAX = 20_000;
+
+const signs = { same: " ", gone: "−", new: "+" } as const;
 
 /** Shows the diff of two texts: the changed lines with context. */
 export function Difference({ before, after }: { readonly before: string; readonly after: string }) {
-  const lines = linesBetween(before, after);
-  if (lines === undefined) return <p class="hint">The values are too long to compare.</p>;
+  const lines = useMemo(() => withGaps(linesBetween(before, after)), [before, after]);
+  if (before === after) return <p class="hint">No differences.</p>;
+  return (
+    <>
+      <LongText label="Diff">
+        {lines
+          .slice(0, SHOWN_LINES_MAX)
+          .map((line) =>
+            line === "gap" ? (
+              <span class="gap">⋯</span>
+            ) : (
+              <span class={line.kind}>{`${signs[line.kind]} ${line.text.replaceAll("\r", "␍")}\n`}</span>
+            ),
+          )}
+      </LongText>
+      {lines.length > SHOWN_LINES_MAX && (
+        <p class="banner risky">
+          This diff is incomplete: it has {counted(lines.length - SHOWN_LINES_MAX, "more line")}.
+        </p>
+      )}
+    </>
+  );
+}
+
+/** Replaces each run of lines that are far from a change with a gap. */
+function withGaps(lines: readonly Line[]): (Line | "gap")[] {
   const isNear = lines.map((_, at) =>
     lines.slice(Math.max(0, at - AROUND), at + AROUND + 1).some(({ kind }) => kind !== "same"),
   );
-  if (!isNear.includes(true)) return <p class="hint">No differences.</p>;
-  return (
-    <LongText label="Diff">
-      {lines.map(({ kind, text }, at) => {
-        if (!isNear[at]) return isNear[at - 1] === true || at === 0 ? <span class="gap">⋯</span> : null;
-        const sign = { same: " ", gone: "−", new: "+" }[kind];
-        return <span class={kind}>{`${sign} ${text.replaceAll("\r", "␍")}\n`}</span>;
-      })}
-    </LongText>
-  );
+  return lines.flatMap((line, at): (Line | "gap")[] => {
+    if (isNear[at]) return [line];
+    return isNear[at - 1] === false ? [] : ["gap"];
+  });
 }

@@ -1,12 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Entry } from "../api/messages.js";
-
-/** An unsaved edit. */
-export interface Draft {
-  /** The key's entry at the time editing began. */
-  readonly base: Entry;
-  readonly text: string;
-}
+import type { Draft } from "./draft.js";
 
 const drafts = new Map<string, Draft>();
 const listeners = new Set<() => void>();

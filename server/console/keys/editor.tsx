@@ -1,14 +1,15 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Entry } from "../api/messages.js";
-import { messageOf } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
-import { useFocusAfter } from "../parts/use-focus.js";
-import { marked, merged } from "./changes.js";
+import { announce } from "../parts/notice.js";
+import { visibleName } from "../parts/visible-name.js";
+import { Conflict } from "./conflict.js";
 import { Difference } from "./difference.js";
+import { type Draft, isChanged, newDraft, rebase, savedText, textIn } from "./draft.js";
 import { draftOf, keepDraft } from "./drafts.js";
 import { NoteField, noteIn } from "./note-field.js";
 import { save } from "./save.js";
-import { bytesOf, fieldOf, textOf } from "./value.js";
+import { fieldOf } from "./value.js";
 import { ValueForm } from "./value-form.js";
 
 interface EditorProps {
@@ -21,115 +22,71 @@ interface EditorProps {
 
 /** Edits a value, or resumes its draft. A concurrent change is never overwritten without being shown. */
 export function Editor({ entry, configuration, done: left }: EditorProps) {
-  const draft = draftOf(entry.path);
-  const [base, setBase] = useState(draft?.base ?? entry);
-  const [text, setText] = useState(draft?.text ?? editable(entry));
-  const [other, setOther] = useState<{ readonly current: Entry | undefined } | undefined>();
-  const [problem, setProblem] = useState<string | undefined>();
-  const [isBusy, setBusy] = useState(false);
-
+  const { path } = entry;
+  const isDocument = configuration !== "";
+  const [draft, setDraft] = useState(
+    (): Draft => draftOf(path) ?? { ...newDraft(entry), ...(isDocument && { language: "json" }) },
+  );
+  const [conflict, setConflict] = useState<
+    { readonly current: Entry | undefined; readonly note: string } | undefined
+  >();
   const [review, setReview] = useState<{ readonly syntaxError: string | undefined } | undefined>();
-  const [note, setNote] = useState("");
-  const conflict = useFocusAfter<HTMLElement>(problem ?? other);
+  const original = useMemo(() => textIn(draft.base) ?? "", [draft.base]);
+  const hasChanges = useMemo(() => isChanged(draft), [draft]);
+  useEffect(() => keepDraft(path, hasChanges ? draft : undefined), [path, draft, hasChanges]);
 
-  const original = useMemo(() => editable(base), [base]);
-  useEffect(() => {
-    keepDraft(entry.path, text === original ? undefined : { base, text });
-  }, [entry.path, base, original, text]);
   const done = (): void => {
-    keepDraft(entry.path, undefined);
+    keepDraft(path, undefined);
     left();
   };
-  const write = async (value: string, seen: Entry | undefined, withNote: string): Promise<void> => {
-    const outcome = await save(entry.path, fieldOf(value), seen, withNote);
-    if (outcome.isSaved) return done();
-    setText(value);
-    setNote(withNote);
-    setOther(outcome);
+  // A rejected save leaves the draft and its base as they are, also if it wrote a merged value.
+  const write = async (written: Draft, seen: Entry | undefined, note: string): Promise<void> => {
+    const outcome = await save(path, fieldOf(savedText(written)), seen, note);
+    if (outcome.isSaved) announce(`${isDocument ? "Published" : "Saved"} ${visibleName(path)}.`);
+    else {
+      const rebased = rebase(draft, outcome.current);
+      if (rebased === undefined || isChanged(rebased.draft))
+        return setConflict({ current: outcome.current, note });
+      announce(`${visibleName(path)} has changed, and already contains your edit.`);
+    }
+    done();
   };
-  const send = async (value: string, seen: Entry | undefined): Promise<void> => {
-    setBusy(true);
-    setProblem(undefined);
-    await write(value, seen, note).catch((thrown: unknown) => setProblem(messageOf(thrown)));
-    setBusy(false);
-  };
-  if (other !== undefined) {
-    const { current } = other;
-    const theirs = current === undefined ? undefined : textOf(bytesOf(current.value));
-    const both = theirs === undefined ? undefined : merged(text, original, theirs);
-    const open = theirs === undefined ? undefined : (both ?? marked(text, original, theirs));
-    const goOn = (next: string): void => {
-      if (current !== undefined) setBase(current);
-      setText(next);
-      setOther(undefined);
+  if (conflict !== undefined) {
+    const { current, note } = conflict;
+    const resume = (next: Draft): void => {
+      setDraft(next);
+      setConflict(undefined);
     };
     return (
-      <section ref={conflict} class="conflict" aria-label="Edit conflict" tabIndex={-1}>
-        <p class="banner risky" role="alert">
-          <strong>
-            {current === undefined
-              ? "The key was deleted while you were editing"
-              : "The key changed while you were editing"}
-            .
-          </strong>{" "}
-          {current?.user !== undefined && `${current.user} changed it. `}Your changes have not been saved yet.
-        </p>
-        {current !== undefined && theirs === undefined && <p class="hint">The current value is binary.</p>}
-        {theirs !== undefined && (
-          <>
-            <h3>Current value compared with yours</h3>
-            <Difference before={theirs} after={text} />
-          </>
-        )}
-        {theirs !== undefined && both !== undefined && (
-          <>
-            <h3>Current value compared with the merged one</h3>
-            <Difference before={theirs} after={both} />
-          </>
-        )}
-        {problem !== undefined && <p class="problem">{problem}</p>}
-        <div class="actions">
-          {both !== undefined && (
-            <button type="button" class="main" disabled={isBusy} onClick={() => void send(both, current)}>
-              Save merged value
-            </button>
-          )}
-          {current !== undefined && (
-            <button type="button" onClick={() => goOn(open ?? text)}>
-              {both === undefined && open !== undefined ? "Resolve conflicts" : "Continue editing"}
-            </button>
-          )}
-          <button type="button" class="danger" disabled={isBusy} onClick={() => void send(text, current)}>
-            {current === undefined ? "Recreate with my value" : "Overwrite with my value"}
-          </button>
-          <button type="button" onClick={done}>
-            Discard my changes
-          </button>
-        </div>
-      </section>
+      <Conflict
+        draft={draft}
+        current={current}
+        write={(written) => write(written, current, note)}
+        resume={resume}
+        discard={done}
+      />
     );
   }
-  const isDocument = configuration !== "";
   return (
     <>
       <ValueForm
-        path={entry.path}
+        draft={draft}
         original={original}
-        text={text}
+        hasChanges={hasChanges}
         mustBeJson={isDocument}
-        change={setText}
+        change={(edit) => setDraft((before) => ({ ...before, ...edit }))}
         review={(syntaxError) => setReview({ syntaxError })}
-        cancel={done}
+        cancel={() => (!hasChanges || confirm("Discard your changes?")) && done()}
       />
       {review !== undefined && (
         <Confirm
           title="Review changes"
           action={isDocument ? "Publish" : review.syntaxError === undefined ? "Save" : "Save anyway"}
           isReady={!isDocument || review.syntaxError === undefined}
-          run={(fields) => write(text, base, noteIn(fields))}
+          run={(fields) => write(draft, draft.base, noteIn(fields))}
           close={() => setReview(undefined)}
         >
-          <Difference before={original} after={text} />
+          <Difference before={original} after={savedText(draft)} />
           {review.syntaxError !== undefined && <p class="banner risky">{review.syntaxError}</p>}
           {isDocument && (
             <>
@@ -144,9 +101,4 @@ export function Editor({ entry, configuration, done: left }: EditorProps) {
       )}
     </>
   );
-}
-
-/** The text of a value for the editor. */
-function editable({ value }: Entry): string {
-  return textOf(bytesOf(value)) ?? "";
 }

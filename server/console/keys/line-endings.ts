@@ -1,3 +1,8 @@
+import { commonEnds } from "./changes.js";
+
+/** The number of removed lines, before and after its position, among which an edited line's origin is sought. */
+const NEARBY_LINES = 20;
+
 /** How the lines of a text end. */
 export type LineEnding = "lf" | "crlf" | "mixed";
 
@@ -13,23 +18,51 @@ export function withLineFeeds(text: string): string {
 
 /**
  * Converts the editor's text to the given line endings. With `mixed`, each line of `original` keeps its
- * ending, and new lines end with a line feed.
+ * ending, also if it was edited, and other lines end with a line feed.
  */
 export function withLineEndings(edited: string, ending: LineEnding, original: string): string {
   if (ending !== "mixed") return ending === "lf" ? edited : edited.replaceAll("\n", "\r\n");
-  const [before, after] = [original.split(/(?<=\n)/), edited.split(/(?<=\n)/)];
-  const isKept = (at: number): boolean => withLineFeeds(before.at(at) ?? "") === after.at(at);
-  const shorter = Math.min(before.length, after.length);
-  let [head, tail] = [0, 0];
-  while (head < shorter && isKept(head)) head += 1;
-  while (head + tail < shorter && isKept(-1 - tail)) tail += 1;
-  // Between the first and the last change, lines are matched by their content.
-  const unused = new Map<string, string[]>();
-  for (const line of before.slice(head, before.length - tail).reverse()) {
+  const before = original.split(/(?<=\n)/);
+  const after = edited.split(/(?<=\n)/);
+  const { head, tail } = commonEnds(before.map(withLineFeeds), after);
+  const middle = withEndingsOf(
+    before.slice(head, before.length - tail),
+    after.slice(head, after.length - tail),
+  );
+  return [before.slice(0, head), middle, before.slice(before.length - tail)].flat().join("");
+}
+
+/** Gives each line the ending of the old line that has the same content, or else is most like it. */
+function withEndingsOf(old: readonly string[], lines: readonly string[]): string[] {
+  const unused = new Map<string, number[]>();
+  for (const [at, line] of [...old.entries()].reverse()) {
     const same = unused.get(withLineFeeds(line)) ?? [];
-    same.push(line);
+    same.push(at);
     unused.set(withLineFeeds(line), same);
   }
-  const middle = after.slice(head, after.length - tail).map((line) => unused.get(line)?.pop() ?? line);
-  return [before.slice(0, head), middle, before.slice(before.length - tail)].flat().join("");
+  const origins = lines.map((line) => unused.get(line)?.pop());
+  const kept = new Set(origins);
+  const removed = old.filter((_, at) => !kept.has(at));
+  let added = 0;
+  return lines.map((line, at) => {
+    const same = old[origins[at] ?? -1];
+    if (same !== undefined) return same;
+    const nearby = removed.slice(Math.max(0, added - NEARBY_LINES), added + NEARBY_LINES);
+    added += 1;
+    return mostAlike(line, nearby)?.endsWith("\r\n") === true ? line.replace("\n", "\r\n") : line;
+  });
+}
+
+/** The candidate that shares the most characters with the start and the end of a line, if any does. */
+function mostAlike(line: string, candidates: readonly string[]): string | undefined {
+  const text = line.replace("\n", "");
+  let best: { readonly line?: string; readonly shared: number } = { shared: 0 };
+  for (const candidate of candidates) {
+    const old = candidate.replace(/\r?\n$/, "");
+    const { head, tail } = commonEnds(old, text);
+    // Any line may have been typed into an empty one.
+    const shared = old === "" ? 0.5 : head + tail;
+    if (shared > best.shared) best = { line: candidate, shared };
+  }
+  return best.line;
 }

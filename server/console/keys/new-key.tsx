@@ -1,9 +1,14 @@
 import { useState } from "preact/hooks";
 import { addressOf } from "../frame/route.js";
 import { Confirm } from "../parts/dialog.js";
+import { announce } from "../parts/notice.js";
 import { TextField } from "../parts/text-field.js";
+import { visibleName } from "../parts/visible-name.js";
+import { LineEndingField } from "./line-ending-field.js";
+import { type LineEnding, lineEndingOf, withLineEndings } from "./line-endings.js";
 import { save } from "./save.js";
-import { fieldOf } from "./value.js";
+import { useSyntaxCheck } from "./use-syntax-check.js";
+import { fieldOf, languageOf } from "./value.js";
 
 interface NewKeyProps {
   /** The currently selected directory. */
@@ -16,14 +21,30 @@ interface NewKeyProps {
 export function NewKey({ directory, made, close }: NewKeyProps) {
   const [path, setPath] = useState(directory === "/" ? "/" : `${directory}/`);
   const [text, setText] = useState("");
+  // A text area turns every line ending into a line feed, so they are taken from the pasted text.
+  const [pasted, setPasted] = useState("");
+  const [ending, setEnding] = useState<LineEnding | undefined>();
+  const paste = ({ clipboardData }: ClipboardEvent): void => {
+    const next = clipboardData?.getData("text/plain") ?? "";
+    if (next.includes("\n")) setPasted(next);
+  };
+  const { isChecked, syntaxError } = useSyntaxCheck(languageOf(text), text);
   const run = async (): Promise<void> => {
-    const outcome = await save(path, fieldOf(text), undefined);
+    const value = withLineEndings(text, ending ?? lineEndingOf(pasted), pasted);
+    const outcome = await save(path, fieldOf(value), undefined);
     if (!outcome.isSaved) throw new Error(`${path} already exists. Edit it instead.`);
     location.hash = addressOf("keys", path);
+    announce(`Saved ${visibleName(path)}.`);
     made();
   };
   return (
-    <Confirm title="New key" action="Create" run={run} close={close}>
+    <Confirm
+      title="New key"
+      action={syntaxError === undefined ? "Create" : "Create anyway"}
+      isReady={isChecked}
+      run={run}
+      close={close}
+    >
       <TextField label="Path" value={path} spellcheck={false} change={setPath} />
       <label>
         Value
@@ -31,9 +52,12 @@ export function NewKey({ directory, made, close }: NewKeyProps) {
           rows={6}
           value={text}
           spellcheck={false}
+          onPaste={paste}
           onInput={(event) => setText(event.currentTarget.value)}
         />
       </label>
+      {text.includes("\n") && <LineEndingField original={pasted} selected={ending} select={setEnding} />}
+      {syntaxError !== undefined && <p class="banner risky">{syntaxError}</p>}
     </Confirm>
   );
 }

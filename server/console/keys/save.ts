@@ -2,7 +2,8 @@ import type { Entry } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { bytesOf, textOf } from "./value.js";
 
-interface TxnResponse {
+/** The response to a transaction that reads a key. */
+export interface TxnResponse {
   readonly succeeded?: boolean;
   readonly results?: readonly { readonly get?: { readonly entry?: Entry } }[];
 }
@@ -52,17 +53,22 @@ export async function publish(path: string, changes: readonly ConfigEdit[], note
 /**
  * Writes a value if the key has not changed since `seen` was read. If `seen` is undefined, the key must not
  * exist. The key keeps its lease. If it is a configuration document, a new version is published with the
- * note.
+ * note. A key that already has the value counts as saved, so that a save can be repeated if its response is
+ * lost.
  *
  * @param value in base64.
  */
 export async function save(path: string, value: string, seen: Entry | undefined, note = ""): Promise<Saved> {
   const modRevision = seen?.modRevision ?? "0";
+  const rejectedBy = (current: Entry | undefined): Saved =>
+    current !== undefined && (current.value ?? "") === value
+      ? { isSaved: true }
+      : { isSaved: false, current };
   const [configuration = ""] = await configurationsOf([path]);
   if (configuration !== "") {
     if (await publish(configuration, [{ path, value, modRevision }], note)) return { isSaved: true };
     const { entry: current } = await call<{ entry?: Entry }>("KV/get", { path });
-    if ((current?.modRevision ?? "0") !== modRevision) return { isSaved: false, current };
+    if ((current?.modRevision ?? "0") !== modRevision) return rejectedBy(current);
     throw new Error("Another client published this configuration at the same time. Try again.");
   }
   const { succeeded, results } = await call<TxnResponse>("KV/txn", {
@@ -70,5 +76,5 @@ export async function save(path: string, value: string, seen: Entry | undefined,
     then: [{ put: { path, value, leaseId: seen?.leaseId ?? "0" } }],
     otherwise: [{ get: { path } }],
   });
-  return succeeded === true ? { isSaved: true } : { isSaved: false, current: results?.[0]?.get?.entry };
+  return succeeded === true ? { isSaved: true } : rejectedBy(results?.[0]?.get?.entry);
 }

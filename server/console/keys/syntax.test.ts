@@ -16,3 +16,8 @@ it("reports syntax errors, and does not format invalid text", () => {
   expect(syntaxProblem("text", "{")).toBeUndefined();
   expect(() => formatted("json", "{")).toThrow("syntax error");
 });
+
+it("reports a name that occurs twice in one JSON object", () => {
+  expect(syntaxProblem("json", '{"a": {"b": 1}, "b": [{"a": ":"}, {"a": "{"}]}')).toBeUndefined();
+  expect(syntaxProblem("json", '{"a": 1, "b": {}, "\\u0061": 2}')).toMatchObject({ at: 18 });
+});

@@ -1,4 +1,4 @@
-import { indented, type Language } from "./value.js";
+import { indented, jsonToken, type Language } from "./value.js";
 import { formattedYaml, yamlError } from "./yaml.js";
 
 /** Maximum length of YAML text to validate or format. Longer text would block the page for a second. */
@@ -19,7 +19,7 @@ export function syntaxProblem(language: Language, text: string): SyntaxProblem |
   }
   try {
     JSON.parse(text.replace(/^\ufeff/, " "));
-    return undefined;
+    return repeatedName(text);
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     return {
@@ -27,6 +27,24 @@ export function syntaxProblem(language: Language, text: string): SyntaxProblem |
       message: `Invalid JSON: ${message}`,
     };
   }
+}
+
+/** Finds a name that occurs twice in one object of valid JSON. Parsers keep only the last of its values. */
+function repeatedName(text: string): SyntaxProblem | undefined {
+  const objects: Set<string>[] = [];
+  let last = { part: "", at: 0 };
+  for (const { 0: part, index: at } of text.matchAll(jsonToken)) {
+    if (part === "{") objects.push(new Set());
+    else if (part === "}") objects.pop();
+    else if (part === ":") {
+      const name: string = JSON.parse(last.part);
+      if (objects.at(-1)?.has(name))
+        return { at: last.at, message: `Invalid JSON: the name ${last.part} occurs twice in one object` };
+      objects.at(-1)?.add(name);
+    }
+    last = { part, at };
+  }
+  return undefined;
 }
 
 /** Indents a text without changing its numbers. Throws an Error if it is invalid or too long. */

@@ -1,58 +1,52 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../api/request.js";
-import { hasMarks } from "./changes.js";
+import { Select } from "../parts/select.js";
 import type { CodeEditor } from "./code-editor.js";
-import { type LineEnding, lineEndingOf, withLineEndings, withLineFeeds } from "./line-endings.js";
-import { type Language, languageOf } from "./value.js";
+import type { Draft } from "./draft.js";
+import { LineEndingField } from "./line-ending-field.js";
+import { hasMarks } from "./merge.js";
+import type { Language } from "./value.js";
 
 const languages: readonly (readonly [Language, string])[] = [
   ["json", "JSON"],
   ["yaml", "YAML"],
   ["text", "Plain text"],
 ];
-const endings: readonly (readonly [LineEnding, string])[] = [
-  ["lf", "LF"],
-  ["crlf", "CRLF"],
-  ["mixed", "Mixed (keep)"],
-];
 
 interface ValueFormProps {
-  readonly path: string;
-  /** The stored value. */
+  /** After the first render, only `change` may alter its text. */
+  readonly draft: Draft;
+  /** The text of the draft's base. */
   readonly original: string;
-  /** The edited value, with its real line endings. After the first render, only `change` may alter it. */
-  readonly text: string;
+  readonly hasChanges: boolean;
   readonly mustBeJson: boolean;
-  readonly change: (text: string) => void;
+  readonly change: (edit: Partial<Omit<Draft, "base">>) => void;
   /** Called with the syntax error, if there is one. */
   readonly review: (syntaxError: string | undefined) => void;
   readonly cancel: () => void;
 }
 
 /** The editor of a value, with its toolbar. */
-export function ValueForm({ path, original, text, mustBeJson, change, review, cancel }: ValueFormProps) {
-  const [language, setLanguage] = useState(() => (mustBeJson ? "json" : languageOf(original)));
-  const [ending, setEnding] = useState(() => lineEndingOf(text));
+export function ValueForm(props: ValueFormProps) {
+  const { draft, original, hasChanges, mustBeJson, change, review, cancel } = props;
+  const { base, text, ending, language } = draft;
   const [editor, setEditor] = useState<CodeEditor | undefined>();
   const [syntaxError, setSyntaxError] = useState<string | undefined>();
   const [problem, setProblem] = useState<string | undefined>();
   const host = useRef<HTMLDivElement>(null);
-  const [initial] = useState(text);
-  const onChange = useRef(change);
-  onChange.current = (edited) => {
-    setProblem(undefined);
-    change(withLineEndings(edited, ending, initial));
-  };
   useEffect(() => {
     let created: CodeEditor | undefined;
     import("./code-editor.js").then(
       ({ CodeEditor }) => {
         if (host.current === null) return;
         created = new CodeEditor(host.current, {
-          text: withLineFeeds(initial),
-          label: `Value of ${path}`,
+          text,
+          label: `Value of ${base.path}`,
           language,
-          onChange: (edited) => onChange.current(edited),
+          onChange: (edited) => {
+            setProblem(undefined);
+            change({ text: edited });
+          },
           onProblem: setSyntaxError,
         });
         setEditor(created);
@@ -65,12 +59,8 @@ export function ValueForm({ path, original, text, mustBeJson, change, review, ca
     return () => created?.destroy();
   }, []);
   const chooseLanguage = (chosen: Language): void => {
-    setLanguage(chosen);
+    change({ language: chosen });
     editor?.setLanguage(chosen);
-  };
-  const chooseEnding = (chosen: LineEnding): void => {
-    setEnding(chosen);
-    change(withLineEndings(withLineFeeds(text), chosen, initial));
   };
   const format = (): void => {
     try {
@@ -80,14 +70,17 @@ export function ValueForm({ path, original, text, mustBeJson, change, review, ca
     }
   };
   const hasConflicts = hasMarks(text) && !hasMarks(original);
-  const offered = endings.filter(([name]) => name !== "mixed" || lineEndingOf(initial) === "mixed");
   return (
     <div class="editor">
       <div class="actions">
         {!mustBeJson && (
           <Select label="Syntax" options={languages} value={language} choose={chooseLanguage} />
         )}
-        <Select label="Line endings" options={offered} value={ending} choose={chooseEnding} />
+        <LineEndingField
+          original={original}
+          selected={ending}
+          select={(chosen) => change({ ending: chosen })}
+        />
         <button type="button" disabled={language === "text" || editor === undefined} onClick={format}>
           Format
         </button>
@@ -103,7 +96,7 @@ export function ValueForm({ path, original, text, mustBeJson, change, review, ca
         <button
           type="button"
           class="main"
-          disabled={hasConflicts || editor === undefined || text === original}
+          disabled={hasConflicts || editor === undefined || !hasChanges}
           onClick={() => review(editor?.problem(language))}
         >
           Review changes…
@@ -113,30 +106,5 @@ export function ValueForm({ path, original, text, mustBeJson, change, review, ca
         </button>
       </div>
     </div>
-  );
-}
-
-interface SelectProps<Name> {
-  readonly label: string;
-  readonly options: readonly (readonly [name: Name, title: string])[];
-  readonly value: Name;
-  readonly choose: (name: Name) => void;
-}
-
-function Select<Name extends string>({ label, options, value, choose }: SelectProps<Name>) {
-  return (
-    <label class="against">
-      {label}
-      <select
-        value={value}
-        onChange={(event) => choose(options[event.currentTarget.selectedIndex]?.[0] ?? value)}
-      >
-        {options.map(([name, title]) => (
-          <option key={name} value={name}>
-            {title}
-          </option>
-        ))}
-      </select>
-    </label>
   );
 }

@@ -17,7 +17,11 @@ export function bytesOf(field: string | undefined): Uint8Array<ArrayBuffer> {
 
 /** Encodes text as a base64 field. */
 export function fieldOf(text: string): string {
-  const bytes = new TextEncoder().encode(text);
+  return fieldOfBytes(new TextEncoder().encode(text));
+}
+
+/** Encodes bytes as a base64 field. */
+export function fieldOfBytes(bytes: Uint8Array): string {
   let binary = "";
   for (let at = 0; at < bytes.length; at += 8_192) {
     binary += String.fromCharCode(...bytes.subarray(at, at + 8_192));
@@ -52,7 +56,7 @@ export function jsonOf(text: string | undefined): string | undefined {
 }
 
 /** Matches a JSON token: a string, punctuation, a number or a literal. */
-const token = /"(?:[^"\\]+|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
+export const jsonToken = /"(?:[^"\\]+|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
 
 /** Unescapes non-ASCII characters in a JSON string, which some programs write as escapes. */
 function readable(part: string): string {
@@ -66,7 +70,7 @@ export function indented(text: string): string {
   let shown = "";
   let depth = 0;
   let last = "";
-  for (const [part] of text.matchAll(token)) {
+  for (const [part] of text.matchAll(jsonToken)) {
     const isEnd = part === "}" || part === "]";
     if (isEnd) depth -= 1;
     const isEmpty = isEnd && (last === "{" || last === "[");

@@ -29,3 +29,14 @@ it("reports the position of a YAML syntax error", () =>
 
 it("quotes text that a YAML 1.1 reader would take for a boolean", () =>
   expect(yamlOfJson('{"country":"NO","mode":"off"}')).toBe('country: "NO"\nmode: "off"\n'));
+
+it("converts every document, resolves merge keys, and rounds no decimal", () => {
+  expect(jsonOfYaml("a: 1\n---\nb: 2\n")).toBe('{\n  "a": 1\n}\n{\n  "b": 2\n}');
+  expect(JSON.parse(jsonOfYaml("base: &b {x: 1}\nmine: {<<: *b, y: 2}")).mine).toEqual({ x: 1, y: 2 });
+  expect(JSON.parse(jsonOfYaml("[0.12345678901234567890123, 1.50, 1e3, -0.025]"))).toEqual([
+    "0.12345678901234567890123",
+    1.5,
+    1000,
+    -0.025,
+  ]);
+});

@@ -1,5 +1,6 @@
 import {
   type CollectionTag,
+  type Document,
   isCollection,
   isScalar,
   parseAllDocuments,
@@ -43,12 +44,22 @@ export function yamlOfJson(text: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** Converts YAML to JSON. Throws an Error with the position of a syntax error. */
+/** Converts each document of a YAML text to JSON. Throws an Error with the position of a syntax error. */
 export function jsonOfYaml(text: string): string {
-  const document = parseDocument(text, { intAsBigInt: true });
+  return parseAllDocuments(text, { intAsBigInt: true, merge: true }).map(jsonOfDocument).join("\n");
+}
+
+function jsonOfDocument(document: Document): string {
   const [problem] = document.errors;
   if (problem !== undefined) throw problem;
   // A number that is too long for JavaScript is shown as text, not rounded.
+  visit(document, {
+    Scalar(_, node) {
+      const { value, source = "" } = node;
+      if (typeof value === "number" && Number.isFinite(value) && digitsOf(source) !== digitsOf(String(value)))
+        node.value = source;
+    },
+  });
   const exact = (_: string, value: unknown): unknown => {
     // JSON.stringify would show NaN and Infinity as null.
     if (typeof value === "number" && !Number.isFinite(value))
@@ -57,4 +68,9 @@ export function jsonOfYaml(text: string): string {
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   };
   return JSON.stringify(document.toJS(), exact, 2);
+}
+
+/** The significant digits of a decimal number. */
+function digitsOf(number: string): string {
+  return number.replace(/e.*|\D/gi, "").replace(/^0+|0+$/g, "");
 }

@@ -1,0 +1,12 @@
+import { useMemo } from "preact/hooks";
+import { useLoaded } from "../parts/use-loaded.js";
+import type { Language } from "./value.js";
+
+/** Validates a text. The parsers are loaded on demand, so `isChecked` is false at first. */
+export function useSyntaxCheck(language: Language, text: string) {
+  const { value: parsers, problem } = useLoaded(() => import("./syntax.js"), []);
+  const message = useMemo(() => parsers?.syntaxProblem(language, text)?.message, [parsers, language, text]);
+  if (language === "text" || problem === undefined)
+    return { isChecked: language === "text" || parsers !== undefined, syntaxError: message };
+  return { isChecked: true, syntaxError: "The syntax could not be checked. Reload the page." };
+}
