@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { edit, editedText, saveEdit } from "./editing.js";
+import { edit, editedText, loseResponse, notice, saveEdit } from "./editing.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
 
@@ -117,6 +117,17 @@ describe.runIf(program !== undefined)("editing keys", () => {
       await button(page, "Set TTL").click();
       await closed(page);
     };
+    await button(page, "Set TTL…").click();
+    await page.getByLabel("Delete the key after").fill("400d");
+    await button(page, "Set TTL").click();
+    await page.getByText("A TTL can be at most 366d.").waitFor();
+    await page.getByLabel("Delete the key after").fill("25h");
+    await loseResponse(page, "KV/txn");
+    await button(page, "Set TTL").click();
+    await page.getByRole("dialog").getByText("not responding").waitFor();
+    await button(page, "Set TTL").click();
+    await notice(page, "/temporary expires in 1d 1h.");
+    await page.getByText(/ of 1d 1h$/).waitFor();
     await setTtl("2h");
     await page.getByText(/ of 2h$/).waitFor();
     const { lease = 0 } = (await site.quorate.get("/temporary")) ?? {};
@@ -135,5 +146,138 @@ describe.runIf(program !== undefined)("editing keys", () => {
     await page.getByRole("treeitem", { name: "etcd:traefik/rule" }).click();
     await page.getByText("from etcd").waitFor();
     expect(await violations(page)).toEqual([]);
+  });
+
+  it("merges another client's change into a value of 5,000 lines", async () => {
+    const flags = Object.fromEntries(Array.from({ length: 5_200 }, (_, at) => [`flag${at}`, false]));
+    const text = JSON.stringify(flags, undefined, 1);
+    await site.quorate.put("/long", text);
+    const page = await open("/long");
+    await button(page, "Edit").click();
+    await page.locator(".cm-content:focus").press("End");
+    await page.keyboard.press("Enter");
+    await page.keyboard.type('"mine": 1,');
+    await site.quorate.put("/long", text.replace('"flag900": false', '"flag900": true'));
+    await saveEdit(page);
+    await page.locator(".conflict .gone").getByText('"flag900": true').waitFor();
+    await button(page, "Continue editing").click();
+    await saveEdit(page);
+    await notice(page, "Saved /long.");
+    expect(JSON.parse(await textAt("/long"))).toEqual({ ...flags, flag900: true, mine: 1 });
+  });
+
+  it("a second conflict does not bring back a change that its author reverted", async () => {
+    await site.quorate.put("/twice", "a: 1\nmaintenance: false\n");
+    const page = await open("/twice");
+    await edit(page, "a: 100\nmaintenance: false\n");
+    await site.quorate.put("/twice", "a: 1\nmaintenance: true\n");
+    await saveEdit(page);
+    await button(page, "Save merged value").waitFor();
+    await site.quorate.put("/twice", "a: 1\nmaintenance: false\n");
+    await button(page, "Save merged value").click();
+    await page.getByText("maintenance: true").first().waitFor({ state: "detached" });
+    await button(page, "Save merged value").click();
+    await notice(page, "Saved /twice.");
+    expect(await textAt("/twice")).toBe("a: 100\nmaintenance: false\n");
+  });
+
+  it.each([
+    ["a: 1\nb: 2\n", "timeout: 5\na: 1\nb: 2\n", "a: 1\nb: 2\ntimeout: 30\n", "Map keys must be unique"],
+    [
+      '{\n"a": 1,\n"b": 2\n}',
+      '{\n"t": 5,\n"a": 1,\n"b": 2\n}',
+      '{\n"a": 1,\n"b": 2,\n"t": 30\n}',
+      "occurs twice",
+    ],
+  ])("validates the merged value of %j", async (base, mine, theirs, problem) => {
+    await site.quorate.put("/merged", base);
+    const page = await open("/merged");
+    await edit(page, mine);
+    await site.quorate.put("/merged", theirs);
+    await saveEdit(page);
+    await page.locator(".conflict").getByText(problem).waitFor();
+    expect(await button(page, "Save merged value").isDisabled()).toBe(true);
+    await button(page, "Continue editing").click();
+    await button(page, "Review changes…").click();
+    await button(page, "Save anyway").waitFor();
+    expect(await textAt("/merged")).toBe(theirs);
+  });
+
+  it("keeps CRLF through a conflict, and in an edited line of a mixed value", async () => {
+    await site.quorate.put("/crlf", "a=1\r\nb=2\r\nc=3\r\n");
+    const page = await open("/crlf");
+    await edit(page, "a=1\nb=50\nc=3\n");
+    await site.quorate.put("/crlf", "a=1\r\nb=7\r\nc=3\r\n");
+    await saveEdit(page);
+    await button(page, "Resolve conflicts").click();
+    expect(await page.getByLabel("Line endings").inputValue()).toBe("crlf");
+    await page.getByRole("textbox", { name: "/crlf" }).fill("a=1\nb=50\nc=3\nd=4\n");
+    await saveEdit(page);
+    await notice(page, "Saved /crlf.");
+    expect(await textAt("/crlf")).toBe("a=1\r\nb=50\r\nc=3\r\nd=4\r\n");
+
+    await site.quorate.put("/mixed", "a=1\r\nb=2\n");
+    await page.goto(`${site.address()}#/keys/mixed`);
+    await page.getByRole("article", { name: "/mixed" }).waitFor();
+    await edit(page, "a=15\nb=2\n");
+    await saveEdit(page);
+    await notice(page, "Saved /mixed.");
+    expect(await textAt("/mixed")).toBe("a=15\r\nb=2\n");
+  });
+
+  it("New key begins in the selected directory, warns of broken JSON, and keeps pasted line endings", async () => {
+    await site.quorate.put("/app/db", "x");
+    const permissions = ["clipboard-read", "clipboard-write"];
+    const page = await site.browser.open(`${site.address()}#/keys/app`, { permissions });
+    await page.getByRole("treeitem", { name: "app", exact: true }).waitFor();
+    await button(page, "New key").click();
+    const dialog = page.getByRole("dialog");
+    expect(await dialog.getByLabel("Path").inputValue()).toBe("/app/");
+    await dialog.getByLabel("Path").fill("/app/pasted");
+    await page.evaluate((text) => navigator.clipboard.writeText(text), '{\r\n"a": \r\n}');
+    await dialog.getByLabel("Value").press("Control+v");
+    await dialog.getByText("Invalid JSON").waitFor();
+    await button(page, "Create anyway").click();
+    await notice(page, "Saved /app/pasted.");
+    expect([await textAt("/app/pasted"), await violations(page)]).toEqual(['{\r\n"a": \r\n}', []]);
+  });
+
+  it("asks before it discards an edit, and recognizes a save whose response was lost", async () => {
+    await site.quorate.put("/lost", "old");
+    const page = await open("/lost");
+    await edit(page, "new");
+    await button(page, "Review changes…").and(page.locator(":enabled")).waitFor();
+    const asked = page.waitForEvent("dialog").then((question) => question.dismiss());
+    await Promise.all([asked, button(page, "Cancel").click()]);
+    await loseResponse(page, "KV/txn");
+    await saveEdit(page);
+    await page.getByRole("dialog").getByText("not responding").waitFor();
+    await button(page, "Save").click();
+    await notice(page, "Saved /lost.");
+    expect(await site.quorate.get("/lost")).toMatchObject({ version: 2 });
+  });
+
+  it("a rename moves the quota, also if its response was lost", async () => {
+    for (const name of ["a", "b", "c"]) await site.quorate.put(`/q/${name}`, "1");
+    await site.quorate.quota.set("/q", { keysMax: 3 });
+    const page = await open("/q");
+    await button(page, "Rename…").click();
+    await page.getByText("It also moves 1 quota.").waitFor();
+    await page.getByLabel("New path").fill("/q2");
+    await loseResponse(page, "KV/txn");
+    await button(page, "Rename").click();
+    await page.getByRole("dialog").getByText("not responding").waitFor();
+    await button(page, "Rename").click();
+    await notice(page, "Moved 3 keys and 1 quota to /q2.");
+    await expect(site.quorate.put("/q2/d", "1")).rejects.toMatchObject({ code: "QUOTA_EXCEEDED" });
+    expect(await site.quorate.quota.get("/q")).toBeUndefined();
+  });
+
+  it("gives the command for a copy that does not fit in one transaction", async () => {
+    await Promise.all(Array.from({ length: 121 }, (_, at) => site.quorate.put(`/wide/${at}`, "1")));
+    const page = await open("/wide");
+    await button(page, "Copy…").click();
+    await page.getByLabel("New path").fill("/wide 2");
+    await page.getByText("quorate export /wide | quorate import --from /wide --to '/wide 2'").waitFor();
   });
 });

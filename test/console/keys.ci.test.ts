@@ -140,15 +140,20 @@ describe.runIf(program !== undefined)("the keys page", () => {
     const page = await site.browser.open(`${site.address()}#/keys/room`);
     await page.getByRole("button", { name: "Sizes" }).click();
     const [large, small] = await Promise.all(
-      ["large", "small"].map((name) => page.getByRole("link", { name, exact: false }).last().boundingBox()),
+      ["large", "small"].map((name) => page.locator(".treemap").getByRole("link", { name }).boundingBox()),
     );
     expect(large?.width ?? 0).toBeGreaterThan(small?.width ?? 0);
     await page.getByRole("button", { name: "Set quota…" }).click();
     await page.getByLabel("Maximum number of keys").fill("3");
+    await page.getByLabel("Maximum size").fill("0.101");
     await page.getByRole("button", { name: "Set", exact: true }).click();
     await page.getByText("2 of 3").waitFor();
     expect(await violations(page)).toEqual([]);
     expect(await site.quorate.quota.get("/room")).toMatchObject({ keysMax: 3 });
+    await site.quorate.put("/room/third", "x");
+    await page.getByText("3 of 3").waitFor();
+    await page.getByRole("button", { name: "Edit…" }).click();
+    expect(await page.getByLabel("Maximum size").inputValue()).toBe("0.101");
   });
 
   it("opens keys from etcd clients that are not valid paths", async () => {
@@ -204,5 +209,48 @@ describe.runIf(program !== undefined)("the keys page", () => {
     await page.keyboard.press("Enter");
     await page.getByRole("article").getByText("has not happened yet").waitFor();
     expect(await page.getByText("of today").count()).toBe(0);
+  });
+
+  it("search results follow changes while Live is on, and Enter searches again", async () => {
+    await site.quorate.put("/hay/pin-1", "x");
+    const page = await site.browser.open(`${site.address()}#/keys`);
+    await page.getByRole("searchbox").fill("pin-");
+    await page.keyboard.press("Enter");
+    await page.getByRole("link", { name: "/hay/pin-1" }).waitFor();
+    await site.quorate.delete("/hay/pin-1");
+    await site.quorate.put("/hay/pin-2", "x");
+    await page.getByRole("link", { name: "/hay/pin-2" }).waitFor();
+    expect(await page.locator(".found a").allTextContents()).toEqual(["/hay/pin-2"]);
+    await page.getByLabel("Live").uncheck();
+    await site.quorate.put("/hay/pin-3", "x");
+    await page.getByRole("searchbox").press("Enter");
+    await page.getByRole("link", { name: "/hay/pin-3" }).waitFor();
+  });
+
+  it("the tree shows a key whose name begins like hundreds of others", async () => {
+    await Promise.all(Array.from({ length: 1_300 }, (_, at) => site.quorate.put(`/flat/item-${at}`, "x")));
+    const page = await site.browser.open(`${site.address()}#/keys`);
+    for (const name of ["item-2", "item-9", "item-15", "item-600"]) {
+      await page.goto(`${site.address()}#/keys/flat/${name}`);
+      await page.getByRole("treeitem", { name, exact: true, selected: true }).waitFor();
+    }
+  });
+
+  it("on a phone, Sizes names small directories in a table instead of in their tiles", async () => {
+    await Promise.all(Array.from({ length: 100 }, (_, at) => site.quorate.put(`/tiny/team-${at}/a`, "x")));
+    const page = await site.browser.open(`${site.address()}#/keys/tiny`, {
+      viewport: { width: 390, height: 800 },
+    });
+    await page.getByRole("button", { name: "Sizes" }).click();
+    await page.getByRole("table").getByRole("link", { name: "team-99" }).waitFor();
+    expect(await page.evaluate('getComputedStyle(document.querySelector(".treemap a")).fontSize')).toBe(
+      "0px",
+    );
+  });
+
+  it("offers no export of a missing key", async () => {
+    const page = await site.browser.open(`${site.address()}#/keys/never`);
+    await page.getByText("This key has no history").waitFor();
+    expect(await page.getByRole("button", { name: "Export" }).count()).toBe(0);
   });
 });

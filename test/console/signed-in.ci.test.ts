@@ -37,6 +37,10 @@ describe.runIf(program !== undefined)("the console with authentication", () => {
     await page.getByRole("textbox", { name: "Password" }).fill("long enough");
     await page.getByRole("button", { name: "Sign in" }).click();
     await page.getByRole("link", { name: "Keys" }).click();
+    await page.getByRole("searchbox").fill("shop/ord");
+    await page.keyboard.press("Enter");
+    await page.getByRole("link", { name: "/shop/orders" }).waitFor();
+    await page.getByRole("searchbox").fill("");
     await page.getByRole("treeitem", { name: "orders" }).click();
     await page.getByRole("button", { name: "Edit" }).click();
     await page.getByRole("textbox", { name: "/shop/orders" }).fill("2");
@@ -64,6 +68,30 @@ describe.runIf(program !== undefined)("the console with authentication", () => {
     await eventually(async () => (await site.root.get("/shop/slowly"))?.text() === "2", "the change");
     expect(await page.getByText("try again in").count()).toBe(0);
     await site.root.delete("/shop/slowly");
+  });
+
+  it("a limited user searches what they may list, sees their quota, and cannot rename keys out of it", async () => {
+    await site.root.auth.setRole("lists", { rules: [{ rights: ["list"], path: "/bank", recursive: true }] });
+    await site.root.auth.setUser("lister", ["lists", "shop"]);
+    await site.root.put("/shop/limited/a", "1");
+    for (const path of ["/shop/limited", "/hidden"]) await site.root.quota.set(path, { keysMax: 1 });
+    const page = await signInByToken((await site.root.auth.createToken("lister")).secret);
+    await page.goto(`${address()}#/keys/shop/limited`);
+    await page.getByRole("searchbox").fill("bank");
+    await page.keyboard.press("Enter");
+    await page.getByRole("link", { name: "/bank/vault" }).waitFor();
+    await page.getByRole("button", { name: "Sizes" }).click();
+    await page.getByText("1 of 1").waitFor();
+    const quotas = await page.request.post(`${address()}console/api/quotas`, {
+      headers: { "x-quorate-console": "1" },
+      data: {},
+    });
+    expect((await quotas.json()).quotas.map(({ path }) => path)).toEqual(["/shop/limited"]);
+    await page.getByRole("button", { name: "Rename…" }).click();
+    await page.getByLabel("New path").fill("/shop/free");
+    await page.getByRole("button", { name: "Rename", exact: true }).click();
+    await page.getByText("The keys would lose their quota").waitFor();
+    expect((await site.root.delete("/shop/limited", { recursive: true })).deleted).toBe(1);
   });
 
   it("links a user to the single key that their rule grants, without making denied requests", async () => {

@@ -49,13 +49,17 @@ describe.runIf(program !== undefined)("a value on the page", () => {
 
   it("shows JSON as YAML, and YAML as JSON", async () => {
     await site.quorate.put("/forms/json", '{"pool": 20, "names": ["a"]}');
-    await site.quorate.put("/forms/yaml", "pool: 20\n");
+    await site.quorate.put(
+      "/forms/yaml",
+      "a: &a {pool: 20}\n---\nb: &b {n: 0.12345678901234567890123}\nc: {<<: *b}\n",
+    );
     const page = await site.browser.open(`${site.address()}#/keys/forms/json`);
     await page.getByRole("button", { name: "YAML" }).click();
     await page.getByText("pool: 20").waitFor();
     await page.goto(`${site.address()}#/keys/forms/yaml`);
     await page.getByRole("button", { name: "JSON" }).click();
     await page.getByText('"pool": 20').waitFor();
+    await page.getByText('"c": { "n": "0.12345678901234567890123" }').waitFor();
   });
 
   it("concurrent edits of a key lose no change, and are merged if they do not conflict", async () => {

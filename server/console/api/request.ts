@@ -87,7 +87,7 @@ async function callOnce<Result>(name: string, request: object): Promise<Result> 
       method: "POST",
       headers: { "content-type": "application/json", "x-quorate-console": "1" },
       body,
-      signal: AbortSignal.timeout(RESPONSE_MS + body.length / SENT_PER_MS),
+      signal: AbortSignal.timeout(RESPONSE_MS + Math.ceil(body.length / SENT_PER_MS)),
     });
   } catch {
     throw new ApiError("UNREACHABLE", NO_RESPONSE);

@@ -1,15 +1,15 @@
-import type { Entry } from "../api/messages.js";
-import { call } from "../api/request.js";
+import { shellWord } from "@quorate/common/shell-word";
+import { useRef, useState } from "preact/hooks";
+import { messageOf } from "../api/request.js";
 import { keyAddress } from "../frame/route.js";
 import { Confirm } from "../parts/dialog.js";
+import { announce } from "../parts/notice.js";
 import { counted } from "../parts/quantity.js";
+import { TextField } from "../parts/text-field.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
-import { configurationsOf, save } from "./save.js";
-import { versionNumbering } from "./version-paths.js";
-
-/** Maximum number of keys per copy. A transaction allows 128 operations and 128 compares. */
-const KEYS_MAX = 120;
+import { checkQuotasCanMove, moveQuotas, quotasAt } from "./moved-quotas.js";
+import { copy, isCopied, subtreeAt } from "./subtree-copy.js";
 
 interface CopyKeysProps {
   readonly path: string;
@@ -19,57 +19,45 @@ interface CopyKeysProps {
   readonly close: () => void;
 }
 
-interface Listing {
-  readonly revision?: string;
-  readonly nodes?: readonly { readonly entry?: Entry }[];
-  readonly more?: boolean;
-}
-
 /**
  * Atomically copies or renames a key and its subtree, provided that they have not changed since the preview.
+ * A rename then moves their quotas.
  */
 export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
-  const { value, problem, reload } = useLoaded(async () => {
-    const {
-      revision = "0",
-      nodes = [],
-      more = false,
-    } = await call<Listing>("KV/list", { path, recursive: true, limit: KEYS_MAX });
-    const own = await call<{ entry?: Entry }>("KV/get", { path, revision });
-    return { revision, more, entries: [own, ...nodes].flatMap(({ entry }) => entry ?? []) };
-  }, [path]);
-  const { revision = "0", more = false, entries = [] } = value ?? {};
+  const { value, problem, reload } = useLoaded(
+    async () => ({ ...(await subtreeAt(path)), quotas: isRename ? await quotasAt(path) : [] }),
+    [path],
+  );
+  const { more = false, entries = [], quotas = [] } = value ?? {};
+  const [typed, setTyped] = useState(path);
+  const to = typed.replace(/^(\/.*)\/$/s, "$1");
+  /** The target of an attempt that may have been applied, although it did not finish. */
+  const unfinished = useRef<string | undefined>(undefined);
   const verb = isRename ? "Rename" : "Copy";
-  const run = async (fields: FormData): Promise<void> => {
-    const to = String(fields.get("to")).replace(/^(\/.*)\/$/s, "$1");
+  const run = async (): Promise<void> => {
+    if (value === undefined) return;
     if (`${to}/`.startsWith(`${path}/`)) throw new Error("The new path must be outside the original.");
-    const exists = new Error(`${to} already exists, or has keys below it.`);
-    const [source, target] = await configurationsOf([path, to]);
-    const own = entries.find((entry) => entry.path === path);
-    if (own !== undefined && (target !== "" || (isRename && source !== ""))) {
-      if (isRename || entries.length > 1) {
-        throw new Error(
-          "The documents of a configuration are published one at a time. Copy the document, and then delete the original.",
-        );
-      }
-      if (!(await save(to, own.value ?? "", undefined, `copied from ${path}`)).isSaved) throw exists;
-    } else {
-      const { succeeded, results = [] } = await call<{ succeeded?: boolean; results?: readonly Txn[] }>(
-        "KV/txn",
-        {
-          compares: [{ path: to, recursive: true, version: "0" }],
-          then: [{ txn: transfer(path, to, entries, revision, isRename) }],
-        },
-      );
-      if (succeeded !== true) throw exists;
-      if (results[0]?.txn?.succeeded !== true) {
+    if (unfinished.current !== to || !(await isCopied(value, to))) {
+      await checkQuotasCanMove(quotas, path, to);
+      unfinished.current = to;
+      const refusal = await copy(value, to, isRename);
+      if (refusal !== undefined) {
+        unfinished.current = undefined;
         reload();
-        throw new Error("The keys changed after the preview, so nothing was written. Review and try again.");
+        throw new Error(refusal);
       }
     }
+    await moveQuotas(quotas, path, to).catch((thrown: unknown) => {
+      throw new Error(`The keys were renamed, but a quota was not moved: ${messageOf(thrown)}. Try again.`);
+    });
     location.hash = keyAddress(to);
+    const moved = quotas.length === 0 ? "" : ` and ${counted(quotas.length, "quota")}`;
+    announce(
+      `${isRename ? "Moved" : "Copied"} ${counted(entries.length, "key")}${moved} to ${visibleName(to)}.`,
+    );
     done();
   };
+  const [source, target] = [shellWord(path), to === path ? "NEW_PATH" : shellWord(to)];
   return (
     <Confirm
       title={`${verb} ${visibleName(path)}`}
@@ -78,21 +66,20 @@ export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
       run={run}
       close={close}
     >
-      <label>
-        New path
-        <input name="to" defaultValue={path} required spellcheck={false} />
-      </label>
+      <TextField label="New path" value={typed} spellcheck={false} change={setTyped} />
       {problem !== undefined && <p class="problem">{problem}</p>}
       {more ? (
-        <p class="banner risky">
-          These keys do not fit in one transaction. Use <code>quorate export</code> and{" "}
-          <code>quorate import</code>.
+        <p>
+          These keys do not fit in one transaction. Copy them with{" "}
+          <code>{`quorate export ${source} | quorate import --from ${source} --to ${target}`}</code>
+          {isRename && ", and then delete the originals"}.
         </p>
       ) : (
         <p>
           {value === undefined
             ? "Counting…"
             : `This ${verb.toLowerCase()} includes ${counted(entries.length, "key")}.`}
+          {quotas.length > 0 && ` It also moves ${counted(quotas.length, "quota")}.`}
           {entries.some(({ leaseId }) => leaseId !== undefined) &&
             (isRename
               ? " Keys keep their leases, but their clients do not follow them: a holder loses its lock."
@@ -101,43 +88,4 @@ export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
       )}
     </Confirm>
   );
-}
-
-interface Txn {
-  readonly txn?: { readonly succeeded?: boolean };
-}
-
-/**
- * Builds a transaction that writes the copies only if no source key was added, changed or deleted since
- * `revision`.
- */
-function transfer(
-  from: string,
-  to: string,
-  entries: readonly Entry[],
-  revision: string,
-  isRename: boolean,
-): object {
-  const pathOf = versionNumbering();
-  return {
-    compares: [
-      {
-        path: from,
-        recursive: true,
-        relation: "RELATION_LESS",
-        createRevision: String(Number(revision) + 1),
-      },
-      ...entries.map(({ path, modRevision }) => ({ path, modRevision })),
-    ],
-    then: [
-      ...entries.map((entry) => {
-        const { value, leaseId } = entry;
-        const path = entry.path === from ? from : pathOf(entry);
-        if (path.startsWith("/") !== from.startsWith("/"))
-          throw new Error(`${path} is not a path, and cannot be copied with its directory.`);
-        return { put: { path: to + path.slice(from.length), value, ...(isRename && { leaseId }) } };
-      }),
-      ...(isRename ? [{ delete: { path: from, recursive: true } }] : []),
-    ],
-  };
 }

@@ -1,6 +1,7 @@
 import { type Entry, numberOf } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
+import { announce } from "../parts/notice.js";
 import { bytes, count, counted } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
@@ -64,7 +65,10 @@ export function DeleteKeys({ path, configuration, deleted, close }: DeleteKeysPr
     return succeeded === true;
   };
   const run = async (fields: FormData): Promise<void> => {
-    if (await remove(noteIn(fields))) return deleted();
+    if (await remove(noteIn(fields))) {
+      announce(`Deleted ${counted(keys, "key")}.`);
+      return deleted();
+    }
     reload();
     throw new Error("The keys changed after the preview, so nothing was deleted. Review the updated list.");
   };
@@ -86,7 +90,8 @@ export function DeleteKeys({ path, configuration, deleted, close }: DeleteKeysPr
           <p>
             <code>{visibleName(path)}</code> and everything below it: <strong>{counted(keys, "key")}</strong>,{" "}
             {bytes(numberOf(value.stat.bytes))}, as of revision {count(revision)}. They are deleted
-            atomically, and can be restored until their history is compacted.
+            atomically, and can be restored until their history is compacted. Locks and the keys of sessions
+            cannot, nor can a key once its TTL or lease has ended.
           </p>
           <ul class="paths">
             {value.named.map((node) => (

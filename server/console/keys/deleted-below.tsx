@@ -1,31 +1,41 @@
-import { call } from "../api/request.js";
-import { count, counted } from "../parts/quantity.js";
-import { useLoaded } from "../parts/use-loaded.js";
-import type { Deletion } from "./import-keys.js";
+import type { Deletion, FoundDeletions } from "@quorate/common/deletions";
+import { count, counted, moment } from "../parts/quantity.js";
+import type { Restoration } from "./import-keys.js";
 
-interface DeletedBelowProps {
+interface DeletedBelowProps extends Partial<FoundDeletions> {
   readonly path: string;
   readonly mayWrite: boolean;
-  readonly restore: (deletion: Deletion) => void;
+  readonly restore: (restoration: Restoration) => void;
 }
 
-/** Shows what was deleted below a path that is now empty, and offers to restore it. */
-export function DeletedBelow({ path, mayWrite, restore }: DeletedBelowProps) {
-  const { value } = useLoaded(
-    () => call<{ readonly revision?: number; readonly keys?: number }>("deletion", { path }),
-    [path],
-  );
-  const { revision, keys = 0 } = value ?? {};
-  if (revision === undefined) return null;
+/** Shows the latest deletion below a path that is now empty, and offers to undo it. */
+export function DeletedBelow({ path, latest, earlier, mayWrite, restore }: DeletedBelowProps) {
+  if (latest === undefined) return null;
+  const { keys, revision } = latest;
   return (
-    <p class="actions" role="status">
-      {counted(keys, "key")} below this path {keys === 1 ? "was" : "were"} deleted at revision{" "}
-      {count(revision)}.
-      {mayWrite && (
-        <button type="button" onClick={() => restore({ path, revision })}>
-          Restore {keys === 1 ? "key" : "keys"}…
-        </button>
+    <>
+      <p class="actions" role="status">
+        {counted(keys, "key")} below this path {keys === 1 ? "was" : "were"} deleted at {whenOf(latest)}.
+        {mayWrite && (
+          <button type="button" onClick={() => restore({ path, revision: revision - 1, isUndo: true })}>
+            Restore {keys === 1 ? "key" : "keys"}…
+          </button>
+        )}
+      </p>
+      {earlier !== undefined && (
+        <p class="hint">
+          Changes lists the earlier deletions. The largest removed {counted(earlier.keys, "key")} at{" "}
+          {whenOf(earlier)}.
+        </p>
       )}
-    </p>
+    </>
   );
+}
+
+function whenOf({ revision, lastRevision, timeMs }: Deletion): string {
+  const revisions =
+    revision === lastRevision
+      ? `revision ${count(revision)}`
+      : `revisions ${count(revision)} to ${count(lastRevision)}`;
+  return timeMs === undefined ? revisions : `${revisions} (${moment(timeMs)})`;
 }

@@ -1,12 +1,13 @@
 import { wholeStore } from "@quorate/common/pathless-keys";
 import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { useState } from "preact/hooks";
-import type { Entry } from "../api/messages.js";
+import type { Entry, Status } from "../api/messages.js";
 import { call, messageOf } from "../api/request.js";
 import { Advice } from "../parts/advice.js";
+import { announce } from "../parts/notice.js";
 import { counted } from "../parts/quantity.js";
 import { lineOf } from "./exported-key.js";
-import { remainingMsOf } from "./ttl.js";
+import { leaseFieldsOf } from "./leases.js";
 
 /** The number of keys per request, and the maximum size of an export in characters. */
 const PAGE_KEYS = 250;
@@ -30,11 +31,12 @@ export async function exported(
   onProgress: (keys: number) => void,
   pathOf = (entry: Entry): string => entry.path,
 ): Promise<readonly string[]> {
+  const status = await call<Status>("Cluster/status");
   const lines: string[] = [];
   let characters = 0;
   const add = async (entries: readonly Entry[]): Promise<void> => {
     for (const line of await eachLimited(entries, async (entry) =>
-      lineOf(entry, await remainingMsOf(entry)),
+      lineOf(entry, await leaseFieldsOf(entry, status)),
     )) {
       characters += line.length;
       if (characters > FILE_CHARACTERS_MAX)
@@ -80,9 +82,11 @@ export function ExportKeys({ paths, revision, title }: ExportKeysProps) {
     setProblem(undefined);
     try {
       const lines = await exported(paths, revision, setRead);
+      if (lines.length === 0) throw new Error("There are no keys to export.");
       const [path = ""] = paths;
       const name = paths.length === 1 && !wholes.has(path) ? path.split("/").at(-1) : "keys";
       saveAs(`${name || "keys"}.jsonl`, new Blob([...lines], { type: "application/jsonl" }));
+      announce(`Exported ${counted(lines.length, "key")}.`);
     } catch (thrown) {
       setProblem(messageOf(thrown));
     }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { exportedKeys, lineOf } from "./exported-key.js";
-import { fieldOf } from "./value.js";
+import { bytesOf, fieldOf } from "./value.js";
 
 it("round-trips arbitrary values through an export", () => {
   const entries = [
@@ -20,25 +20,23 @@ it("round-trips arbitrary values through an export", () => {
     '{"key":"/a/ä b","value":"{\\"x\\": \\"\\r\\n\\"}","createRevision":3,"modRevision":4,"version":2,"lease":0,"user":"ann"}',
   ]);
   expect(exportedKeys(text)).toMatchObject(
-    entries.map(({ path, value = "", leaseId }) => ({ path, value, isLeased: leaseId !== undefined })),
+    entries.map(({ path, value = "", leaseId }) => ({
+      key: path,
+      value: bytesOf(value),
+      leased: leaseId !== undefined,
+    })),
   );
 });
 
 it("keeps the last of duplicate keys in an export, and reads only keys and values", () => {
   expect(exportedKeys('{"key":"/a","value":"1"}\n\n{"key":"/a","value":"2"}')).toMatchObject([
-    { path: "/a", value: btoa("2"), isLeased: false },
+    { key: "/a", value: bytesOf(btoa("2")), leased: false },
   ]);
 });
 
-it("reads a key's remaining TTL, and recognizes a message", () => {
-  const expiring = { path: "/a", leaseId: "7" };
-  const lines = [lineOf(expiring, 500), lineOf({ ...expiring, path: "/expired" }, 0)];
-  lines.push(lineOf({ path: "/mail/messages/ready-9/0000000000000005" }));
-  expect(exportedKeys(lines.join(""))).toMatchObject([
-    { ttlMs: 500, isLeased: false, isState: false },
-    { ttlMs: undefined, isLeased: true },
-    { isState: true },
-  ]);
+it("records a leased key's remaining TTL and its cluster", () => {
+  const line = lineOf({ path: "/a", leaseId: "7" }, { history: "ours", remainingMs: 500 });
+  expect(exportedKeys(line)).toMatchObject([{ remainingMs: 500, origin: { lease: 7, history: "ours" } }]);
 });
 
 it.each([

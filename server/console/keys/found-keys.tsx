@@ -1,71 +1,35 @@
-import { useEffect, useState } from "preact/hooks";
-import { call, messageOf } from "../api/request.js";
+import { useState } from "preact/hooks";
+import { Alert } from "../parts/alert.js";
 import { KeyLink } from "../parts/key-link.js";
 import { count, counted } from "../parts/quantity.js";
+import { type Matches, type Query, searchKeys } from "./key-search.js";
+import { useLatestWork } from "./use-latest-work.js";
+import { useLive } from "./use-live.js";
 
-/** The number of keys searched before the user is prompted to continue. */
-const SEARCHED_AT_ONCE = 200_000;
-
-interface Found {
-  readonly found: readonly string[];
-  readonly searched: number;
-  readonly after?: string;
-}
-
-interface FoundKeysProps {
-  readonly text: string;
-  readonly places: readonly string[];
-  readonly revision: number;
-}
-
-/** Shows search results incrementally. */
-export function FoundKeys({ text, places, revision }: FoundKeysProps) {
-  const [found, setFound] = useState<readonly string[]>([]);
-  const [searched, setSearched] = useState(0);
-  const [next, setNext] = useState<{ place: number; after: string | undefined } | undefined>({
-    place: 0,
-    after: undefined,
-  });
-  const [isGoing, setGoing] = useState(true);
-  const [problem, setProblem] = useState<string | undefined>();
-  useEffect(() => {
-    if (!isGoing || next === undefined) return undefined;
-    let isOver = false;
-    const go = async (): Promise<void> => {
-      const path = places[next.place] ?? "/";
-      try {
-        const page = await call<Found>("search", { path, text, revision, after: next.after });
-        if (isOver) return;
-        setFound((before) => [...before, ...page.found]);
-        setSearched((before) => before + page.searched);
-        const isSame = page.after !== undefined;
-        const place = isSame ? next.place : next.place + 1;
-        setNext(place < places.length ? { place, after: page.after } : undefined);
-        const isEnough = page.found.length > 0 && isSame;
-        if (isEnough || (searched + page.searched) % SEARCHED_AT_ONCE < page.searched) setGoing(!isSame);
-      } catch (thrown) {
-        if (isOver) return;
-        setProblem(messageOf(thrown));
-        setGoing(false);
-      }
-    };
-    void go();
-    return () => {
-      isOver = true;
-    };
-  }, [next, isGoing, places, text, revision, searched]);
-  const isDone = next === undefined;
-  const goOn = (): void => {
-    setProblem(undefined);
-    setGoing(true);
-  };
+/** Shows the results of a search as they arrive, and keeps them current. */
+export function FoundKeys(query: Omit<Query, "round">) {
+  const [round, setRound] = useState(0);
+  const [partial, setPartial] = useState<Matches>({ found: [], searched: 0, isAll: false });
+  const begin = useLatestWork();
+  const { value, problem, reload } = useLive(async () => {
+    const signal = begin();
+    const matches = await searchKeys({ ...query, round }, (next) => {
+      signal.throwIfAborted();
+      // A further round starts again at the first key.
+      setPartial((shown) => (next.searched > shown.searched ? next : shown));
+    });
+    setPartial(matches);
+    return matches;
+  }, [round]);
+  const { found, searched, isAll } = value ?? partial;
+  const isGoing = value === undefined && problem === undefined;
   return (
     <section class="found" aria-label="Search results">
       <p class="hint" role="status">
         {counted(found.length, "key")} found, {count(searched)} searched
-        {isDone ? "" : isGoing ? "…" : ", more to search"}
+        {isGoing ? "…" : isAll ? "" : ", more to search"}
       </p>
-      {problem !== undefined && <p class="problem">{problem}</p>}
+      <Alert problem={problem} />
       <ul>
         {found.map((path) => (
           <li key={path}>
@@ -73,8 +37,8 @@ export function FoundKeys({ text, places, revision }: FoundKeysProps) {
           </li>
         ))}
       </ul>
-      {!isDone && !isGoing && (
-        <button type="button" onClick={goOn}>
+      {!isAll && !isGoing && (
+        <button type="button" onClick={problem === undefined ? () => setRound(round + 1) : reload}>
           Continue search
         </button>
       )}

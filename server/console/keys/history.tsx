@@ -1,31 +1,38 @@
 import { useState } from "preact/hooks";
 import { type Entry, type KeyEvent, numberOf, timeOf } from "../api/messages.js";
 import { call } from "../api/request.js";
+import { keyAddress } from "../frame/route.js";
+import { Alert } from "../parts/alert.js";
 import { Confirm } from "../parts/dialog.js";
+import { announce } from "../parts/notice.js";
 import { count, moment } from "../parts/quantity.js";
-import { useLoaded } from "../parts/use-loaded.js";
+import { visibleName } from "../parts/visible-name.js";
+import { Waiting } from "../parts/waiting.js";
+import { Pager, usePages } from "./pager.js";
 import { save } from "./save.js";
+import { useLive } from "./use-live.js";
 import { ValueDifference } from "./value-difference.js";
-import { latestVersions } from "./versions.js";
+import { versionsUpTo } from "./versions.js";
 
 interface HistoryProps {
   readonly path: string;
-  /** The version that the page shows, which may be a past one; undefined if there is none. */
-  readonly viewed: Entry | undefined;
+  /** The revision that the page shows; 0 for the present. Later versions are not listed. */
+  readonly revision: number;
   readonly mayWrite: boolean;
   readonly changed: () => void;
 }
 
 /** A key's versions and their authors, with an action to restore one. Also works for a deleted key. */
-export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
-  const { value, problem, reload } = useLoaded(async () => {
-    const [events, { entry }] = await Promise.all([
-      latestVersions(path),
+export function History({ path, revision, mayWrite, changed }: HistoryProps) {
+  const pages = usePages(revision);
+  const loaded = useLive(async () => {
+    const [versions, { entry }] = await Promise.all([
+      versionsUpTo(path, pages.to),
       call<{ entry?: Entry }>("KV/get", { path }),
     ]);
-    return { events, present: entry };
-  }, [path, viewed?.modRevision]);
-  const { events, present } = value ?? {};
+    return { ...versions, present: entry };
+  }, [path, pages.to]);
+  const { events, present, older, isCompacted = false } = loaded.value ?? {};
   const [picked, setPicked] = useState<string | undefined>();
   const [against, setAgainst] = useState("");
   // Remember which version was current when the dialog opened, so that restoring cannot overwrite a later
@@ -34,13 +41,17 @@ export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
     { readonly restored: Entry; readonly entry: Entry | undefined } | undefined
   >();
   const { restored, entry } = restoring ?? {};
-  if (problem !== undefined) return <p class="problem">{problem}</p>;
-  if (events === undefined) return <p class="hint">Loading…</p>;
+  if (events === undefined) return <Waiting of={loaded} />;
   const [newest] = events;
-  if (newest === undefined) return <p class="hint">This key has no history.</p>;
+  if (newest === undefined)
+    return (
+      <p class="hint">
+        {isCompacted ? "This key has no history since the last compaction." : "This key has no history."}
+      </p>
+    );
   const at = Math.max(
     0,
-    events.findIndex((event) => revisionOf(event) === (picked ?? viewed?.modRevision)),
+    events.findIndex((event) => revisionOf(event) === picked),
   );
   const shown = events[at] ?? newest;
   const other = events.find((event) => revisionOf(event) === against) ?? events[at + 1];
@@ -51,17 +62,23 @@ export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
       entry,
       `restored revision ${restored?.modRevision}`,
     );
-    reload();
+    changed();
     if (!outcome.isSaved)
       throw new Error(
         "The key changed after the preview, so nothing was restored. Close this dialog and try again.",
       );
-    changed();
+    location.hash = keyAddress(path, 0);
+    announce(`Restored ${visibleName(path)} to its value of revision ${restored?.modRevision}.`);
   };
   const isPresent = shown.entry.modRevision === present?.modRevision;
   return (
     <div class="history">
-      <Versions events={events} at={at} pick={setPicked} />
+      <div>
+        {revision !== 0 && <p class="hint">Versions up to revision {count(revision)}:</p>}
+        <Versions events={events} at={at} pick={setPicked} />
+        <Pager of="versions" pages={pages} older={older} isCompacted={isCompacted} />
+        <Alert problem={loaded.problem} />
+      </div>
       <div>
         <label class="against">
           Compared with{" "}

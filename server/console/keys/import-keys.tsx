@@ -1,103 +1,112 @@
-import { useEffect, useState } from "preact/hooks";
-import { messageOf } from "../api/request.js";
+import type { ExportedKey } from "@quorate/common/backup/exported-key";
+import { endsLease } from "@quorate/common/backup/import-plan";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { isTransient, messageOf } from "../api/request.js";
+import { keyAddress } from "../frame/route.js";
 import { Advice } from "../parts/advice.js";
 import { Confirm } from "../parts/dialog.js";
+import { announce } from "../parts/notice.js";
 import { count, counted } from "../parts/quantity.js";
-import { visibleName } from "../parts/visible-name.js";
 import { exported } from "./export-keys.js";
-import { type ExportedKey, exportedKeys } from "./exported-key.js";
-import { type DueKey, dueKeys, write } from "./import-plan.js";
+import { exportedKeys } from "./exported-key.js";
+import { type OnProgress, type Plan, planImport, withKeptLeases, write } from "./import-plan.js";
+import { ImportPreview, named } from "./import-preview.js";
+import { useLatestWork } from "./use-latest-work.js";
 import { versionNumbering } from "./version-paths.js";
 
-/** The maximum file size in bytes, and the number of keys listed in the preview. */
+/** The maximum file size in bytes. */
 const FILE_BYTES_MAX = 67_108_864;
-const NAMED = 12;
 
-interface Plan {
-  readonly due: readonly DueKey[];
-  readonly same: number;
-  readonly leased: number;
-  /** The paths of keys that may record the progress of a recipe. */
-  readonly held: readonly string[];
-}
-
-/** A deletion to undo: the keys at and below a path are restored to their state before a revision. */
-export interface Deletion {
+/** Keys to write back: those at and below a path, as they were at a revision. */
+export interface Restoration {
   readonly path: string;
   readonly revision: number;
-  /** Set if the user chose the revision, so that the keys may have changed in any way since. */
-  readonly isTimeTravel?: true;
+  /** Whether the keys were deleted right after that revision. Otherwise they may have changed in any way. */
+  readonly isUndo: boolean;
 }
 
 interface ImportKeysProps {
-  /** If set, restores the keys of this deletion instead of importing a file. */
-  readonly deletion?: Deletion;
+  /** If set, restores these keys instead of importing a file. */
+  readonly restoration?: Restoration;
   readonly made: () => void;
   readonly close: () => void;
 }
 
-/** Imports a file or restores deleted keys, after previewing which keys are new or different. */
-export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
-  const [plan, setPlan] = useState<Plan | undefined>();
+const importWords = { action: "Import", done: "Imported" };
+const restoreWords = { action: "Restore", done: "Restored" };
+
+/**
+ * Imports a file or restores keys, after previewing which keys are new or different. Closing the dialog stops
+ * the work after the current request.
+ */
+export function ImportKeys({ restoration, made, close }: ImportKeysProps) {
+  const [compared, setCompared] = useState<{ readonly keys: ExportedKey[]; readonly plan: Plan }>();
   const [progress, setProgress] = useState<string | undefined>();
   const [problem, setProblem] = useState<string | undefined>();
-  const look = async (read: () => Promise<string>): Promise<void> => {
-    setPlan(undefined);
+  const [isWriting, setWriting] = useState(false);
+  const [keepsLeases, setKeepsLeases] = useState(restoration === undefined);
+  const begin = useLatestWork();
+  const report =
+    (verb: string, signal: AbortSignal): OnProgress =>
+    (keys) => {
+      signal.throwIfAborted();
+      setProgress(`${counted(keys, "key")} ${verb}…`);
+    };
+
+  const preview = async (read: (onProgress: OnProgress) => Promise<ExportedKey[]>): Promise<void> => {
+    const signal = begin();
+    setCompared(undefined);
     setProblem(undefined);
     try {
-      const all = exportedKeys(await read());
-      const unleased = all.filter(({ isLeased }) => !isLeased);
+      const keys = await read(report("read", signal));
       // The messages that a deletion removed were still pending, so restoring them repeats nothing.
-      const isUndo = deletion !== undefined && !deletion.isTimeTravel;
-      const isHeld = ({ isState }: ExportedKey): boolean => isState && !isUndo;
-      const keys = unleased.filter((key) => !isHeld(key));
-      const { due, held } = await dueKeys(keys, (done) => setProgress(`${counted(done, "key")} compared…`));
-      setPlan({
-        due,
-        same: keys.length - due.length - held.length,
-        leased: all.length - unleased.length,
-        held: [...held, ...unleased.filter(isHeld).map(({ path }) => path)],
-      });
+      const plan = await planImport(keys, restoration?.isUndo === true, report("compared", signal));
+      signal.throwIfAborted();
+      setCompared({ keys, plan });
     } catch (thrown) {
+      if (signal.aborted) return;
       setProblem(messageOf(thrown));
     }
     setProgress(undefined);
   };
-  const choose = (file: File | undefined): void => {
-    void look(async () => {
-      if (file === undefined) return "";
-      if (file.size > FILE_BYTES_MAX)
-        throw new Error("The file is too large for the console. Use `quorate import`.");
-      return await file.text();
-    });
-  };
   useEffect(() => {
-    if (deletion === undefined) return;
-    const { path, revision } = deletion;
-    const onProgress = (keys: number): void => setProgress(`${counted(keys, "key")} read…`);
-    void look(async () => (await exported([path], revision - 1, onProgress, versionNumbering())).join(""));
+    if (restoration !== undefined) void preview((onProgress) => keysOf(restoration, onProgress));
   }, []);
-  const action = deletion === undefined ? "Import" : "Restore";
-  const { due = [], same = 0, leased = 0, held = [] } = plan ?? {};
+
+  const { action, done } = restoration === undefined ? importWords : restoreWords;
+  const { keys = [], plan: exact } = compared ?? {};
+  const [leased, plan] = useMemo(
+    () => [
+      exact?.due.filter(endsLease).map(({ exported }) => exported.key) ?? [],
+      exact !== undefined && keepsLeases ? withKeptLeases(exact) : exact,
+    ],
+    [exact, keepsLeases],
+  );
+  const due = plan?.due ?? [];
   const run = async (): Promise<void> => {
+    const signal = begin();
+    const note = restoration === undefined ? "imported" : `restored revision ${restoration.revision}`;
     let written = 0;
+    setWriting(true);
     try {
-      const note = deletion === undefined ? "imported" : `restored revision ${deletion.revision - 1}`;
-      await write(due, note, (done) => {
-        written = done;
-        setProgress(`${counted(done, "key")} written…`);
+      await write(due, note, (keys) => {
+        written = keys;
+        if (written < due.length) report("written", signal)(written);
       });
-      setProgress(undefined);
+      if (restoration !== undefined && !signal.aborted) location.hash = keyAddress(restoration.path, 0);
+      const left = Object.values(plan?.left ?? {}).flat().length;
+      announce(`${done} ${counted(written, "key")}${left > 0 ? `, and left ${count(left)} alone` : ""}.`);
     } catch (thrown) {
-      // A retry resumes after the keys that were already written.
-      setPlan({ due: due.slice(written), same: same + written, leased, held });
-      setProgress(written === 0 ? undefined : `${counted(written, "key")} written; the rest were not.`);
-      throw thrown;
+      // A request without a response may have been applied.
+      const result = `${isTransient(thrown) ? "at least " : ""}${count(written)} of ${counted(due.length, "key")} written`;
+      if (signal.aborted) return announce(`${action} cancelled: ${result}.`);
+      void preview(async () => keys);
+      throw new Error(`${action} stopped with ${result}: ${messageOf(thrown)}`);
     } finally {
+      setWriting(false);
       made();
     }
   };
-  const added = due.filter(({ modRevision }) => modRevision === "0").length;
   return (
     <Confirm
       title={`${action} keys`}
@@ -106,19 +115,20 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
       run={run}
       close={close}
     >
-      {deletion === undefined ? (
+      {restoration === undefined ? (
         <label>
           File exported by the console or by <code>quorate export</code>
           <input
             type="file"
             accept=".jsonl,.json,.ndjson"
-            onChange={(event) => choose(event.currentTarget.files?.[0])}
+            disabled={isWriting}
+            onChange={({ currentTarget: { files } }) => void preview(() => keysIn(files?.[0]))}
           />
         </label>
       ) : (
         <p>
-          Writes <code>{deletion.path}</code> and the keys below it as they were at revision{" "}
-          {count(deletion.revision - 1)}.
+          Writes <code>{restoration.path}</code> and the keys below it as they were at revision{" "}
+          {count(restoration.revision)}.
         </p>
       )}
       {progress !== undefined && <p role="status">{progress}</p>}
@@ -127,31 +137,29 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
           <Advice text={problem} />
         </p>
       )}
-      {plan !== undefined && (
-        <>
-          <p role="status">
-            <strong>
-              {count(added)} new, {count(due.length - added)} changed
-            </strong>
-            , {count(same)} unchanged. Other keys are not affected.
-            {leased > 0 && ` Skipped: ${counted(leased, "key")} with a lease.`}
-          </p>
-          {held.length > 0 && (
-            <p class="banner risky">
-              Left alone, so that no ID or work is repeated:{" "}
-              {held.slice(0, NAMED).map(visibleName).join(", ")}
-              {held.length > NAMED && ` and ${count(held.length - NAMED)} more`}. To write them, use{" "}
-              <code>quorate import --recipes</code>.
-            </p>
-          )}
-          <ul class="paths">
-            {due.slice(0, NAMED).map(({ key }) => (
-              <li key={key.path}>{visibleName(key.path)}</li>
-            ))}
-            {due.length > NAMED && <li>and {count(due.length - NAMED)} more</li>}
-          </ul>
-        </>
+      {plan !== undefined && <ImportPreview plan={plan} />}
+      {leased.length > 0 && (
+        <label class="check">
+          <input
+            type="checkbox"
+            checked={keepsLeases}
+            disabled={isWriting}
+            onChange={(event) => setKeepsLeases(event.currentTarget.checked)}
+          />
+          Keep the current TTL or lease of {named(leased)}
+        </label>
       )}
     </Confirm>
   );
+}
+
+async function keysIn(file: File | undefined): Promise<ExportedKey[]> {
+  if (file === undefined) return [];
+  if (file.size > FILE_BYTES_MAX)
+    throw new Error("The file is too large for the console. Use `quorate import`.");
+  return exportedKeys(await file.text());
+}
+
+async function keysOf({ path, revision }: Restoration, onProgress: OnProgress): Promise<ExportedKey[]> {
+  return exportedKeys((await exported([path], revision, onProgress, versionNumbering())).join(""));
 }

@@ -1,99 +1,158 @@
+import type { ExportedKey } from "@quorate/common/backup/exported-key";
+import {
+  endsLease,
+  type ImportTarget,
+  type LeaveReason,
+  type PresentKey,
+  planKey,
+  reasonToLeave,
+  type Write,
+} from "@quorate/common/backup/import-plan";
+import { classifyKeys } from "@quorate/common/backup/saved-state";
 import { configDirectories } from "@quorate/common/recipes/configurations";
-import { movesBackwards } from "@quorate/common/recipes/recipe-state";
-import type { Entry } from "../api/messages.js";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
+import type { Entry, Status } from "../api/messages.js";
 import { call } from "../api/request.js";
-import type { ExportedKey } from "./exported-key.js";
+import { leaseOf } from "./exported-key.js";
+import { readableLease } from "./leases.js";
 import { configurationsOf, publish } from "./save.js";
+import { bytesOf, fieldOfBytes } from "./value.js";
 
-/**
- * The limits of one transaction: keys (each needs a compare and a write), and characters of paths and values.
- */
+/** The limits of one transaction: keys (each needs a compare and a write), and bytes of paths and values. */
 const BATCH_KEYS = 60;
-const BATCH_CHARACTERS = 1_500_000;
+const BATCH_BYTES = 1_100_000;
 
 const versionPath = new RegExp(`/\\${configDirectories.versions}/[^/]+$`);
 
-/** A key to write, with its current state in the cluster. */
-export interface DueKey {
-  readonly key: ExportedKey;
-  /** The key's mod revision, or "0" if it has none. */
+interface Present extends PresentKey {
   readonly modRevision: string;
+}
+
+/** A key to write, with its current state in the cluster. */
+export interface DueKey extends Write<Present> {
   /** The path of the configuration if the key is one of its documents or its schema; otherwise "". */
   readonly configuration: string;
 }
 
+/** What an import would do. */
+export interface Plan {
+  /** The keys that are new or different. */
+  readonly due: readonly DueKey[];
+  /** The number of keys that need no write. */
+  readonly same: number;
+  /** The paths of the keys that are left alone. */
+  readonly left: Readonly<Record<LeaveReason, readonly string[]>>;
+}
+
+/** Reports the number of keys so far. If it throws, the work stops between two requests. */
+export type OnProgress = (keys: number) => void;
+
 /**
- * Returns the keys that are new or have a different value. Keys of existing configurations come last, grouped
- * by configuration. Stored versions of those configurations are skipped, because publishing maintains them.
- * `held` are the paths of the keys whose number or time would go back, which may repeat IDs or work.
+ * Compares keys with the cluster, by the rules of `quorate import --changed`. Stored versions of existing
+ * configurations are skipped, because publishing maintains them. With `includesState`, messages and
+ * assignments of partitions are written too.
  */
-export async function dueKeys(
+export async function planImport(
   keys: readonly ExportedKey[],
-  onProgress: (keys: number) => void,
-): Promise<{ readonly due: readonly DueKey[]; readonly held: readonly string[] }> {
+  includesState: boolean,
+  onProgress: OnProgress,
+): Promise<Plan> {
+  const rules = { changed: true, leased: false, includesState: () => includesState };
+  const left: Record<LeaveReason, string[]> = { lease: [], recipe: [], progress: [] };
+  const wanted: ExportedKey[] = [];
+  for await (const classified of classifyKeys(keys)) {
+    const reason = reasonToLeave(classified, rules);
+    if (reason === undefined) wanted.push(classified.exported);
+    else left[reason].push(classified.exported.key);
+  }
+  const { historyId } = await call<Status>("Cluster/status");
   const due: DueKey[] = [];
-  const held: string[] = [];
-  let compared = 0;
-  for (const batch of splitIntoBatches(keys, (key) => key)) {
-    const { results = [] } = await call<{
-      results?: readonly { readonly get?: { readonly entry?: Entry } }[];
-    }>("KV/txn", { then: batch.map(({ path }) => ({ get: { path } })) });
+  let [same, compared] = [0, 0];
+  for (const batch of splitIntoBatches(wanted, (key) => key)) {
+    const target = await targetFor(batch, historyId);
     // To find out whether a stored version belongs to a configuration, query a document path in the same
     // configuration directory.
-    const documents = batch.map(({ path }) => path.replace(versionPath, "/document"));
+    const documents = batch.map(({ key }) => key.replace(versionPath, "/document"));
     const configurations = await configurationsOf(documents);
-    for (const [at, key] of batch.entries()) {
+    const planned = await eachLimited([...batch.entries()], async ([at, exported]) => {
       const configuration = configurations[at] ?? "";
-      if (configuration !== "" && documents[at] !== key.path) continue;
-      const entry = results[at]?.get?.entry;
-      // A key whose value was omitted from the response is rewritten, which is rare and harmless.
-      if (entry !== undefined && entry.valueOmitted !== true && (entry.value ?? "") === key.value) continue;
-      const isHeld =
-        key.hasRevisions &&
-        key.ttlMs === undefined &&
-        configuration === "" &&
-        movesBackwards(atob(entry?.value ?? ""), atob(key.value));
-      if (isHeld) held.push(key.path);
-      else due.push({ key, modRevision: entry?.modRevision ?? "0", configuration });
+      if (configuration !== "" && documents[at] !== exported.key) return { kind: "same" } as const;
+      // A number in a configuration is a setting, which may go back.
+      const step = await planKey(target, exported, { ...rules, includesState: () => configuration !== "" });
+      return { ...step, configuration };
+    });
+    for (const step of planned) {
+      if (step.kind === "write") due.push(step);
+      else if (step.kind === "leave") left[step.reason].push(step.key);
+      else same += 1;
     }
     compared += batch.length;
     onProgress(compared);
   }
-  due.sort((a, b) => Number(a.configuration > b.configuration) - Number(a.configuration < b.configuration));
-  return { due, held };
+  return { due, same, left };
+}
+
+/** Reads the entries of a batch in one request. */
+async function targetFor(
+  batch: readonly ExportedKey[],
+  historyId: string | undefined,
+): Promise<ImportTarget<Present>> {
+  const { results = [] } = await call<{ results?: readonly { readonly get?: { readonly entry?: Entry } }[] }>(
+    "KV/txn",
+    { then: batch.map(({ key }) => ({ get: { path: key } })) },
+  );
+  const entries = new Map(batch.map(({ key }, at) => [key, results[at]?.get?.entry]));
+  return {
+    historyId,
+    async get(path) {
+      const listed = entries.get(path);
+      const entry = listed?.valueOmitted ? (await call<{ entry?: Entry }>("KV/get", { path })).entry : listed;
+      if (entry === undefined) return undefined;
+      return { value: bytesOf(entry.value), lease: leaseOf(entry), modRevision: entry.modRevision ?? "0" };
+    },
+    async leaseStatus(lease) {
+      const status = await readableLease(String(lease));
+      return status && { session: status.session === true };
+    },
+  };
+}
+
+/** Changes a plan so that no key loses its TTL or lease. A key that differs only in that needs no write. */
+export function withKeptLeases(plan: Plan): Plan {
+  const due = plan.due.flatMap((key) => {
+    if (key.present === undefined || !endsLease(key)) return key;
+    const { value, lease } = key.present;
+    return fieldOfBytes(value) === fieldOfBytes(key.exported.value) ? [] : { ...key, fields: { lease } };
+  });
+  return { ...plan, due, same: plan.same + plan.due.length - due.length };
 }
 
 /** Writes keys that are unchanged since the preview. Rejects at the first conflict; earlier writes remain. */
-export async function write(
-  due: readonly DueKey[],
-  note: string,
-  onProgress: (keys: number) => void,
-): Promise<void> {
+export async function write(due: readonly DueKey[], note: string, onProgress: OnProgress): Promise<void> {
   let written = 0;
-  const conflict = (): Error =>
-    new Error(
-      `Keys changed after the preview, and only ${written} were written. Close this dialog and try again.`,
-    );
+  const conflict = new Error("Keys changed after the preview.");
+  const editOf = ({ exported: { key, value }, present }: DueKey) => ({
+    path: key,
+    value: fieldOfBytes(value),
+    modRevision: present?.modRevision ?? "0",
+  });
   const plain = due.filter(({ configuration }) => configuration === "");
-  for (const batch of splitIntoBatches(plain, ({ key }) => key)) {
+  for (const batch of splitIntoBatches(plain, ({ exported }) => exported)) {
+    const edits = batch.map((key) => ({ ...editOf(key), ...key.fields }));
     const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", {
-      compares: batch.map(({ key: { path }, modRevision }) => ({
-        path,
-        relation: "RELATION_EQUAL",
-        modRevision,
+      compares: edits.map(({ path, modRevision }) => ({ path, modRevision })),
+      then: edits.map(({ path, value, lease = 0, ttlMs }) => ({
+        put: { path, value, leaseId: String(lease), ttlMs },
       })),
-      then: batch.map(({ key: { path, value, ttlMs } }) => ({ put: { path, value, ttlMs } })),
     });
-    if (succeeded !== true) throw conflict();
+    if (succeeded !== true) throw conflict;
     written += batch.length;
     onProgress(written);
   }
-  const documents = due.slice(plain.length);
+  const documents = due.filter(({ configuration }) => configuration !== "");
   for (const directory of new Set(documents.map(({ configuration }) => configuration))) {
-    const edits = documents
-      .filter(({ configuration }) => configuration === directory)
-      .map(({ key: { path, value }, modRevision }) => ({ path, value, modRevision }));
-    if (!(await publish(directory, edits, note))) throw conflict();
+    const edits = documents.filter(({ configuration }) => configuration === directory).map(editOf);
+    if (!(await publish(directory, edits, note))) throw conflict;
     written += edits.length;
     onProgress(written);
   }
@@ -104,16 +163,16 @@ function* splitIntoBatches<Item>(
   keyOf: (item: Item) => ExportedKey,
 ): Generator<Item[]> {
   let batch: Item[] = [];
-  let characters = 0;
+  let bytes = 0;
   for (const item of items) {
-    const { path, value } = keyOf(item);
-    const size = path.length + value.length;
-    if (batch.length === BATCH_KEYS || (batch.length > 0 && characters + size > BATCH_CHARACTERS)) {
+    const { key, value } = keyOf(item);
+    const size = key.length + value.length;
+    if (batch.length === BATCH_KEYS || (batch.length > 0 && bytes + size > BATCH_BYTES)) {
       yield batch;
-      [batch, characters] = [[], 0];
+      [batch, bytes] = [[], 0];
     }
     batch.push(item);
-    characters += size;
+    bytes += size;
   }
   if (batch.length > 0) yield batch;
 }

@@ -1,4 +1,5 @@
-import { useMemo, useRef, useState } from "preact/hooks";
+import type { FoundDeletions } from "@quorate/common/deletions";
+import { useMemo, useState } from "preact/hooks";
 import {
   type ChildrenResponse,
   type Entry,
@@ -6,7 +7,7 @@ import {
   numberOf,
   type Rights,
 } from "../api/messages.js";
-import { ApiError, call } from "../api/request.js";
+import { call } from "../api/request.js";
 import { Alert } from "../parts/alert.js";
 import { Choice } from "../parts/choice.js";
 import { CopyButton } from "../parts/copy-button.js";
@@ -14,7 +15,6 @@ import { Icon } from "../parts/icon.js";
 import { KeyLink } from "../parts/key-link.js";
 import { bytes, count } from "../parts/quantity.js";
 import { useFocusAfter } from "../parts/use-focus.js";
-import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
 import { CopyKeys } from "./copy-keys.js";
 import { DeleteKeys } from "./delete-keys.js";
@@ -23,18 +23,14 @@ import { draftOf } from "./drafts.js";
 import { Editor } from "./editor.js";
 import { ExportKeys } from "./export-keys.js";
 import { History } from "./history.js";
-import { type Deletion, ImportKeys } from "./import-keys.js";
+import { ImportKeys, type Restoration } from "./import-keys.js";
 import { BELOW_MAX, KeysBelow } from "./keys-below.js";
 import { Sizes } from "./sizes.js";
 import { SubtreeChanges } from "./subtree-changes.js";
 import { RemainingTtl, SetTtl } from "./ttl.js";
+import { useLive } from "./use-live.js";
 import { bytesOf, textOf } from "./value.js";
 import { ValueView } from "./value-view.js";
-
-/**
- * How long a denied key is not requested again, in milliseconds, because each denial creates an audit record.
- */
-const DENIED_MS = 60_000;
 
 /** The tabs of the key panel. */
 export type KeyTab = "value" | "history" | "changes" | "sizes";
@@ -43,8 +39,6 @@ interface KeyPanelProps {
   readonly path: string;
   /** Read as of this revision; 0 for now. */
   readonly revision: number;
-  /** A counter that changes when the data may need reloading. */
-  readonly version: number;
   readonly changed: () => void;
   /** The selected tab, which persists when another key is selected. */
   readonly tab: KeyTab;
@@ -52,12 +46,12 @@ interface KeyPanelProps {
 }
 
 /** Shows one key: its value, metadata and actions. */
-export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyPanelProps) {
-  const { value, problem, reload } = useLatest(path, revision, version);
+export function KeyPanel({ path, revision, changed, tab, choose }: KeyPanelProps) {
+  const { value, problem, reload } = useLive(() => readKey(path, revision), [path, revision]);
   const [edited, setEdited] = useState<Entry | undefined>(() => draftOf(path)?.base);
   const [dialog, setDialog] = useState<"delete" | "copy" | "rename" | undefined>();
   const [expiring, setExpiring] = useState<Entry | undefined>();
-  const [restored, setRestored] = useState<Deletion | undefined>();
+  const [restored, setRestored] = useState<Restoration | undefined>();
   const entry = value?.entry;
   const isPast = revision !== 0;
   const mayWrite = !isPast && value?.rights.write === true;
@@ -83,14 +77,9 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
               Edit
             </button>
           )}
-          {!isEditing && value !== undefined && (
-            <ExportKeys paths={[path]} revision={revision} title="Export" />
-          )}
+          {!isEditing && exists && <ExportKeys paths={[path]} revision={revision} title="Export" />}
           {isPast && exists && value?.rights.write === true && (
-            <button
-              type="button"
-              onClick={() => setRestored({ path, revision: revision + 1, isTimeTravel: true })}
-            >
+            <button type="button" onClick={() => setRestored({ path, revision, isUndo: false })}>
               Restore…
             </button>
           )}
@@ -139,7 +128,7 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
         )
       )}
       {restored !== undefined && (
-        <ImportKeys deletion={restored} made={done} close={() => setRestored(undefined)} />
+        <ImportKeys restoration={restored} made={done} close={() => setRestored(undefined)} />
       )}
       {dialog === "delete" && (
         <DeleteKeys path={path} configuration={configuration} deleted={done} close={close} />
@@ -162,37 +151,44 @@ interface Found extends MaybeStale {
 
 interface AboutProps extends Found, Pick<KeyPanelProps, "path" | "revision" | "tab" | "choose" | "changed"> {
   readonly content: Uint8Array<ArrayBuffer>;
-  readonly restore: (deletion: Deletion) => void;
+  readonly restore: (restoration: Restoration) => void;
 }
 
 function About(props: AboutProps) {
   const { path, entry, isDirectory, below, rights, content, revision, tab, choose, changed, restore } = props;
   const isPast = revision !== 0;
+  const isMissing = entry === undefined && !isDirectory;
+  const mayBeDeleted = isMissing && !isPast && path.startsWith("/");
+  const { value: deletions, problem } = useLive(
+    async () => (mayBeDeleted ? await call<Partial<FoundDeletions>>("deletion", { path }) : {}),
+    [path, mayBeDeleted],
+  );
   const titles: Partial<Record<KeyTab, string>> = {
-    ...(entry !== undefined || isDirectory ? { value: "Value" } : {}),
+    ...(isMissing ? {} : { value: "Value" }),
     history: "History",
     ...(path.startsWith("/") && (isDirectory || entry === undefined) ? { changes: "Changes" } : {}),
     ...(isDirectory && !isPast ? { sizes: "Sizes" } : {}),
   };
-  const current = tab in titles ? tab : "value" in titles ? "value" : "history";
+  // What happened to a deleted directory is in its changes, since it never had a history of its own.
+  const usual = !isMissing ? "value" : deletions?.latest === undefined ? "history" : "changes";
+  const current = tab in titles ? tab : usual;
+  const isDecided = tab in titles || !mayBeDeleted || deletions !== undefined || problem !== undefined;
   return (
     <>
       {entry !== undefined && <Facts entry={entry} size={content.length} isPast={isPast} />}
-      {entry === undefined && !isDirectory && (
+      {isMissing && (
         <p class="banner risky">
           {isPast ? "This key did not exist at that revision." : "This key does not exist."}
         </p>
       )}
-      {entry === undefined && !isDirectory && !isPast && path.startsWith("/") && (
-        <DeletedBelow path={path} mayWrite={rights.write} restore={restore} />
-      )}
+      <DeletedBelow path={path} {...deletions} mayWrite={rights.write} restore={restore} />
       {Object.keys(titles).length > 1 && (
         <Choice label="Show" titles={titles} current={current} choose={choose} />
       )}
       {current === "value" && entry !== undefined && <ValueView content={content} />}
       {current === "value" && entry === undefined && <KeysBelow below={below} />}
-      {current === "history" && (
-        <History path={path} viewed={entry} mayWrite={rights.write} changed={changed} />
+      {current === "history" && isDecided && (
+        <History key={revision} path={path} revision={revision} mayWrite={rights.write} changed={changed} />
       )}
       {current === "changes" && <SubtreeChanges key={revision} path={path} revision={revision} />}
       {current === "sizes" && <Sizes path={path} />}
@@ -202,33 +198,16 @@ function About(props: AboutProps) {
 
 const NOTHING: ChildrenResponse = { nodes: [], more: false };
 
-/** Loads the key, and keeps showing the previous result while reloading. */
-function useLatest(path: string, revision: number, version: number) {
-  const [kept, setKept] = useState<({ readonly revision: number } & Found) | undefined>();
-  const denied = useRef<
-    { readonly path: string; readonly untilMs: number; readonly error: ApiError } | undefined
-  >(undefined);
-  const loaded = useLoaded(async (): Promise<Found> => {
-    if (denied.current?.path === path && performance.now() < denied.current.untilMs)
-      throw denied.current.error;
-    const [{ entry, stale }, rights, below] = await Promise.all([
-      call<{ entry?: Entry } & MaybeStale>("KV/get", { path, revision }).catch((error: unknown) => {
-        if (error instanceof ApiError && error.code === "PERMISSION_DENIED") {
-          denied.current = { path, untilMs: performance.now() + DENIED_MS, error };
-        }
-        throw error;
-      }),
-      call<Rights>("rights", { path }),
-      path.startsWith("/")
-        ? // Some may read a key, and not list what is below it.
-          call<ChildrenResponse>("KV/children", { path, revision, limit: BELOW_MAX }).catch(() => NOTHING)
-        : NOTHING,
-    ]);
-    const found = { entry, rights, below, isDirectory: below.nodes.length > 0, ...(stale && { stale }) };
-    setKept({ revision, ...found });
-    return found;
-  }, [path, revision, version]);
-  return { ...loaded, value: loaded.value ?? (kept?.revision === revision ? kept : undefined) };
+async function readKey(path: string, revision: number): Promise<Found> {
+  const [{ entry, stale }, rights, below] = await Promise.all([
+    call<{ entry?: Entry } & MaybeStale>("KV/get", { path, revision }),
+    call<Rights>("rights", { path }),
+    path.startsWith("/")
+      ? // Some may read a key, and not list what is below it.
+        call<ChildrenResponse>("KV/children", { path, revision, limit: BELOW_MAX }).catch(() => NOTHING)
+      : NOTHING,
+  ]);
+  return { entry, rights, below, isDirectory: below.nodes.length > 0, ...(stale && { stale }) };
 }
 
 /** The breadcrumbs of a key. */

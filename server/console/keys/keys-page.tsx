@@ -19,6 +19,7 @@ import { SubtreeChanges } from "./subtree-changes.js";
 import { TimeTravelBanner, TimeTravelField } from "./time-travel.js";
 import { idOf, type Row, Tree } from "./tree.js";
 import { TreeView } from "./tree-view.js";
+import { StoreVersion } from "./use-live.js";
 
 /** Milliseconds between polls for changes. */
 const LIVE_MS = 2_000;
@@ -41,6 +42,7 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
   const readable = administrator ? WHOLE_STORE : places;
   const [isLive, setLive] = useState(true);
   const [sought, setSought] = useState("");
+  const [searches, setSearches] = useState(0);
   const [isMaking, setMaking] = useState(false);
   const [isImporting, setImporting] = useState(false);
   const [problem, setProblem] = useState<string | undefined>();
@@ -105,9 +107,12 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
     event.preventDefault();
     const text = String(new FormData(event.target as HTMLFormElement).get("text") ?? "").trim();
     setSought(text);
+    setSearches(searches + 1);
   };
-  const rootTab = places.includes("/") && (tab === "sizes" || tab === "changes") ? tab : undefined;
-  return (
+  // Sizes are known only for the present.
+  const isRootTab = tab === "changes" || (tab === "sizes" && revision === 0);
+  const rootTab = places.includes("/") && isRootTab ? tab : undefined;
+  const page = (
     <div class={`keys${path === "" ? "" : " one"}`}>
       {revision !== 0 && <TimeTravelBanner path={path} revision={revision} />}
       <section class="list" aria-label="All keys">
@@ -157,7 +162,13 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
             }}
           />
         ) : (
-          <FoundKeys key={`${sought} ${revision}`} text={sought} places={readable} revision={revision} />
+          <FoundKeys
+            key={`${searches} ${revision}`}
+            text={sought}
+            places={readable}
+            singleKeys={singleKeys}
+            revision={revision}
+          />
         )}
         <footer class="strip">
           <label class="check">
@@ -187,7 +198,7 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
                 Changes
               </button>
             )}
-            {tab !== "sizes" && places.includes("/") && (
+            {tab !== "sizes" && revision === 0 && places.includes("/") && (
               <button type="button" onClick={() => setTab("sizes")}>
                 Sizes
               </button>
@@ -201,24 +212,22 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
             <Icon name="back" />
             All keys
           </a>
-          <KeyPanel
-            key={path}
-            path={path}
-            revision={revision}
-            version={version}
-            changed={changed}
-            tab={tab}
-            choose={setTab}
-          />
+          <KeyPanel key={path} path={path} revision={revision} changed={changed} tab={tab} choose={setTab} />
         </div>
       )}
       {isImporting && <ImportKeys made={changed} close={() => setImporting(false)} />}
-      {isMaking && <NewKey directory={directoryOf(path)} made={changed} close={() => setMaking(false)} />}
+      {isMaking && (
+        <NewKey directory={directoryOf(path, tree)} made={changed} close={() => setMaking(false)} />
+      )}
     </div>
   );
+  return <StoreVersion.Provider value={version}>{page}</StoreVersion.Provider>;
 }
 
-function directoryOf(path: string): string {
+/** The selected directory, or else the directory of the selected key. */
+function directoryOf(path: string, tree: Tree): string {
   if (!path.startsWith("/")) return "/";
+  if (tree.rows.some((row) => row.kind === "node" && row.node.path === path && row.node.isDirectory))
+    return path;
   return path.slice(0, path.lastIndexOf("/")) || "/";
 }

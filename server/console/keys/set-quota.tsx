@@ -1,6 +1,9 @@
 import { numberOf } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
+import { announce } from "../parts/notice.js";
+import { visibleName } from "../parts/visible-name.js";
+import { bytesOfMib, mibText } from "./mebibytes.js";
 
 /** A subtree's quota and its current usage. */
 export interface Quota {
@@ -10,8 +13,6 @@ export interface Quota {
   readonly keys?: string;
   readonly bytes?: string;
 }
-
-const MIB = 1_048_576;
 
 interface SetQuotaProps {
   readonly path: string;
@@ -24,8 +25,9 @@ interface SetQuotaProps {
 export function SetQuota({ path, quota, done, close }: SetQuotaProps) {
   const run = async (fields: FormData): Promise<void> => {
     const keysMax = String(Number(fields.get("keys")));
-    const bytesMax = String(Math.round(Number(fields.get("mib")) * MIB));
+    const bytesMax = String(bytesOfMib(Number(fields.get("mib"))));
     await call("Space/setQuota", { path, keysMax, bytesMax });
+    announce(`${keysMax === "0" && bytesMax === "0" ? "Removed" : "Set"} the quota of ${visibleName(path)}.`);
     done();
   };
   return (
@@ -46,7 +48,7 @@ export function SetQuota({ path, quota, done, close }: SetQuotaProps) {
           min="0"
           step="any"
           required
-          defaultValue={String(numberOf(quota?.bytesMax) / MIB)}
+          defaultValue={mibText(numberOf(quota?.bytesMax))}
         />
       </label>
     </Confirm>

@@ -2,13 +2,15 @@ import { useState } from "preact/hooks";
 import { numberOf, type Rights } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { addressOf } from "../frame/route.js";
+import { Alert } from "../parts/alert.js";
+import { KeyLink } from "../parts/key-link.js";
 import { bytes, count, counted } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
-import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
 import { type Quota, SetQuota } from "./set-quota.js";
 import { nameOf } from "./tree.js";
 import { tilesOf } from "./treemap.js";
+import { useLive } from "./use-live.js";
 
 interface Usage {
   readonly keys: number;
@@ -23,11 +25,11 @@ interface SizesResponse extends Usage {
 
 /** Shows the space usage below a directory, and its quotas. */
 export function Sizes({ path }: { readonly path: string }) {
-  const { value, problem, reload } = useLoaded(async () => {
+  const { value, problem, reload } = useLive(async () => {
     const [sizes, rights, { quotas = [] }] = await Promise.all([
       call<SizesResponse>("sizes", { path }),
       call<Rights>("rights", { path }),
-      call<{ quotas?: readonly Quota[] }>("Space/listQuotas"),
+      call<{ quotas?: readonly Quota[] }>("quotas"),
     ]);
     return { ...sizes, quotas, mayLimit: rights.quota };
   }, [path]);
@@ -52,6 +54,7 @@ export function Sizes({ path }: { readonly path: string }) {
           </button>
         )}
       </p>
+      <Alert problem={problem} />
       <ul class="treemap">
         {tiles.map(({ part, ...place }) => {
           const text = `${part.name}: ${bytes(part.bytes)}, ${counted(part.keys, "key")}`;
@@ -93,6 +96,17 @@ export function Sizes({ path }: { readonly path: string }) {
           ))}
         </Table>
       )}
+      <Table label="Sizes of the children" columns={["Name", "Keys", "Size"]}>
+        {tiles.map(({ part }) => (
+          <tr key={part.path ?? ""}>
+            <td>
+              {part.path === undefined ? part.name : <KeyLink path={part.path} name={nameOf(part.path)} />}
+            </td>
+            <td>{count(part.keys)}</td>
+            <td>{bytes(part.bytes)}</td>
+          </tr>
+        ))}
+      </Table>
       {limited !== undefined && (
         <SetQuota
           path={limited}

@@ -2,11 +2,14 @@ import { useState } from "preact/hooks";
 import type { Entry } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { keyAddress } from "../frame/route.js";
+import { Alert } from "../parts/alert.js";
 import { count, counted, moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
 import { Waiting } from "../parts/waiting.js";
+import { Pager, usePages } from "./pager.js";
 import { timeIn } from "./time-travel.js";
+import { useLive } from "./use-live.js";
 import { ValueDifference } from "./value-difference.js";
 
 interface ChangedKey {
@@ -23,6 +26,8 @@ interface Changes {
     /** The first few changed keys. `count` is their total number. */
     readonly keys: readonly ChangedKey[];
     readonly count: number;
+    /** The deepest path that has all deleted keys at or below it, "" for the root; absent if none was deleted. */
+    readonly deletedAt?: string;
   }[];
   readonly isExact: boolean;
   readonly isCompacted: boolean;
@@ -33,9 +38,9 @@ interface Changes {
 /** Lists the changes to a subtree since a given time, newest first, up to `revision` (0 for the latest). */
 export function SubtreeChanges({ path, revision }: { readonly path: string; readonly revision: number }) {
   const [since, setSince] = useState("");
-  const [older, setOlder] = useState<number | undefined>();
-  const to = older ?? revision;
-  const changes = useLoaded(
+  const pages = usePages(revision);
+  const { to } = pages;
+  const changes = useLive(
     async () => await call<Changes>("changes", { path, to, sinceMs: since === "" ? 0 : timeIn(since) }),
     [path, since, to],
   );
@@ -43,7 +48,7 @@ export function SubtreeChanges({ path, revision }: { readonly path: string; read
   const submit = (event: SubmitEvent & { readonly currentTarget: HTMLFormElement }): void => {
     event.preventDefault();
     setSince(String(new FormData(event.currentTarget).get("since")).trim());
-    setOlder(undefined);
+    pages.reset();
     changes.reload();
   };
   return (
@@ -55,7 +60,7 @@ export function SubtreeChanges({ path, revision }: { readonly path: string; read
         </label>
         <button type="submit">Show changes</button>
       </form>
-      {value === undefined && <Waiting of={changes} />}
+      {value === undefined ? <Waiting of={changes} /> : <Alert problem={changes.problem} />}
       {value?.isExact === false && (
         <p class="banner risky">
           The retained history has no record of that time. Changes with an unknown time may be older.
@@ -75,6 +80,14 @@ export function SubtreeChanges({ path, revision }: { readonly path: string; read
                 revision {count(each.revision)}
               </a>
               {each.user !== "" && `, by ${each.user}`}
+              {each.deletedAt !== undefined && each.revision > 1 && (
+                <>
+                  {". "}
+                  <a href={keyAddress(each.deletedAt, each.revision - 1)}>
+                    {each.deletedAt === "" ? "View" : "View or restore"} the deleted keys
+                  </a>
+                </>
+              )}
             </p>
             {each.keys.map((key) => (
               <Change key={key.path} {...key} revision={each.revision} />
@@ -85,14 +98,7 @@ export function SubtreeChanges({ path, revision }: { readonly path: string; read
           </li>
         ))}
       </ol>
-      {value?.older !== undefined && (
-        <button type="button" onClick={() => setOlder(value.older)}>
-          Older changes
-        </button>
-      )}
-      {value?.older === undefined && value?.isCompacted === true && (
-        <p class="hint">Older changes have been compacted.</p>
-      )}
+      <Pager of="changes" pages={pages} older={value?.older} isCompacted={value?.isCompacted === true} />
     </section>
   );
 }
@@ -101,11 +107,19 @@ type ChangeProps = ChangedKey & { readonly revision: number };
 
 function Change(props: ChangeProps) {
   const [isOpen, setOpen] = useState(false);
+  const { path, kind, revision } = props;
+  if (kind === "deleted") {
+    return (
+      <p class="change">
+        <span class="badge wrong">{kind}</span>{" "}
+        <a href={keyAddress(path, revision - 1)}>{visibleName(path)}</a>
+      </p>
+    );
+  }
   return (
     <details onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>
-        <span class={`badge ${props.kind === "deleted" ? "wrong" : ""}`}>{props.kind}</span>{" "}
-        {visibleName(props.path)}
+      <summary class="change">
+        <span class="badge">{kind}</span> {visibleName(path)}
       </summary>
       {isOpen && <ChangeDiff {...props} />}
     </details>

@@ -1,5 +1,5 @@
 import { parseTime, timeExamples } from "@quorate/common/point-in-time";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { call, messageOf } from "../api/request.js";
 import { keyAddress } from "../frame/route.js";
 import { Alert } from "../parts/alert.js";
@@ -20,6 +20,7 @@ export function TimeTravelField({
   latest,
 }: TimeTravelProps & { readonly latest: number | undefined }) {
   const [problem, setProblem] = useState<string | undefined>();
+  useLayoutEffect(() => setProblem(undefined), [path, revision]);
   const travel = async (text: string): Promise<void> => {
     try {
       location.hash = keyAddress(path, await revisionOf(text.trim()));
@@ -51,7 +52,10 @@ async function revisionOf(text: string): Promise<number> {
   // The console shows revisions with thousands separators, so they are pasted that way.
   if (/^(\d{0,15}|\d{1,3}(,\d{3}){1,4})$/.test(text)) return Number(text.replaceAll(",", ""));
   const timeMs = timeIn(text);
-  const { revision, isExact } = await call<{ revision: number; isExact: boolean }>("revision-at", { timeMs });
+  const { revision, isExact } = await call<{ revision: number; isExact: boolean }>("revision-at", {
+    // The console prints times without their milliseconds. Such a time includes the change that it was printed for.
+    timeMs: timeMs + (/\d:\d\d:\d\d$/.test(text) ? 999 : 0),
+  });
   if (!isExact)
     throw new Error(
       `The retained history has no record of ${moment(timeMs)}. Enter a later time, or a revision.`,

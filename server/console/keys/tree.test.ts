@@ -71,3 +71,12 @@ it("jumps to a key among a million, and continues paging from there", async () =
   await tree.reveal("/0654322");
   expect(asked).toHaveLength(2);
 });
+
+it("jumps to a key whose name begins like thousands of others", async () => {
+  const names = Array.from({ length: 30_000 }, (_, at) => `/item-${at}`).sort();
+  for (const path of ["/item-2", "/item-9", "/item-15", "/item-20", "/item-29999"]) {
+    const tree = new Tree(["/"], lister(() => names).list, () => undefined);
+    await tree.reveal(path);
+    expect(pathsOf(tree.rows)).toContain(path);
+  }
+});

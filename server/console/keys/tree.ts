@@ -89,10 +89,9 @@ export class Tree {
     const directory = this.#open.get(parent);
     if (directory === undefined || (directory.after === "" && !directory.more)) return;
     if (directory.children.some((node) => node.path === path)) return;
-    // A listing starts after the given path. To include the target, start after its name without the last
-    // character, which sorts shortly before it.
-    const name = Array.from(path.slice(path.lastIndexOf("/") + 1)).slice(0, -1);
-    await this.#load(parent, name.length === 0 ? "" : `${parent === "/" ? "" : parent}/${name.join("")}`, []);
+    // A listing starts after the given path.
+    const name = nameBefore(path.slice(path.lastIndexOf("/") + 1));
+    await this.#load(parent, name === "" ? "" : `${parent === "/" ? "" : parent}/${name}`, []);
   }
 
   close(path: string): void {
@@ -219,6 +218,16 @@ export class Tree {
     if (more) rows.push({ kind: "after", directory: path, level });
     return rows;
   }
+}
+
+/** A name that sorts just before this one, so that no name in practical use lies between them; "" for none. */
+function nameBefore(name: string): string {
+  const characters = Array.from(name);
+  const last = characters.pop()?.codePointAt(0) ?? 0;
+  if (last <= " ".charCodeAt(0)) return characters.join("");
+  let lower = last - 1;
+  while (/[/\p{Cc}\p{Cs}]/u.test(String.fromCodePoint(lower))) lower -= 1;
+  return `${characters.join("")}${String.fromCodePoint(lower)}\u{10ffff}`;
 }
 
 /** The unique ID of a row. */

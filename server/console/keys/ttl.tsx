@@ -1,11 +1,14 @@
-import { remainingField } from "@quorate/common/backup/exported-key";
+import { KEY_TTL_MS_MAX } from "@quorate/common/key-ttl";
 import { parseDuration } from "@quorate/common/units";
 import { useState } from "preact/hooks";
-import { type Entry, type Lease, numberOf, timeOf } from "../api/messages.js";
+import { type Entry, type Lease, numberOf } from "../api/messages.js";
 import { ApiError, call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
+import { announce } from "../parts/notice.js";
 import { span } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
+import { visibleName } from "../parts/visible-name.js";
+import type { TxnResponse } from "./save.js";
 
 /** Milliseconds between reads of the remaining time. */
 const POLL_MS = 2_000;
@@ -33,21 +36,6 @@ export function RemainingTtl({ leaseId }: { readonly leaseId: string }) {
   return <>{remainingMs < 0 ? "expired" : `${span(remainingMs)} of ${span(numberOf(value.grantedTtlMs))}`}</>;
 }
 
-/** The time that a key with a TTL has left; undefined for any other key. */
-export async function remainingMsOf(entry: Entry): Promise<number | undefined> {
-  const { leaseId } = entry;
-  const ttlMs = numberOf(entry.ttlMs);
-  if (ttlMs === 0) return undefined;
-  const lease = await call<Pick<Lease, "remainingMs">>("Lease/timeToLive", { leaseId }).catch(
-    (thrown: unknown) => {
-      if (thrown instanceof ApiError && thrown.code === "PERMISSION_DENIED") return undefined;
-      throw thrown;
-    },
-  );
-  if (lease !== undefined && numberOf(lease.remainingMs) >= 0) return numberOf(lease.remainingMs);
-  return remainingField({ ttlMs, timeMs: timeOf(entry) }, Date.now()).remainingMs;
-}
-
 interface SetTtlProps {
   /** The key's entry at the time the dialog was opened. */
   readonly entry: Entry;
@@ -63,11 +51,19 @@ export function SetTtl({ entry: { path, value, modRevision, leaseId: before }, d
     if (ttlMs === undefined || (text !== "" && ttlMs < 1)) {
       throw new Error(`"${text}" is not a duration. Enter one such as 30s, 15m or 2h.`);
     }
-    const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", {
+    if (ttlMs > KEY_TTL_MS_MAX) throw new Error(`A TTL can be at most ${span(KEY_TTL_MS_MAX)}.`);
+    const { succeeded, results } = await call<TxnResponse>("KV/txn", {
       compares: [{ path, modRevision }],
-      then: [{ put: { path, value, ttlMs: String(Math.ceil(ttlMs)) } }],
+      then: [{ put: { path, value, ttlMs } }],
+      otherwise: [{ get: { path } }],
     });
-    if (succeeded === true) return done();
+    // An earlier attempt may have set the TTL, although its response was lost.
+    const current = results?.[0]?.get?.entry;
+    const hasTtl = ttlMs === 0 ? current?.leaseId === undefined : numberOf(current?.ttlMs) === ttlMs;
+    if (succeeded === true || (current !== undefined && current.value === value && hasTtl)) {
+      announce(`${visibleName(path)} ${ttlMs === 0 ? "never expires" : `expires in ${span(ttlMs)}`}.`);
+      return done();
+    }
     throw new Error(
       "The key changed after this dialog was opened, so its TTL was not set. Close it and try again.",
     );
@@ -75,7 +71,7 @@ export function SetTtl({ entry: { path, value, modRevision, leaseId: before }, d
   return (
     <Confirm title="Set TTL" action="Set TTL" run={run} close={close}>
       <label>
-        Delete the key after (at most 366d; empty for never)
+        Delete the key after (at most {span(KEY_TTL_MS_MAX)}; empty for never)
         <input name="ttl" placeholder="30s, 15m, 2h" spellcheck={false} />
       </label>
       {before !== undefined && (

@@ -1,4 +1,4 @@
-import { type KeyEvent, numberOf } from "../api/messages.js";
+import { type Entry, type KeyEvent, numberOf, type Status } from "../api/messages.js";
 import { call } from "../api/request.js";
 
 /** The target and the maximum number of versions to load. */
@@ -12,32 +12,53 @@ interface HistoryResponse {
   readonly more?: boolean;
 }
 
+/** A page of a key's history. */
+export interface Versions {
+  /** Newest first. */
+  readonly events: readonly KeyEvent[];
+  /** The newest revision of the next page. Pages overlap by one version, so that each change has its diff. */
+  readonly older: number | undefined;
+  /** Whether compaction has removed versions before the last page, or may have. */
+  readonly isCompacted: boolean;
+}
+
 /**
- * Loads the latest versions of a key, newest first, without reading the whole history of a frequently changed
- * key.
+ * Loads the versions of a key up to a revision, 0 for the latest, without reading the whole history of a
+ * frequently changed key.
  */
-export async function latestVersions(path: string): Promise<readonly KeyEvent[]> {
-  const { revision, compactedRevision } = await call<{ revision?: string; compactedRevision?: string }>(
-    "Cluster/status",
-  );
-  const to = numberOf(revision);
-  const oldest = numberOf(compactedRevision);
+export async function versionsUpTo(path: string, revision: number): Promise<Versions> {
+  const status = await call<Status>("Cluster/status");
+  const to = revision || numberOf(status.revision);
+  const compacted = numberOf(status.compactedRevision);
   for (let back = LOOK_BACK; ; back *= 16) {
-    const first = Math.max(oldest, to - back);
-    let from = first;
-    let events: readonly KeyEvent[] = [];
-    for (;;) {
-      const page = await call<HistoryResponse>("KV/history", {
-        path,
-        fromRevision: from,
-        toRevision: to,
-        limit: KEPT,
-      });
-      events = [...events, ...(page.events ?? [])].slice(-KEPT);
-      const last = events.at(-1);
-      if (page.more !== true || last === undefined) break;
-      from = numberOf(last.entry.modRevision) + 1;
+    const from = Math.max(compacted, to - back);
+    const { events, isCut } = await lastEvents(path, from, to);
+    if (isCut || (from > compacted && events.length >= WANTED)) {
+      return { events, older: numberOf(events.at(-1)?.entry.modRevision), isCompacted: false };
     }
-    if (events.length >= WANTED || first === oldest) return events.toReversed();
+    if (from === compacted) return await withOldest(path, events, compacted);
   }
+}
+
+/** The last events in a range of revisions, newest first, and whether the range has more. */
+async function lastEvents(path: string, from: number, toRevision: number) {
+  let events: readonly KeyEvent[] = [];
+  let total = 0;
+  for (let fromRevision = from, more = true; more;) {
+    const page = await call<HistoryResponse>("KV/history", { path, fromRevision, toRevision, limit: KEPT });
+    total += page.events?.length ?? 0;
+    events = [...events, ...(page.events ?? [])].slice(-KEPT);
+    fromRevision = numberOf(events.at(-1)?.entry.modRevision) + 1;
+    more = page.more === true;
+  }
+  return { events: events.toReversed(), isCut: total > KEPT };
+}
+
+/** Adds the version that was current at the compacted revision. It is kept, but is no longer an event. */
+async function withOldest(path: string, later: readonly KeyEvent[], compacted: number): Promise<Versions> {
+  if (compacted === 0) return { events: later, older: undefined, isCompacted: false };
+  const { entry } = await call<{ entry?: Entry }>("KV/get", { path, revision: compacted });
+  const isMissing = entry !== undefined && entry.modRevision !== later.at(-1)?.entry.modRevision;
+  const events = isMissing ? [...later, { kind: "EVENT_KIND_PUT", entry } as const] : later;
+  return { events, older: undefined, isCompacted: events.at(-1)?.entry.version !== "1" };
 }

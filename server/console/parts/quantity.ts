@@ -10,14 +10,8 @@ export function counted(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`;
 }
 
-/** Formats a timestamp in the browser's time zone. */
+/** Formats a timestamp in the browser's time zone, in a form that the time fields accept: 2030-01-31 14:00:00. */
 export function moment(ms: number): string {
-  return new Date(ms).toLocaleString(undefined, {
-    year: "numeric",
-    month: "short",
-    day: "numeric",
-    hour: "2-digit",
-    minute: "2-digit",
-    second: "2-digit",
-  });
+  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
+  return local.toJSON()?.slice(0, -5).replace("T", " ") ?? "an unknown time";
 }

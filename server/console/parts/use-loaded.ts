@@ -7,7 +7,7 @@ const RETRY_MS = 3_000;
  * The minimum pause between polls, as a multiple of the last response time, so that expensive requests are
  * sent less often.
  */
-const PAUSE = 4;
+export const PAUSE = 4;
 
 /** The state of asynchronously loaded data. */
 export interface Loaded<Value> {

@@ -48,12 +48,13 @@ export interface ReadOptions {
   readonly revision?: number;
   /** Reads this node's state without contacting the leader. */
   readonly serializable?: boolean;
+  /** Omits the values, and needs only the permission to list. */
+  readonly keysOnly?: boolean;
 }
 
 export interface ListOptions extends ReadOptions {
   readonly limit: number;
   readonly after?: string;
-  readonly keysOnly?: boolean;
   readonly recursive?: boolean;
   /** Caps `childCount` at 1, to avoid counting what may be a million children. */
   readonly uncounted?: boolean;
@@ -99,7 +100,10 @@ export class ConsoleClient {
   }
 
   async get(path: string, options: ReadOptions = {}): Promise<Entry | undefined> {
-    const range = (): Range => keyRange(keyOf(path), options.revision);
+    const range = (): Range => ({
+      ...keyRange(keyOf(path), options.revision),
+      keysOnly: options.keysOnly === true,
+    });
     return (await this.#read("get", path, range, options)).entries[0]?.entry;
   }
 

@@ -25,6 +25,7 @@ import { PageFiles } from "./page-files.js";
 import { placesOf, rightsAt } from "./places.js";
 import { callWithJson, isChange, protocolCall } from "./protocol-calls.js";
 import { queues } from "./queues.js";
+import { readableQuotas } from "./quotas.js";
 import { search } from "./search.js";
 import { services } from "./services.js";
 import { sessionClients } from "./session-clients.js";
@@ -109,6 +110,7 @@ export class Console {
     configurations: (given, { reader }) => configurations(given, reader),
     "work-groups": (given, { reader }) => workGroups(given, reader),
     sizes: (given, { reader }) => sizes(given, reader),
+    quotas: (_, { caller }) => readableQuotas(caller.user, this.#settings.operations.state),
     deletion: (given, { reader }) => deletionBelow(given, reader, this.#settings.operations),
     rights: async ({ path }, { caller }) => {
       const { state } = this.#settings.operations;

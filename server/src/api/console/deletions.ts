@@ -1,17 +1,15 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { type Deletion, DeletionFinder } from "@quorate/common/deletions";
 import type { Operations } from "../../operations/operations.js";
-import { keyOf } from "../../operations/path.js";
+import { keyOf, pathOf } from "../../operations/path.js";
+import { timeOfChange } from "../../state-machine/index.js";
 import type { Reader } from "./console-client.js";
 import { textIn } from "./json-request.js";
 
 /** Maximum revisions to search. Reading the whole history of a large store takes minutes. */
 const LOOK_BACK = 200_000;
 
-/**
- * Finds the recent revision that deleted the most keys below a path, preferring the latest on a tie. Returns
- * the revision and key count, or neither if there is none. Keys deleted with a lease do not count, since
- * their owners recreate them.
- */
+/** Finds the latest deletion below a path, and the largest of the recent ones before it. */
 export async function deletionBelow(
   request: JsonObject,
   reader: Reader,
@@ -25,15 +23,17 @@ export async function deletionBelow(
   const from = Math.max(compacted + 1, revision - LOOK_BACK, 1);
   const root = keyOf(path);
   const deletes = { previous: true, puts: false, deletes: true, progress: true };
-  const deletions = new Map<number, number>();
+  const finder = new DeletionFinder();
   await operations.replay({ kind: "path", key: root, recursive: true, ...deletes }, from, (changes) => {
-    for (const { key, revision: at, previous } of changes) {
-      if (key !== root && (previous?.lease ?? 0) === 0) deletions.set(at, (deletions.get(at) ?? 0) + 1);
+    for (const change of changes) {
+      const { key, revision, previous } = change;
+      if (key !== root) finder.add({ path: pathOf(key), revision, timeMs: timeOfChange(change), previous });
     }
   });
-  let largest: { revision: number; keys: number } | undefined;
-  for (const [at, keys] of deletions) {
-    if (keys >= (largest?.keys ?? 0)) largest = { revision: at, keys };
-  }
-  return largest ?? {};
+  const { latest, earlier } = finder.finish();
+  return { ...(latest && { latest: jsonOf(latest) }), ...(earlier && { earlier: jsonOf(earlier) }) };
+}
+
+function jsonOf({ timeMs, ...deletion }: Deletion): JsonObject {
+  return timeMs === undefined ? deletion : { ...deletion, timeMs };
 }

@@ -17,7 +17,7 @@ const auth = AuthService.method;
 const offered: readonly DescMethodUnary[] = [
   ...[kv.get, kv.list, kv.put, kv.delete, kv.txn, kv.history],
   ...[lease.leases, lease.timeToLive, lease.grant, lease.revoke],
-  ...[space.stat, space.listQuotas, space.setQuota],
+  ...[space.stat, space.setQuota],
   ...[cluster.status, cluster.report, cluster.members],
   ...[
     cluster.addMember,

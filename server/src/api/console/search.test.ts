@@ -57,3 +57,17 @@ it("rejects an empty or overlong search text", async () => {
     await expect(search({ text }, nodeWith([]))).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
   }
 });
+
+it("matches the whole path of a granted subtree, including its own key", async () => {
+  const reader = nodeWith(["/prod", "/prod/svc9/k299", "/pv2/a"]);
+  for (const text of ["prod", "/pro", "/prod"])
+    expect((await all({ text, path: "/prod" }, reader)).found).toEqual(["/prod", "/prod/svc9/k299"]);
+  expect((await all({ text: "prod/svc9/k299", path: "/prod" }, reader)).found).toEqual(["/prod/svc9/k299"]);
+  for (const text of ["prod", "/pro"])
+    expect((await all({ text, path: "/prod", isSingle: true }, reader)).found).toEqual(["/prod"]);
+});
+
+it("finds the keys of a directory that sorts after many similar names", async () => {
+  const reader = nodeWith([...Array.from({ length: 300 }, (_, at) => `/app-${at}`), "/app", "/app/db"]);
+  expect((await all({ text: "/app/" }, reader)).found).toEqual(["/app/db"]);
+});

@@ -22,6 +22,8 @@ interface Revision {
   readonly timeMs: number;
   readonly keys: JsonObject[];
   count: number;
+  /** The deepest path that has all deleted keys at or below it; absent if none was deleted. */
+  deletedAt?: string;
 }
 
 /**
@@ -70,6 +72,7 @@ export async function subtreeChanges(
           }
           last.count += 1;
           const kind = entry === undefined ? "deleted" : entry.version === 1 ? "created" : "updated";
+          if (kind === "deleted") last.deletedAt = commonPath(last.deletedAt ?? pathOf(key), pathOf(key));
           if (last.count <= KEYS_MAX) last.keys.push({ path: pathOf(key), kind });
         }
       },
@@ -82,4 +85,12 @@ export async function subtreeChanges(
     isCompacted: compacted > since.revision,
     ...(older >= oldest ? { older } : {}),
   };
+}
+
+/** The deepest path that has both paths at or below it; "" for the root. */
+function commonPath(one: string, other: string): string {
+  let path = one;
+  while (path !== "" && !`${other}/`.startsWith(`${path}/`))
+    path = path.slice(0, Math.max(0, path.lastIndexOf("/")));
+  return path;
 }
