@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import { administratorsIn, type SavedAuthRecord, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { bounds } from "../../bounds.js";
 import { newToken } from "../../node/tokens/new-token.js";
@@ -19,6 +18,7 @@ import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
 import { type AuthNode, type AuthStore, authSwitch, deleteOf, putOf } from "./auth-store.js";
 import type { Caller } from "./callers.js";
+import { newTokenKey } from "./login-tokens.js";
 
 // Compilation fails unless the validation of a backup knows exactly the fields of the state's records.
 type Fields<Saved> = Saved extends { kind: infer Kind; record: infer Record } ? [Kind, keyof Record] : never;
@@ -176,7 +176,7 @@ function restored(saved: SavedRecord): Put {
   const key = authKey(saved.kind, saved.name);
   if (saved.kind !== "password") return putOf(key, authValue(saved.record));
   // Login tokens of the old cluster become invalid.
-  const tokenKey = randomBytes(32).toString("hex");
+  const tokenKey = newTokenKey();
   return putOf(key, authValue<"password">({ ...saved.record, tokenKey }));
 }
 

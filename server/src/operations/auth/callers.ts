@@ -7,7 +7,7 @@ import { operationBounds } from "../bounds.js";
 import { errorOf, type Problem, problemOf, RequestError } from "../errors.js";
 import { addressOf, type LimiterBounds, Limiters } from "../limits/limiters.js";
 import { type Credentials, withCachedCertificate } from "./credentials.js";
-import { isSigned, readLoginToken } from "./login-tokens.js";
+import { isValid, readLoginToken } from "./login-tokens.js";
 import { TokenRenewals } from "./token-renewals.js";
 
 /** The identity of a caller. */
@@ -303,12 +303,13 @@ export class Callers {
     if (login === undefined) return this.#ownerOf(hashOf(token));
     const { user } = login;
     const password = this.#node.machine.auth.password(user);
-    if (password === undefined || !isSigned(login, password) || !this.#renewals.use(login)) return undefined;
+    if (password === undefined || !isValid(login, password) || !this.#renewals.use(login)) return undefined;
     // A stream that was opened with a login token may continue as long as the password is valid: it need not
     // break whenever its client gets a new token. An open stream counts as use of the token.
     const isStillValid = (): boolean => {
       this.#renewals.use(login);
-      return this.#node.machine.auth.password(user)?.tokenKey === password.tokenKey;
+      const current = this.#node.machine.auth.password(user);
+      return current?.tokenKey === password.tokenKey && !current.endedLogins?.includes(login.expiresMs);
     };
     return { user, tokenHash: undefined, isStillValid };
   }

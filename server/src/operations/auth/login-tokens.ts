@@ -1,5 +1,6 @@
-import { createHmac, timingSafeEqual } from "node:crypto";
+import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import { escapedName, type PasswordRecord, unescapedName } from "../../state-machine/index.js";
+import { operationBounds } from "../bounds.js";
 
 // A login token contains its user and its expiry, signed with a key that is stored with the password. So a
 // login writes nothing, every node can verify the token, and it becomes invalid with the password. No
@@ -8,7 +9,10 @@ import { escapedName, type PasswordRecord, unescapedName } from "../../state-mac
 const FIXED = "quorate_login";
 const RENEWABLE = "quorate_renewable";
 
-/** The contents of a token, not verified until {@link isSigned} is called. */
+/** The sign-outs of one user that are remembered. A further one ends all of that user's logins instead. */
+const ENDED_LOGINS_MAX = 1_000;
+
+/** The contents of a token, not verified until {@link isValid} is called. */
 export interface LoginToken {
   readonly user: string;
   /** Milliseconds since 1970. */
@@ -37,10 +41,31 @@ export function readLoginToken(token: string): LoginToken | undefined {
   return { user: unescapedName(user), expiresMs: Number(expires), isRenewable, signature };
 }
 
-export function isSigned(token: LoginToken, { tokenKey }: PasswordRecord): boolean {
+/** Whether the token was issued for this password, and has not been ended. It may have expired. */
+export function isValid(token: LoginToken, { tokenKey, endedLogins }: PasswordRecord): boolean {
+  if (endedLogins?.includes(token.expiresMs)) return false;
   const right = Buffer.from(signatureOf(token, tokenKey));
   const given = Buffer.from(token.signature);
   return given.length === right.length && timingSafeEqual(given, right);
+}
+
+/** Returns a record for which the token is no longer valid. */
+export function withEndedLogin(
+  record: PasswordRecord,
+  { expiresMs }: LoginToken,
+  nowMs: number,
+): PasswordRecord {
+  // A node whose clock is behind accepts an expired token for a little longer.
+  const endedLogins = (record.endedLogins ?? []).filter(
+    (each) => each > nowMs - operationBounds.loginTtlMaxMs,
+  );
+  if (endedLogins.length < ENDED_LOGINS_MAX) return { ...record, endedLogins: [...endedLogins, expiresMs] };
+  return { ...record, endedLogins: [], tokenKey: newTokenKey() };
+}
+
+/** Creates the key that signs the login tokens of one password. */
+export function newTokenKey(): string {
+  return randomBytes(32).toString("hex");
 }
 
 function signatureOf({ user, expiresMs, isRenewable }: Omit<LoginToken, "signature">, key: string): string {

@@ -2,6 +2,7 @@ import { createHmac, randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 import type { PasswordRecord } from "../../state-machine/index.js";
 import { operationBounds } from "../bounds.js";
 import { RequestError } from "../errors.js";
+import { newTokenKey } from "./login-tokens.js";
 
 type Parameters = Pick<PasswordRecord, "cost" | "blockSize" | "parallelization">;
 
@@ -46,7 +47,7 @@ export class PasswordChecks {
   async recordOf(userId: string, password: string): Promise<PasswordRecord> {
     const salt = randomBytes(SALT_BYTES).toString("hex");
     const hash = await this.#runInSlot(() => hashOf(password, { ...parameters, salt }));
-    const tokenKey = randomBytes(HASH_BYTES).toString("hex");
+    const tokenKey = newTokenKey();
     return { userId, salt, hash: hash.toString("hex"), ...parameters, tokenKey };
   }
 

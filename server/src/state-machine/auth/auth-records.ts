@@ -125,6 +125,8 @@ export interface PasswordRecord {
   readonly parallelization: number;
   /** The key that signs login tokens. Changing the password replaces it, which invalidates those tokens. */
   readonly tokenKey: string;
+  /** The expiry times of the login tokens that were ended early. A user's token is identified by that time. */
+  readonly endedLogins?: readonly number[];
 }
 
 /** The record type of each kind. */

@@ -11,7 +11,7 @@ export type SavedRecord = {
 }[AuthKind];
 
 type SavedRecords = Omit<AuthRecords, "password"> & {
-  readonly password: Omit<AuthRecords["password"], "tokenKey">;
+  readonly password: Omit<AuthRecords["password"], "tokenKey" | "endedLogins">;
 };
 
 const kinds = ["role", "user", "password", "token"] as const satisfies readonly AuthKind[];
@@ -26,6 +26,6 @@ export function savedLine({ key, value }: Entry): string | undefined {
   const kind = kinds.find((each) => each === found);
   if (kind === undefined) return undefined;
   if (kind !== "password") return JSON.stringify({ auth: kind, name, record: authRecord(kind, value) });
-  const { tokenKey: _, ...record } = authRecord(kind, value);
+  const { tokenKey: _, endedLogins: _ended, ...record } = authRecord(kind, value);
   return JSON.stringify({ auth: kind, name, record });
 }
