@@ -342,7 +342,7 @@ class Server implements RunningServer {
       rejectedCalls: guard.rejected,
       limitRejections: guard.callers.limiters.rejected,
       unread: guard.callers.limiters.unread,
-      sessions: () => sessions.count,
+      sessions: () => sessions.attached,
       certificateExpiries: () => ports.expiries(),
       auditSink,
       logOutput: this.#parts.logOutput,

@@ -28,3 +28,13 @@ it("tracks a session's client address, even if it reconnects before the old stre
   sessions.left(7, "a:2");
   expect(sessions.addressOf(7)).toBe("");
 });
+
+it("counts a session once, however many streams its client has opened", () => {
+  const sessions = new OpenSessions();
+  for (const address of ["a:1", "a:2"]) {
+    sessions.opened();
+    sessions.joined(7, address);
+  }
+  sessions.opened();
+  expect([sessions.count, sessions.attached]).toEqual([3, 1]);
+});

@@ -12,8 +12,14 @@ export class OpenSessions {
   #streams = 0;
   #whenNone: () => void = () => undefined;
 
+  /** The number of streams. A client that is looking for a node with a leader may have several. */
   get count(): number {
     return this.#streams;
+  }
+
+  /** The number of sessions that this node serves. */
+  get attached(): number {
+    return this.#addresses.size;
   }
 
   opened(): void {
