@@ -134,6 +134,7 @@ export class ClientServices {
       auditLog: options.auditLog,
       inspect: this.inspect,
       link: (peer) => node.peerCalls.link(peer),
+      logins: this.#accounts.logins,
       mode: options.console,
       ...clientRestrictions(options),
       hosts: new Set([hostOf(options.clientAdvertise), options.httpListen.host, ...options.consoleHosts]),

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
 import * as v from "valibot";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../eventually.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
@@ -204,29 +204,34 @@ describe.runIf(program !== undefined)("the coordination page", () => {
 describe.runIf(program !== undefined)("the coordination page of a large store", () => {
   const site = openConsole(1);
 
+  beforeAll(async () => {
+    const { quorate } = site;
+    // More keys, and more leased keys, than one search reads.
+    const lease = (await quorate.grantLease(600_000)).id;
+    for (let batch = 0; batch < 21; batch += 1) {
+      const put = (at: number) => quorate.put(`/data/n${batch}-${at}`, "", { lease });
+      await Promise.all(Array.from({ length: 10_000 }, (_, at) => put(at)));
+    }
+  }, 120_000);
+
   it("says that the search stopped, and finds each kind by its path", async () => {
     const { quorate } = site;
-    await Promise.all(
-      Array.from({ length: 400 }, (_, at) => quorate.put(`/data/${at % 2}/${at}/state`, "1")),
-    );
     await quorate.queue("/data/z/queues").send("hello");
     await (await quorate.config("/data/z/configurations", { a: v.any() })).publish({ a: 1 });
     await using _worker = await quorate.partitions("/data/z/work", 1, (signal) => once(signal, "abort"));
     await using _lock = await quorate.lock("/data/z/locks");
     for (const tab of ["queues", "configurations", "work", "locks"]) {
       const page = await site.browser.open(`${site.address()}#/coordination/${tab}`);
-      if (tab === "locks") await page.getByLabel(/^Filter/).fill("/data");
       await page.getByText("This list may be incomplete").waitFor();
       expect(await page.locator("main").textContent()).not.toMatch(/No |There are no|Nothing/);
       await page.getByLabel(/^Filter/).fill(`/data/z/${tab}`);
       await page.getByRole("link", { name: `/data/z/${tab}`, exact: true }).waitFor();
       // The filter would also match a sibling with a longer name, which neither search has reached.
-      if (tab !== "locks") expect(await page.getByText("This list may be incomplete").count()).toBe(1);
+      expect(await page.getByText("This list may be incomplete").count()).toBe(1);
     }
   });
 
   it("shows why the search of a typed path failed, until the path is corrected", async () => {
-    await Promise.all(Array.from({ length: 201 }, (_, at) => site.quorate.put(`/wide/${at}`, "1")));
     const page = await site.browser.open(`${site.address()}#/coordination/queues`);
     await page.getByLabel(/^Filter/).fill("/wide/..");
     const error = page.getByRole("alert").filter({ hasText: "/wide/.." });

@@ -20,6 +20,7 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
     await page.getByText("Start nodes until 2 of 3 voters are running").waitFor();
     expect(await page.locator(".member.unreachable h2").allTextContents()).toEqual(["n2", "n3"]);
     await page.getByRole("status").getByText("This node has no leader").waitFor();
+    expect(await page.getByText("Try another node").count()).toBe(0);
     await page.getByRole("figure").getByText("no data").nth(1).waitFor();
     await page.getByRole("figure").getByText("p99 latency").waitFor();
     expect(await page.locator(".sparkline polyline").count()).toBe(0);

@@ -50,7 +50,7 @@ describe("the console of a secured cluster", () => {
       "holdings",
       "search",
     ];
-    for (const call of [...calls, "queues", "audit", "nothing"]) {
+    for (const call of [...calls, "queues", "locks", "jobs", "audit", "nothing"]) {
       const { status, body } = await ask(call, { path: "/" });
       expect([call, status]).toEqual([call, 401]);
       expect(body).not.toMatch(/n1|shop|bank/);

@@ -5,14 +5,12 @@ import { eachLimited } from "../recipes/each-limited.js";
 import {
   type JobRun,
   type JobRuns,
-  jobOfRecord,
   jobRecordPath,
   parseJobRecord,
   withoutUnfinishedRun,
 } from "../recipes/job-record.js";
 import { parseSequentialPath, queueStart } from "../recipes/lock-queues.js";
-import { type Found, type ListPaths, type SearchLimits, searchPaths } from "../recipes/path-search.js";
-import { unless } from "../recipes/unless.js";
+import type { ListPaths } from "../recipes/path-search.js";
 
 /** How late a run may start, in milliseconds. It allows for a takeover, and for clocks that differ. */
 const LATE_MS_MAX = 60_000;
@@ -44,21 +42,10 @@ export interface Job extends JobRuns {
   readonly processes: number;
 }
 
-/** Finds the jobs at and below `roots`. */
-export async function findJobs(
-  reader: JobReader,
-  roots: readonly string[],
-  limits?: SearchLimits,
-): Promise<Found<Job>> {
-  const { found, isAll } = await searchPaths(reader.list, roots, jobOfRecord, limits);
-  let wasDenied = false;
-  const jobs = await eachLimited(found, (key) =>
-    readJob(reader, key).catch((error: unknown) => {
-      wasDenied = true;
-      return unless("PERMISSION_DENIED")(error);
-    }),
-  );
-  return { found: jobs.filter((job) => job !== undefined), isAll: isAll && !wasDenied };
+/** Reads the jobs among these keys. */
+export async function readJobs(reader: JobReader, keys: readonly string[]): Promise<Job[]> {
+  const jobs = await eachLimited(keys, (key) => readJob(reader, key));
+  return jobs.filter((job) => job !== undefined);
 }
 
 /** Reads a job at one revision. Returns undefined if the key is not that of a job with a record. */

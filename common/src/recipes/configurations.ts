@@ -111,3 +111,9 @@ export function configDirectoryOf(path: string): string | undefined {
   const slash = path.lastIndexOf("/");
   return documentNamePattern.test(path.slice(slash + 1)) ? path.slice(0, slash) || "/" : undefined;
 }
+
+/** Returns the configuration to which a saved version or a schema belongs; undefined for any other key. */
+export function configOfKey(path: string): string | undefined {
+  const directory = /^(.*)\/(?:\.versions\/[^/]+|\.schema\/json)$/s.exec(path)?.[1];
+  return directory === "" ? "/" : directory;
+}

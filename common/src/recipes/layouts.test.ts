@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ConfigPaths } from "./configurations.js";
 import * as locks from "./lock-queues.js";
 import { claimOf, isClaim, messageOfClaim, QueuePaths } from "./message-queues.js";
-import { GroupPaths, groupOfWorker, parseAssignment, parsePartitionLock } from "./partition-groups.js";
+import { GroupPaths, groupOfAssignment, parseAssignment, parsePartitionLock } from "./partition-groups.js";
 
 // The SDK builds these paths; the console and the CLI parse them.
 
@@ -35,7 +35,7 @@ it("parses the paths of a message queue's directories and message locks", () => 
 
 it("parses the keys and the assignment of a partition group", () => {
   const paths = new GroupPaths("/g");
-  expect(groupOfWorker(paths.worker("a"))).toBe("/g");
+  expect(groupOfAssignment(paths.workers)).toBe("/g");
   expect(parsePartitionLock(paths.partition(12))).toEqual({ group: "/g", id: 12 });
   expect(parseAssignment('{"partitions":2,"workers":{"a":[0,"x",-1,1]}}')).toEqual({
     partitions: 2,

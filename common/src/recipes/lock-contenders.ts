@@ -1,7 +1,9 @@
 // Who holds and who waits for a lock, for the SDK's `who`, its timeouts and the command line.
 
+import { parseObject } from "../json.js";
 import type { QueuedEntry, QueueKind } from "./lock-queues.js";
 import { holdersAmong, innerQueues, isInQueue, queueAt, queuePositionOf } from "./lock-queues.js";
+import { isClaim } from "./message-queues.js";
 
 /** Keys in each page of a queue. */
 const PAGE_NODES = 1_000;
@@ -79,10 +81,27 @@ export function contendersOf<Entry extends ContenderEntry>(
 export function allContenders<Entry extends ContenderEntry>(entries: readonly Entry[]): Contender<Entry>[] {
   const queues = new Map<string, Entry[]>();
   for (const entry of entries) {
-    const key = queuePositionOf(entry)?.key;
+    const key = lockOf(entry);
     if (key !== undefined) (queues.get(key) ?? queues.set(key, []).get(key))?.push(entry);
   }
-  return [...queues].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([key, queue]) => contendersOf(key, queue));
+  return [...queues]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([key, queue]) => contendersOf(key, queue))
+    .filter((contenders) => !contenders.every(isRegistration))
+    .flat();
+}
+
+/** The lock in whose queue an entry is. The claim on a message does not count as a lock. */
+export function lockOf(entry: QueuedEntry): string | undefined {
+  const key = queuePositionOf(entry)?.key;
+  return key === undefined || isClaim(key) ? undefined : key;
+}
+
+/** etcd clients often name the instances of a service after their leases, just like the entries of a lock. */
+function isRegistration({ kind, name }: Contender): boolean {
+  if (kind !== "etcd") return false;
+  const fields = parseObject(name);
+  return "address" in fields || "Addr" in fields;
 }
 
 /** Reads a lock's contenders at one revision. It skips deeper keys, which may be application data. */

@@ -102,11 +102,6 @@ export function queueStart(key: string): string {
   return `${key}/-`;
 }
 
-/** Whether the last path segment looks like the name of an etcd client's lock entry. */
-export function mayBeEtcdContender(path: string): boolean {
-  return /.\/-?[1-9a-f][0-9a-f]{0,15}$/s.test(path);
-}
-
 /**
  * Returns the lower bound for entries with positive lease IDs; `etcdEnd` returns the upper bound. Relies on
  * hexadecimal lease IDs having no leading zero.

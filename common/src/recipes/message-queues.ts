@@ -105,10 +105,16 @@ export function isClaim(lock: string): boolean {
   return parseLane(/.\/messages\/([^/]+)\/\d{16}\/claim$/.exec(lock)?.[1] ?? "") !== undefined;
 }
 
+/** Returns the queue of a message or a dead letter, or of a key below one; undefined for any other key. */
+export function queueOfKey(path: string): string | undefined {
+  const found = /\/(?:messages\/([^/]+)\/|dead\/([^/]+)-)\d{16}(?:\/|$)/.exec(path);
+  if (found === null || found.index === 0) return undefined;
+  return parseLane(found[1] ?? found[2] ?? "") === undefined ? undefined : path.slice(0, found.index);
+}
+
 /** Whether the path is a message or a dead letter of any queue, or a key below one. */
 export function isQueueKey(path: string): boolean {
-  const [, lane, deadLane] = /.\/(?:messages\/([^/]+)\/|dead\/([^/]+)-)\d{16}(?:\/|$)/.exec(path) ?? [];
-  return parseLane(lane ?? deadLane ?? "") !== undefined;
+  return queueOfKey(path) !== undefined;
 }
 
 /**

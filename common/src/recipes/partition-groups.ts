@@ -33,9 +33,15 @@ export class GroupPaths {
   }
 }
 
-/** Returns the group key for a worker key, or undefined if `path` is not a worker key. */
-export function groupOfWorker(path: string): string | undefined {
-  return /^(.+)\/workers\/[^/]+$/.exec(path)?.[1];
+/** Returns the group whose assignment would be stored at `path`, or undefined if there is none. */
+export function groupOfAssignment(path: string): string | undefined {
+  return /^(.+)\/workers$/s.exec(path)?.[1];
+}
+
+/** Whether a value has the form of an assignment. */
+export function isAssignment(text: string): boolean {
+  const { partitions, workers } = parseObject(text);
+  return typeof partitions === "number" && typeof workers === "object";
 }
 
 /** Parses the path of a partition lock. Returns undefined for any other path. */

@@ -1,20 +1,13 @@
 import { expect, it } from "vitest";
 import { searchPaths } from "./path-search.js";
 
-/** Lists a store with these keys. Any list that covers a `denied` path is rejected. */
-function storeOf(keys, denied = []) {
+/** Lists a store with these keys. */
+function storeOf(keys) {
   const sorted = keys.toSorted();
-  const list = async (path, { recursive, limit, after = "" }) => {
+  const list = async (path, { limit, after = "" }) => {
     list.requests += 1;
-    const prefix = path === "/" ? "/" : `${path}/`;
-    if (denied.some((each) => each === path || (recursive && each.startsWith(prefix))))
-      throw Object.assign(new Error("denied"), { code: "PERMISSION_DENIED" });
-    const nodes = new Map();
-    for (const key of sorted.filter((each) => each.startsWith(prefix))) {
-      const child = recursive ? key : prefix + key.slice(prefix.length).split("/")[0];
-      if (child > after) nodes.set(child, { path: child, childCount: Number(child !== key) });
-    }
-    return { nodes: [...nodes.values()].slice(0, limit), more: nodes.size > limit };
+    const below = sorted.filter((key) => key.startsWith(path === "/" ? "/" : `${path}/`) && key > after);
+    return { nodes: below.slice(0, limit).map((key) => ({ path: key })), more: below.length > limit };
   };
   list.requests = 0;
   return list;
@@ -31,7 +24,7 @@ it("finds everything, also nested and behind a large directory, in a few request
 
 it("searches the small directories before a large one uses up the limit, and says that it stopped", async () => {
   const list = storeOf([...many(20_000, (at) => `/data/${at}`), "/jobs/a/mark"]);
-  expect(await searchPaths(list, ["/"], match, { requestsMax: 8 })).toEqual({
+  expect(await searchPaths(list, ["/"], match, { pagesMax: 8 })).toEqual({
     found: ["/jobs/a"],
     isAll: false,
   });
@@ -46,8 +39,11 @@ it("says that it has found more than it returns", async () => {
   expect(await searchPaths(list, ["/"], match, { foundMax: 3 })).toMatchObject({ isAll: true });
 });
 
-it("goes around a denied directory, but rejects for a denied root", async () => {
-  const list = storeOf(["/a/mark", "/secret/b/mark"], ["/secret"]);
-  expect(await searchPaths(list, ["/"], match)).toEqual({ found: ["/a"], isAll: false });
-  await expect(searchPaths(list, ["/secret"], match)).rejects.toThrow("denied");
+it("misses no key, wherever the pages and the large directories end", async () => {
+  const names = ["a", "a-b", "a.b", "a0", "b/c/d", "b/c-d", "b", "\u{10ffff}/x", "b/\u{10ffff}z"];
+  for (const size of [1, 499, 1_000, 2_001]) {
+    const keys = names.flatMap((name, at) => many(size + at, (number) => `/${name}/${number}/mark`));
+    const { found } = await searchPaths(storeOf(keys), ["/"], match);
+    expect(found).toEqual(keys.map(match).sort());
+  }
 });

@@ -1,33 +1,38 @@
-// Finds the instances of a recipe, such as jobs or groups of workers, by the paths of their keys.
+// Finds the instances of a recipe, such as jobs or queues, by the paths of their keys.
 import { eachLimited } from "./each-limited.js";
-import { unless } from "./unless.js";
+import type { QueuedEntry } from "./lock-queues.js";
 
-const unlessDenied = unless("PERMISSION_DENIED");
-
-/** The keys in one page of a recursive list. */
+/** The keys in one page. */
 const PAGE_KEYS = 1_000;
-/** A directory with at most this many children is searched child by child, if it has more than a page of keys. */
-const CHILDREN_MAX = 200;
-/** The directories that are read before the limits are checked again. */
-const ROUND_DIRECTORIES = 16;
+/** The pages that are read before the limits are checked again. */
+const ROUND_PAGES = 16;
+/** A name that sorts after all ordinary ones. */
+const LAST_NAME = "\u{10ffff}";
 
-/** Lists names below a path. The SDK's `list` is one. */
+/** Lists the names below a path. The SDK's `list` is one. */
 export type ListPaths = (
   path: string,
   options: {
     readonly keysOnly: true;
-    readonly recursive: boolean;
+    readonly recursive: true;
     readonly limit: number;
     readonly after?: string;
   },
 ) => Promise<{
-  readonly nodes: readonly { readonly path: string; readonly childCount: number }[];
+  readonly nodes: readonly {
+    readonly path: string;
+    readonly entry?: Pick<QueuedEntry, "lease"> | undefined;
+  }[];
   readonly more: boolean;
 }>;
 
+/** Returns what a key belongs to, such as a job or a queue, or undefined if it is of no interest. */
+export type Match = (path: string, lease: QueuedEntry["lease"]) => string | undefined;
+
 /** When a search gives up. Without limits, it reads the name of every key. */
 export interface SearchLimits {
-  readonly requestsMax?: number;
+  /** In pages of a thousand keys. */
+  readonly pagesMax?: number;
   readonly foundMax?: number;
 }
 
@@ -35,7 +40,7 @@ export interface SearchLimits {
 export interface Found<Item> {
   /** In the order of their paths. */
   readonly found: Item[];
-  /** False if the search reached a limit, or if the user may not list some of the keys. */
+  /** False if there may be more. */
   readonly isAll: boolean;
 }
 
@@ -46,54 +51,53 @@ interface Place {
 }
 
 /**
- * Searches the keys below `roots`, and returns the distinct values of `match` for their paths. Directories
- * take turns, so that a large one cannot use up the limit before the small ones have been searched. Rejects
- * if the user may not list a root.
+ * Searches the keys below `roots`, and returns the distinct values of `match` for them. Large
+ * directories take turns with the rest, so that they cannot use up the limit before it has been searched.
  */
 export async function searchPaths(
   list: ListPaths,
   roots: readonly string[],
-  match: (path: string) => string | undefined,
-  { requestsMax = Number.POSITIVE_INFINITY, foundMax = Number.POSITIVE_INFINITY }: SearchLimits = {},
+  match: Match,
+  { pagesMax = Number.POSITIVE_INFINITY, foundMax = Number.POSITIVE_INFINITY }: SearchLimits = {},
 ): Promise<Found<string>> {
   const found = new Set<string>();
   const waiting: Place[] = roots.map((directory) => ({ directory }));
-  let requests = 0;
-  let wasDenied = false;
+  let pages = 0;
 
-  const read = async ({ directory, after }: Place, recursive: boolean): ReturnType<ListPaths> => {
-    requests += 1;
-    const limit = recursive ? PAGE_KEYS : CHILDREN_MAX;
-    const page = await list(directory, { keysOnly: true, recursive, limit, ...(after && { after }) });
-    for (const { path } of page.nodes) {
-      const matched = match(path);
+  const search = async ({ directory, ...from }: Place): Promise<void> => {
+    pages += 1;
+    const { nodes, more } = await list(directory, {
+      keysOnly: true,
+      recursive: true,
+      limit: PAGE_KEYS,
+      ...from,
+    });
+    for (const { path, entry } of nodes) {
+      const matched = match(path, entry?.lease ?? 0);
       if (matched !== undefined) found.add(matched);
     }
-    return page;
+    const [first, last] = [nodes[0]?.path, nodes.at(-1)?.path];
+    if (more && first !== undefined && last !== undefined) waiting.push(...restOf(directory, first, last));
   };
 
-  const search = async (place: Place): Promise<void> => {
-    const { directory } = place;
-    // A rule that denies a part of the directory rejects its recursive list.
-    const keys = await read(place, true).catch(unlessDenied);
-    if (keys?.more === false) return;
-    if (place.after === undefined) {
-      const isRequired = keys === undefined && roots.includes(directory);
-      const children = await (isRequired ? read(place, false) : read(place, false).catch(unlessDenied));
-      if (children?.more === false) {
-        for (const { path, childCount } of children.nodes)
-          if (childCount > 0) waiting.push({ directory: path });
-        return;
-      }
-    }
-    const after = keys?.nodes.at(-1)?.path;
-    if (after === undefined) wasDenied = true;
-    else waiting.push({ directory, after });
-  };
-
-  while (waiting.length > 0 && requests < requestsMax && found.size <= foundMax) {
-    await eachLimited(waiting.splice(0, ROUND_DIRECTORIES), search);
+  while (waiting.length > 0 && pages < pagesMax && found.size <= foundMax) {
+    await eachLimited(waiting.splice(0, ROUND_PAGES), search);
   }
-  const isAll = waiting.length === 0 && !wasDenied && found.size <= foundMax;
-  return { found: [...found].sort().slice(0, foundMax), isAll };
+  return {
+    found: [...found].sort().slice(0, foundMax),
+    isAll: waiting.length === 0 && found.size <= foundMax,
+  };
+}
+
+/** What is left of a directory after a page. A subdirectory that fills the page is searched apart. */
+function restOf(directory: string, first: string, last: string): Place[] {
+  const slash = first.indexOf("/", directory.length + 1);
+  const child = first.slice(0, slash);
+  const end = `${child}/${LAST_NAME}`;
+  const isLarge = first.startsWith("/") && slash > 0 && last.startsWith(`${child}/`) && !last.startsWith(end);
+  if (!isLarge) return [{ directory, after: last }];
+  return [
+    { directory, after: end },
+    { directory: child, after: last },
+  ];
 }

@@ -1,16 +1,14 @@
-// Which keys record the progress of a recipe. Writing their old values back, or deleting them, repeats work.
-import { parseObject } from "../json.js";
 import { jobOfRecord, parseJobRecord } from "./job-record.js";
 import { type QueuedEntry, queuePositionOf, releaseRequestTarget } from "./lock-queues.js";
 import { isQueueKey } from "./message-queues.js";
-import { groupDirectories } from "./partition-groups.js";
+import { groupOfAssignment, isAssignment } from "./partition-groups.js";
 
 /** Whether the key belongs to a message queue, a lock, an assignment of partitions or the record of a job. */
 export function isRecipeState(entry: QueuedEntry, text: string): boolean {
   return (
     isQueueKey(entry.path) ||
     isLockState(entry) ||
-    isAssignment(entry.path, text) ||
+    (groupOfAssignment(entry.path) !== undefined && isAssignment(text)) ||
     isJobRecord(entry.path, text)
   );
 }
@@ -22,12 +20,6 @@ function isLockState(entry: QueuedEntry): boolean {
 
 function isJobRecord(path: string, text: string): boolean {
   return jobOfRecord(path) !== undefined && parseJobRecord(text) !== undefined;
-}
-
-function isAssignment(path: string, text: string): boolean {
-  if (!path.endsWith(`/${groupDirectories.workers}`)) return false;
-  const { partitions, workers } = parseObject(text);
-  return typeof partitions === "number" && typeof workers === "object";
 }
 
 /**

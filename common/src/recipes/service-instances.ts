@@ -46,16 +46,23 @@ export function parseInstance(text: string): InstanceDetails | undefined {
 /** The directory below which services are kept by convention. */
 export const servicesRoot = "/services";
 
+/** Whether {@link indicatesService} can be true for a key, which saves reading the values of all others. */
+export function mayBeInstance(path: string, isLeased: boolean): boolean {
+  if (!path.startsWith("/") || path.lastIndexOf("/") < 1 || parseSequentialPath(path) !== undefined)
+    return false;
+  return isLeased || path.startsWith(`${servicesRoot}/`);
+}
+
 /**
  * Guesses whether a key is a service instance. Any directory can be a service, so listing all services relies
  * on a heuristic: the key is under `/services`, or it has a lease and its value looks like an address.
  */
 export function indicatesService(path: string, isLeased: boolean, text: string): boolean {
-  if (path.lastIndexOf("/") < 1 || parseSequentialPath(path) !== undefined) return false;
+  if (!mayBeInstance(path, isLeased)) return false;
   const address = parseInstance(text)?.address;
   if (address === undefined) return false;
   if (path.startsWith(`${servicesRoot}/`)) return true;
-  return isLeased && ("address" in parseObject(text) || /^(?:\w+:\/\/\S+|\S+:\d{1,5})$/.test(address));
+  return "address" in parseObject(text) || /^(?:\w+:\/\/\S+|\S+:\d{1,5})$/.test(address);
 }
 
 function fieldsOf(text: string): Readonly<Record<string, unknown>> {

@@ -48,6 +48,8 @@ export interface KeyEvent {
 export interface Me {
   readonly secured: boolean;
   readonly signedIn: boolean;
+  /** Set after a sign-out, if the token with which the user had signed in remains valid. */
+  readonly keepsToken?: boolean;
   readonly user?: string;
   readonly roles?: readonly string[];
   readonly administrator?: boolean;
@@ -107,10 +109,8 @@ export interface Lease {
 
 export interface Holdings {
   readonly leases: readonly Lease[];
-  readonly entries: readonly Entry[];
+  /** Set if there is another page: the ID after which it starts. */
   readonly after?: string;
-  /** False if other pages exist, or the search below a path stopped early. */
-  readonly isAll?: boolean;
 }
 
 /** The directories that a search found, and whether the search was complete. */

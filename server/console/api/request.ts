@@ -118,6 +118,11 @@ export function isTransient(thrown: unknown): boolean {
   return thrown instanceof ApiError && passing.has(thrown.code);
 }
 
+/** Whether the user lacks the permission for a request. */
+export function isDenied(thrown: unknown): boolean {
+  return thrown instanceof ApiError && thrown.code === "PERMISSION_DENIED";
+}
+
 /** The user-facing message of an error. */
 export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);

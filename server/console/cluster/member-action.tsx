@@ -34,6 +34,7 @@ export function MemberActionDialog({ action, members, done, close }: MemberActio
       return (
         <Confirm
           title={`Transfer leadership to ${name}`}
+          result={`Transferred the leadership to ${name}.`}
           action="Transfer"
           run={request("Cluster/transferLeadership", { member: name })}
           close={close}
@@ -48,6 +49,7 @@ export function MemberActionDialog({ action, members, done, close }: MemberActio
       return (
         <Confirm
           title={`Promote ${name} to voter`}
+          result={`Promoted ${name}.`}
           action="Promote"
           run={request("Cluster/promoteMember", { member: name })}
           close={close}
@@ -62,6 +64,7 @@ export function MemberActionDialog({ action, members, done, close }: MemberActio
       return (
         <Confirm
           title={`Replace ${name}`}
+          result={`Replaced ${name}. Start its node with an empty directory.`}
           action="Replace"
           isDangerous
           run={request("Cluster/replaceMember", { member: name })}
@@ -78,6 +81,7 @@ export function MemberActionDialog({ action, members, done, close }: MemberActio
       return (
         <Confirm
           title={`Remove ${name}`}
+          result={`Removed ${name}.`}
           action="Remove permanently"
           isDangerous
           run={request("Cluster/removeMember", { member: name })}
@@ -106,7 +110,13 @@ function AddMember({ done, close }: Pick<MemberActionProps, "done" | "close">) {
     done();
   };
   return (
-    <Confirm title="Add member" action="Add" run={run} close={close}>
+    <Confirm
+      title="Add member"
+      result={`Added ${name}. Start its node.`}
+      action="Add"
+      run={run}
+      close={close}
+    >
       <p>
         The member is added as a learner. Start a node with this name, and with <code>--join</code> set to the
         address of any member. Promote it once it has caught up.

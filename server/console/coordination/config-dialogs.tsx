@@ -52,6 +52,7 @@ export function RollBack({ path, revision, text, done, close }: RollBackProps) {
   return (
     <Confirm
       title={`Roll back ${path} to revision ${revision}`}
+      result={`Rolled ${path} back to revision ${revision}.`}
       action="Roll back"
       isReady={value !== undefined}
       run={run}
@@ -85,7 +86,7 @@ export function SwitchFlag({ entry, name, enable, done, close }: FlagSwitch & Di
     if (!isSaved) throw new Error(`${CHANGED} Close this dialog and try again.`);
   };
   return (
-    <Confirm title={`${verb} ${name}`} action="Publish" run={run} close={close}>
+    <Confirm title={`${verb} ${name}`} result={`${verb}d ${name}.`} action="Publish" run={run} close={close}>
       <Difference before={jsonOf(before) ?? before} after={after} />
       <NoteField />
     </Confirm>

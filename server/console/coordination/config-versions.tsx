@@ -43,17 +43,19 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
     );
   }, [path, state]);
   const { value } = versions;
-  const [at, setAt] = useState(0);
+  const [selected, setSelected] = useState<string | undefined>();
   const [target, setTarget] = useState<Version | undefined>();
   if (value === undefined) return <Waiting of={versions} />;
+  const newest = value[0];
+  if (newest === undefined) return <p class="hint">No versions have been published.</p>;
+  const at = value.findIndex(({ revision }) => revision === (selected ?? newest.revision));
   const shown = value[at];
-  if (shown === undefined) return <p class="hint">No versions have been published.</p>;
   return (
     <div class="history">
       <ol aria-label={`Versions of ${path}`}>
         {value.map(({ revision, note, user, timeMs }, place) => (
           <li key={revision}>
-            <button type="button" aria-pressed={place === at} onClick={() => setAt(place)}>
+            <button type="button" aria-pressed={place === at} onClick={() => setSelected(revision)}>
               <span>
                 <strong>{count(numberOf(revision))}</strong> {note}
                 {user !== undefined && ` by ${user}`}
@@ -63,17 +65,21 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
           </li>
         ))}
       </ol>
-      <div>
-        <Difference before={value[at + 1]?.text ?? ""} after={shown.text} />
-        <ChangeButton onClick={() => setTarget(shown)}>Roll back to this version…</ChangeButton>
-      </div>
+      {shown === undefined ? (
+        <p class="hint">Version {count(numberOf(selected))} is no longer kept.</p>
+      ) : (
+        <div>
+          <Difference before={value[at + 1]?.text ?? ""} after={shown.text} />
+          <ChangeButton onClick={() => setTarget(shown)}>Roll back to this version…</ChangeButton>
+        </div>
+      )}
       {target !== undefined && (
         <RollBack
           path={path}
           revision={target.revision}
           text={target.text}
           done={() => {
-            setAt(0);
+            setSelected(undefined);
             changed();
           }}
           close={() => setTarget(undefined)}

@@ -10,7 +10,7 @@ import { type FlagSwitch, SwitchFlag } from "./config-dialogs.js";
 import { ConfigVersions } from "./config-versions.js";
 import { flagsIn, parsed } from "./flags.js";
 import { SearchSummary } from "./search-summary.js";
-import { useDirectories } from "./use-found.js";
+import { useFound } from "./use-found.js";
 
 interface Configuration {
   readonly path: string;
@@ -23,7 +23,7 @@ interface Configuration {
 /** Lists the published configurations, with their documents, feature flags and earlier versions. */
 export function Configurations({ me }: { readonly me: Me }) {
   const filter = useFilter("Filter configurations", "Name, or the /path to search");
-  const configurations = useDirectories<Configuration>("configurations", me, filter.text);
+  const configurations = useFound<Configuration>("configurations", me, filter.text);
   const shown = configurations.value?.found.filter(({ path }) => filter.matches(path)) ?? [];
   return (
     <>

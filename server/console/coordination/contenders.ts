@@ -1,11 +1,5 @@
-import { parseObject } from "@quorate/common/json";
-import {
-  holdersAmong,
-  type QueueKind,
-  queuePositionOf,
-  releaseRequestTarget,
-} from "@quorate/common/recipes/lock-queues";
-import { isClaim } from "@quorate/common/recipes/message-queues";
+import { allContenders, type ContenderEntry } from "@quorate/common/recipes/lock-contenders";
+import { releaseRequestTarget } from "@quorate/common/recipes/lock-queues";
 import { type Entry, numberOf } from "../api/messages.js";
 import { bytesOf, textOf } from "../keys/value.js";
 
@@ -44,57 +38,37 @@ export function contendedIn(entries: readonly Entry[]): Contended[] {
       return place === undefined ? [] : [[place, { entry, why: valueText(entry) }] as const];
     }),
   );
-  const found = new Map<string, { readonly entry: Entry; readonly kind: QueueKind }[]>();
-  for (const entry of entries) {
-    const [createRevision, lease] = [numberOf(entry.createRevision), entry.leaseId ?? "0"];
-    const position = queuePositionOf({
-      path: entry.path,
-      createRevision,
-      lease,
-      ...(entry.queued && { queued: true }),
-    });
-    if (position === undefined || isClaim(position.key)) continue;
-    const { key, kind } = position;
-    const others = found.get(key) ?? [];
-    others.push({ entry, kind });
-    found.set(key, others);
-  }
-  return [...found]
-    .filter(([, queue]) => !queue.every(({ entry, kind }) => kind === "etcd" && isRegistration(entry)))
-    .map(([key, queue]) => ({ key, contenders: inOrder(queue, requests) }))
-    .sort(byKey);
+  const contenders = allContenders(entries.map(contenderEntry));
+  return [...Map.groupBy(contenders, ({ key }) => key)].map(([key, queue]) => ({
+    key,
+    contenders: queue.map(({ entry: { entry }, state, kind, name }) => {
+      const isEtcd = kind === "etcd";
+      const [, who = name, came] = since.exec(name) ?? [];
+      return {
+        entry,
+        isHolding: state === "holds",
+        isEtcd,
+        name: who || `${isEtcd ? "etcd client, lease" : "session"} ${entry.leaseId ?? 0}`,
+        cameMs: came === undefined ? undefined : Date.parse(came),
+        mode: kind === "read" || kind === "write" ? kind : undefined,
+        request: requests.get(entry.path),
+      };
+    }),
+  }));
 }
 
-/**
- * Whether an entry registers a service instance. etcd clients often name these after their leases, just like
- * lock entries.
- */
-function isRegistration(entry: Entry): boolean {
-  const fields = parseObject(valueText(entry));
-  return "address" in fields || "Addr" in fields;
-}
-
-const byKey = (a: { readonly key: string }, b: { readonly key: string }): number => (a.key < b.key ? -1 : 1);
-
-function inOrder(
-  found: { readonly entry: Entry; readonly kind: QueueKind }[],
-  requests: ReadonlyMap<string, Contender["request"]>,
-): Contender[] {
-  found.sort((a, b) => numberOf(a.entry.createRevision) - numberOf(b.entry.createRevision));
-  const holds = holdersAmong(found.map(({ kind }) => kind));
-  return found.map(({ entry, kind }, at) => {
-    const isEtcd = kind === "etcd";
-    const [, who = valueText(entry), came] = since.exec(valueText(entry)) ?? [];
-    return {
-      entry,
-      isHolding: holds[at] === true,
-      isEtcd,
-      name: who || `${isEtcd ? "etcd client, lease" : "session"} ${entry.leaseId ?? 0}`,
-      cameMs: came === undefined ? undefined : Date.parse(came),
-      mode: kind === "read" || kind === "write" ? kind : undefined,
-      request: requests.get(entry.path),
-    };
-  });
+/** Converts an entry for the rules that the command line uses too. */
+function contenderEntry(entry: Entry): ContenderEntry & { readonly entry: Entry } {
+  return {
+    entry,
+    path: entry.path,
+    createRevision: numberOf(entry.createRevision),
+    version: numberOf(entry.version),
+    lease: numberOf(entry.leaseId),
+    exactLease: entry.leaseId ?? "0",
+    ...(entry.queued && { queued: true }),
+    text: () => valueText(entry),
+  };
 }
 
 /** Marks a holder as a detached lock, which has a lease in place of a session. */

@@ -13,7 +13,7 @@ import { KeyLink } from "../parts/key-link.js";
 import { Table } from "../parts/table.js";
 import { useFilter } from "../parts/use-filter.js";
 import { SearchSummary } from "./search-summary.js";
-import { useDirectories } from "./use-found.js";
+import { useFound } from "./use-found.js";
 
 interface ListedJob extends Job {
   readonly path: string;
@@ -24,7 +24,7 @@ interface ListedJob extends Job {
 /** The scheduled jobs, with their last and next runs. */
 export function Jobs({ me }: { readonly me: Me }) {
   const filter = useFilter("Filter jobs", "Name, or the /path to search");
-  const jobs = useDirectories<ListedJob>("jobs", me, filter.text);
+  const jobs = useFound<ListedJob>("jobs", me, filter.text);
   const shown = jobs.value?.found.filter(({ key }) => filter.matches(key)) ?? [];
   return (
     <>

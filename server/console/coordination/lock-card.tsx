@@ -93,7 +93,13 @@ export function LockCard({ lock, me, held, acquired, clientOf, changed }: LockCa
         </ol>
       )}
       {released !== undefined && (
-        <ReleaseLock {...released} lock={key} changed={changed} close={() => setReleased(undefined)} />
+        <ReleaseLock
+          {...released}
+          client={clientOf(released.holder.entry.leaseId)}
+          lock={key}
+          changed={changed}
+          close={() => setReleased(undefined)}
+        />
       )}
     </li>
   );

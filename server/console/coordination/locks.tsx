@@ -1,35 +1,36 @@
-import type { Me } from "../api/messages.js";
+import type { Entry, Me } from "../api/messages.js";
+import { count } from "../parts/quantity.js";
 import { useFilter } from "../parts/use-filter.js";
 import { contendedIn } from "./contenders.js";
 import { LockCard } from "./lock-card.js";
 import { SearchSummary } from "./search-summary.js";
 import { useAcquired } from "./use-acquired.js";
 import { useClients } from "./use-clients.js";
-import { useHoldings } from "./use-holdings.js";
+import { useFound } from "./use-found.js";
 import { findDeadlocks, heldBy, type Wait } from "./waits.js";
+
+/** The minimum interval between polls, in milliseconds. */
+const POLL_MS = 2_000;
+/** The most locks that are drawn at once. */
+const CARDS_MAX = 200;
 
 /** Lists locks, elections and semaphores with their holders and waiters. */
 export function Locks({ me }: { readonly me: Me }) {
-  const {
-    text: sought,
-    field,
-    matches,
-  } = useFilter("Filter locks", "Lock, holder, host or application; or a /directory");
-  const below = sought.startsWith("/") ? sought.replace(/\/+$/, "") : "";
-  const holdings = useHoldings(me, "locks", below);
-  const { value, reload, pager } = holdings;
-  const locks = contendedIn(value?.entries ?? []);
+  const { text: sought, field, matches } = useFilter("Filter locks", "Lock, holder, host or application");
+  const search = useFound<Entry>("locks", me, sought, POLL_MS);
+  const locks = contendedIn(search.value?.found ?? []);
   const everybody = locks.flatMap(({ contenders }) => contenders);
-  const holders = everybody.filter(({ isHolding }) => isHolding).map(({ entry }) => entry.path);
-  const acquired = useAcquired(holders);
   const clientOf = useClients(
     everybody.map(({ entry }) => entry.leaseId),
     // An administrator sees every session, and may have more locks than fit in a request.
     me.administrator ? {} : Object.fromEntries(everybody.map(({ entry }) => [entry.leaseId, entry.path])),
   );
-  const shown = locks.filter(({ key, contenders }) =>
+  const matching = locks.filter(({ key, contenders }) =>
     matches(key, ...contenders.flatMap(({ name, entry }) => [name, entry.user, clientOf(entry.leaseId)])),
   );
+  const shown = matching.slice(0, CARDS_MAX);
+  const holders = shown.flatMap(({ contenders }) => contenders).filter(({ isHolding }) => isHolding);
+  const acquired = useAcquired(holders.map(({ entry }) => entry.path));
   const held = heldBy(locks);
   return (
     <>
@@ -37,9 +38,14 @@ export function Locks({ me }: { readonly me: Me }) {
       {findDeadlocks(locks).map((circle) => (
         <Deadlock key={circle.map(({ lock }) => lock).join(" ")} circle={circle} />
       ))}
-      <SearchSummary me={me} search={holdings} filter={sought} shown={shown.length} none="No locks are held">
+      <SearchSummary me={me} search={search} filter={sought} shown={shown.length} none="No locks are held">
         Try <code>npx quorate lock /locks/backup -- sleep 60</code> in two terminals.
       </SearchSummary>
+      {matching.length > shown.length && (
+        <p class="hint">
+          Showing {count(shown.length)} of {count(matching.length)} locks. Use the filter to find the others.
+        </p>
+      )}
       <ul class="cards">
         {shown.map((lock) => (
           <LockCard
@@ -49,11 +55,10 @@ export function Locks({ me }: { readonly me: Me }) {
             held={held}
             clientOf={clientOf}
             acquired={acquired}
-            changed={reload}
+            changed={search.reload}
           />
         ))}
       </ul>
-      {pager}
     </>
   );
 }

@@ -1,26 +1,23 @@
+import type { MessageCount } from "@quorate/common/recipes/queue-count";
 import type { Me } from "../api/messages.js";
 import { addressOf } from "../frame/route.js";
+import { KeyLink } from "../parts/key-link.js";
 import { count } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { useFilter } from "../parts/use-filter.js";
 import { SearchSummary } from "./search-summary.js";
-import { useDirectories } from "./use-found.js";
+import { useFound } from "./use-found.js";
 
-interface Queue {
+interface Queue extends MessageCount {
   readonly path: string;
-  /** The counts of ready or claimed messages, delayed messages, and dead letters. */
-  readonly waiting: number;
-  readonly delayed: number;
-  readonly dead: number;
-  /** How many of the `waiting` messages a consumer has claimed. */
-  readonly received: number;
+  /** Whether counting stopped early, so that each count may be higher. */
   readonly more: boolean;
 }
 
 /** The message queues, with how many messages are in each. */
 export function Queues({ me }: { readonly me: Me }) {
   const filter = useFilter("Filter queues", "Name, or the /path to search");
-  const queues = useDirectories<Queue>("queues", me, filter.text);
+  const queues = useFound<Queue>("queues", me, filter.text);
   const shown = queues.value?.found.filter(({ path }) => filter.matches(path)) ?? [];
   return (
     <>
@@ -36,29 +33,15 @@ export function Queues({ me }: { readonly me: Me }) {
       </SearchSummary>
       {shown.length > 0 && (
         <Table label="Queues" columns={["Queue", "#Ready", "#In flight", "#Delayed", "#Dead-lettered"]}>
-          {shown.map(({ path, waiting, received, delayed, dead, more }) => (
-            <tr key={path}>
-              <td>
-                <a href={addressOf("keys", path)}>{path}</a>
-              </td>
-              <td class="number">{count(Math.max(0, waiting - received))}</td>
-              <td class="number">{count(received)}</td>
-              <td class="number">
-                {count(delayed)}
-                {more && "+"}
-              </td>
-              <td class="number">
-                {dead === 0 ? (
-                  0
-                ) : (
-                  <a class="badge wrong" href={addressOf("keys", `${path}/dead`)}>
-                    {count(dead)}
-                  </a>
-                )}
-              </td>
-            </tr>
+          {shown.map((queue) => (
+            <QueueRow key={queue.path} queue={queue} />
           ))}
         </Table>
+      )}
+      {shown.some(({ more }) => more) && (
+        <p class="hint">
+          Counts with a + are incomplete. <code>quorate queue count QUEUE</code> counts all messages.
+        </p>
       )}
       {shown.some(({ dead }) => dead > 0) && (
         <p class="hint">
@@ -67,5 +50,28 @@ export function Queues({ me }: { readonly me: Me }) {
         </p>
       )}
     </>
+  );
+}
+
+function QueueRow({ queue: { path, ready, taken, delayed, dead, more } }: { readonly queue: Queue }) {
+  const counted = (messages: number): string => `${count(messages)}${more ? "+" : ""}`;
+  return (
+    <tr>
+      <td>
+        <KeyLink path={path} />
+      </td>
+      <td class="number">{counted(ready)}</td>
+      <td class="number">{counted(taken)}</td>
+      <td class="number">{counted(delayed)}</td>
+      <td class="number">
+        {dead === 0 ? (
+          counted(0)
+        ) : (
+          <a class="badge wrong" href={addressOf("keys", `${path}/dead`)}>
+            {counted(dead)}
+          </a>
+        )}
+      </td>
+    </tr>
   );
 }

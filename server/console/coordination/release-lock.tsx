@@ -10,13 +10,15 @@ import { readLease, remainingMsOf } from "./detached.js";
 interface ReleaseLockProps {
   readonly lock: string;
   readonly holder: Contender;
+  /** The holder's application and host, if they are known. */
+  readonly client: string | undefined;
   readonly isForced: boolean;
   readonly changed: () => void;
   readonly close: () => void;
 }
 
 /** The confirmation dialog for requesting or forcing the release of a lock. */
-export function ReleaseLock({ lock, holder, isForced, changed, close }: ReleaseLockProps) {
+export function ReleaseLock({ lock, holder, client, isForced, changed, close }: ReleaseLockProps) {
   const [note, setNote] = useState("");
   const { path, createRevision = "0", leaseId = "0" } = holder.entry;
   const run = async (): Promise<void> => {
@@ -46,22 +48,43 @@ export function ReleaseLock({ lock, holder, isForced, changed, close }: ReleaseL
     if (succeeded !== true)
       throw new Error("This holder has already released the lock. Nothing was changed.");
   };
+  const who = (
+    <>
+      <strong>{holder.name}</strong>
+      {client && `, ${client},`}
+    </>
+  );
   if (isForced) {
     return (
-      <Confirm title="Force release" action="Force release" isDangerous run={run} close={close}>
+      <Confirm
+        title="Force release"
+        result={`Removed the holder of ${lock}.`}
+        action="Force release"
+        isDangerous
+        run={run}
+        close={close}
+      >
         <p>
-          <strong>{holder.name}</strong> loses <code>{lock}</code> immediately, and the next waiter acquires
-          it. The holder may still be running. Its writes are rejected only if they carry its fencing token,{" "}
+          {who} loses <code>{lock}</code> immediately.{" "}
+          {holder.mode === "read"
+            ? "A writer that waits acquires it only once the other readers have released it too."
+            : "If others wait, the next in line acquires it."}{" "}
+          The holder may still be running. Its writes are rejected only if they carry its fencing token,{" "}
           {numberOf(createRevision)}.
         </p>
       </Confirm>
     );
   }
   return (
-    <Confirm title="Request release" action="Send request" run={run} close={close}>
+    <Confirm
+      title="Request release"
+      result={`Sent the request to the holder of ${lock}.`}
+      action="Send request"
+      run={run}
+      close={close}
+    >
       <p>
-        <strong>{holder.name}</strong> is asked to release <code>{lock}</code>. The holder decides whether and
-        when to do so.
+        {who} is asked to release <code>{lock}</code>. The holder decides whether and when to do so.
       </p>
       <label>
         Reason

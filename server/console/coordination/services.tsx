@@ -4,7 +4,7 @@ import { KeyLink } from "../parts/key-link.js";
 import { useFilter } from "../parts/use-filter.js";
 import { SearchSummary } from "./search-summary.js";
 import { useClients } from "./use-clients.js";
-import { useDirectories } from "./use-found.js";
+import { useFound } from "./use-found.js";
 
 /** Milliseconds between updates. */
 const POLL_MS = 3_000;
@@ -29,7 +29,7 @@ export function Services({ me }: { readonly me: Me }) {
     "Filter services",
     "Service, address, status, host or application; or the /path of a service",
   );
-  const found = useDirectories<Service>("services", me, filter.text, POLL_MS);
+  const found = useFound<Service>("services", me, filter.text, POLL_MS);
   const services = found.value?.found ?? [];
   const clientOf = useClients(services.flatMap(({ instances }) => instances.map(({ leaseId }) => leaseId)));
   const detailsOf = ({ id, metadata, leaseId }: Instance): string =>

@@ -9,7 +9,7 @@ import { count, counted, span } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { NoMatch, useFilter } from "../parts/use-filter.js";
 import { Waiting } from "../parts/waiting.js";
-import { useHoldings } from "./use-holdings.js";
+import { useSessions } from "./use-sessions.js";
 
 /** Maximum number of keys shown in the confirmation dialog. The session list returns no more per session. */
 const PREVIEWED_KEYS = 50;
@@ -18,7 +18,7 @@ const OTHERS = "Only administrators see those of other users.";
 
 /** Lists sessions and leases with their owners, remaining TTLs and keys. */
 export function Sessions({ me }: { readonly me: Me }) {
-  const holdings = useHoldings(me);
+  const holdings = useSessions();
   const { value, reload, pager } = holdings;
   const [ended, setEnded] = useState<Lease | undefined>();
   const filter = useFilter(
@@ -27,7 +27,7 @@ export function Sessions({ me }: { readonly me: Me }) {
   );
   if (value === undefined) return <Waiting of={holdings} />;
   const seesAll = me.administrator === true;
-  if (value.leases.length === 0) {
+  if (value.leases.length === 0 && pager === false) {
     const none = seesAll ? "There are no sessions or leases." : `You have no sessions or leases. ${OTHERS}`;
     return <p class="nothing">{none}</p>;
   }
@@ -51,6 +51,7 @@ export function Sessions({ me }: { readonly me: Me }) {
       {filter.field}
       {holdings.problem !== undefined && <Waiting of={holdings} />}
       <Table
+        isStacked
         label="Sessions and leases"
         columns={["ID", ...(hasUsers ? ["User"] : []), "Client", "Remaining TTL", "Keys", ""]}
       >
@@ -89,12 +90,14 @@ export function Sessions({ me }: { readonly me: Me }) {
           );
         })}
       </Table>
-      {shown.length === 0 && <NoMatch />}
+      {shown.length === 0 &&
+        (pager === false ? <NoMatch /> : <p class="nothing">Nothing on this page matches the filter.</p>)}
       {!seesAll && <p class="hint">{OTHERS}</p>}
       {pager}
       {ended !== undefined && (
         <Confirm
           title={`Revoke ${ended.session === true ? "session" : "lease"} ${ended.leaseId}`}
+          result={`Revoked ${ended.leaseId}.`}
           action="Revoke"
           isDangerous
           run={() => revoke(ended)}
@@ -108,6 +111,13 @@ export function Sessions({ me }: { readonly me: Me }) {
               : "Its keys are deleted immediately, which ends their locks, leaderships and registrations:"}
           </p>
           {ended.paths.length > 0 && <Paths lease={ended} />}
+          {ended.session === true && (
+            <p>
+              A client that is still running opens a new session at once. It then registers its service
+              instances again, and resumes work such as jobs and partitions. To remove those for good, stop
+              its process.
+            </p>
+          )}
         </Confirm>
       )}
     </>

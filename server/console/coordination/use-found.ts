@@ -1,36 +1,28 @@
 import type { Found, Me } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { type Loaded, useLoaded } from "../parts/use-loaded.js";
+import { searchedPath } from "./searched-path.js";
 
-/** Poll interval in milliseconds. It is long because each poll lists many directories. */
+/** Poll interval in milliseconds. It is long because each poll reads the names of many keys. */
 const POLL_MS = 10_000;
 
 /**
- * Finds the directories of the given kind that the user may see. The search is bounded, so if `filter` is a
- * path, a second one starts there.
+ * Finds the things of the given kind that the user may see. The search is bounded, so if it stops early and
+ * `filter` is a path, a second one starts there.
  */
-export function useDirectories<Of extends { readonly path: string }>(
-  kind: "queues" | "configurations" | "work-groups" | "services" | "jobs",
+export function useFound<Of extends { readonly path: string }>(
+  kind: "locks" | "queues" | "configurations" | "work-groups" | "services" | "jobs",
   me: Me,
   filter: string,
   everyMs = POLL_MS,
 ): Loaded<Found<Of>> {
   const { places = [] } = me;
-  const general = useLoaded(
-    async () => {
-      const responses = await Promise.all(places.map((path) => call<Found<Of>>(kind, { path })));
-      return {
-        found: responses.flatMap(({ found }) => found),
-        isAll: responses.every(({ isAll }) => isAll),
-      };
-    },
-    [kind, places],
-    everyMs,
-  );
-  const path = /^(?:\/[^/]+)+/.exec(filter)?.[0];
-  // `exact` makes any directory count as a service, even one that the search does not recognize.
+  const general = useLoaded(() => call<Found<Of>>(kind, {}), [kind, places], everyMs);
+  // Any directory can be shown as a service, even one that the search does not recognize.
+  const isNeeded = general.value?.isAll === false || kind === "services";
+  const path = isNeeded ? searchedPath(filter, places) : undefined;
   const atPath = useLoaded(
-    async () => (path === undefined ? undefined : await call<Found<Of>>(kind, { path, exact: true })),
+    async () => (path === undefined ? undefined : await call<Found<Of>>(kind, { path })),
     [kind, path],
     path === undefined ? undefined : everyMs,
   );

@@ -6,7 +6,7 @@ import { useFilter } from "../parts/use-filter.js";
 import { rangesOf } from "./ranges.js";
 import { SearchSummary } from "./search-summary.js";
 import { type ClientOf, useClients } from "./use-clients.js";
-import { useDirectories } from "./use-found.js";
+import { useFound } from "./use-found.js";
 
 interface Worker {
   readonly id: string;
@@ -30,7 +30,7 @@ export function WorkGroups({ me }: { readonly me: Me }) {
     "Filter worker groups",
     "Group, worker, host or application; or the /path to search",
   );
-  const groups = useDirectories<WorkGroup>("work-groups", me, filter.text);
+  const groups = useFound<WorkGroup>("work-groups", me, filter.text);
   const found = groups.value?.found ?? [];
   const clientOf = useClients(found.flatMap(({ workers }) => workers.map(({ leaseId }) => leaseId)));
   const shown = found.filter(({ path, workers }) =>

@@ -1,11 +1,13 @@
-import { useCallback, useEffect, useLayoutEffect, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { Me } from "../api/messages.js";
-import { ApiError, call, messageOf, onSignedOut } from "../api/request.js";
+import { call, messageOf } from "../api/request.js";
 import { ClusterPage } from "../cluster/cluster-page.js";
 import { CoordinationPage } from "../coordination/coordination-page.js";
-import { forgetDrafts, hasDrafts } from "../keys/drafts.js";
+import { hasDrafts } from "../keys/drafts.js";
 import { KeysPage } from "../keys/keys-page.js";
+import { Alert } from "../parts/alert.js";
 import { ReadOnly } from "../parts/change-button.js";
+import { Dialog, PageHidden } from "../parts/dialog.js";
 import { Icon } from "../parts/icon.js";
 import { Notice } from "../parts/notice.js";
 import { SecurityPage } from "../security/security-page.js";
@@ -13,6 +15,7 @@ import { addressOf, type Page, pages, type Route, useRoute } from "./route.js";
 import { SignIn } from "./sign-in.js";
 import { StaleBanner } from "./stale-banner.js";
 import { themes, useTheme } from "./theme.js";
+import { useVisitor } from "./use-visitor.js";
 
 const titles: Readonly<Record<Page, string>> = {
   cluster: "Cluster",
@@ -21,30 +24,10 @@ const titles: Readonly<Record<Page, string>> = {
   security: "Security",
 };
 
-/** The delay before retrying a node that did not respond, in milliseconds. */
-const RETRY_MS = 2_000;
-
 /** The whole page: who is signed in, the navigation, and one of the pages. */
 export function Frame() {
-  const [me, setMe] = useState<Me | undefined>();
-  const [isOut, setOut] = useState(false);
-  const [problem, setProblem] = useState<string | undefined>();
+  const { me, isOut, problem, enter } = useVisitor();
   const route = useRoute();
-  const look = useCallback(async () => {
-    try {
-      setMe(await call<Me>("me"));
-      setProblem(undefined);
-    } catch (thrown) {
-      setProblem(messageOf(thrown));
-      const isFinal = thrown instanceof ApiError && thrown.code === "PERMISSION_DENIED";
-      if (!isFinal) setTimeout(look, RETRY_MS);
-    }
-  }, []);
-  // A layout effect, so that the request starts before the first paint.
-  useLayoutEffect(() => {
-    onSignedOut(() => setOut(true));
-    void look();
-  }, [look]);
   useEffect(() => {
     document.title = me?.signedIn === true ? `${titles[route.page]} · Quorate` : "Quorate";
   }, [route.page, me]);
@@ -56,12 +39,7 @@ export function Frame() {
       </main>
     );
   }
-  const enter = (next: Me): void => {
-    if (next.user !== me.user) forgetDrafts();
-    setOut(false);
-    setMe(next);
-  };
-  if (!me.signedIn) return <SignIn done={enter} />;
+  if (!me.signedIn) return <SignIn done={enter} keepsToken={me.keepsToken === true} />;
   // Keep the page mounted, so that unsaved input survives an expired token.
   const page = (
     <div key={me.user} class="frame" hidden={isOut}>
@@ -81,7 +59,7 @@ export function Frame() {
             </a>
           ))}
         </nav>
-        <UserMenu me={me} signedOut={setMe} />
+        <UserMenu me={me} signedOut={enter} />
       </header>
       <main id="content" tabIndex={-1}>
         <StaleBanner me={me} />
@@ -100,7 +78,7 @@ export function Frame() {
   return (
     <>
       {isOut && <SignIn done={enter} />}
-      {page}
+      <PageHidden.Provider value={isOut}>{page}</PageHidden.Provider>
     </>
   );
 }
@@ -122,15 +100,26 @@ function Shown({ route, me }: { readonly route: Route; readonly me: Me }) {
   }
 }
 
+/** What still gives access after a sign-out. */
+interface SignedOut {
+  readonly hasCertificate: boolean;
+  readonly keepsToken: boolean;
+}
+
 /** The signed-in user, the theme selector and the sign-out button. */
 function UserMenu({ me, signedOut }: { readonly me: Me; readonly signedOut: (me: Me) => void }) {
   const [theme, setTheme] = useTheme();
   const next = themes[(themes.indexOf(theme) + 1) % themes.length] ?? "auto";
+  const [problem, setProblem] = useState<string | undefined>();
   const leave = async (): Promise<void> => {
     if (hasDrafts() && !confirm("Sign out and discard your unsaved changes?")) return;
-    await call("sign-out").catch(() => undefined);
-    forgetDrafts();
-    signedOut({ secured: true, signedIn: false });
+    try {
+      const { hasCertificate, keepsToken } = await call<SignedOut>("sign-out");
+      if (hasCertificate) setProblem("your browser's certificate signs you in. Remove it from the browser.");
+      else signedOut({ secured: true, signedIn: false, keepsToken });
+    } catch (thrown) {
+      setProblem(messageOf(thrown));
+    }
   };
   return (
     <div class="person">
@@ -150,6 +139,12 @@ function UserMenu({ me, signedOut }: { readonly me: Me; readonly signedOut: (me:
           <Icon name="leave" />
           <span class="unseen">Sign out</span>
         </button>
+      )}
+      {problem !== undefined && (
+        <Dialog title="You are still signed in" close={() => setProblem(undefined)}>
+          <Alert problem={`Signing out failed: ${problem}`} />
+          <p>If this node is down, sign out in the console of another node, or close the browser.</p>
+        </Dialog>
       )}
     </div>
   );

@@ -12,8 +12,13 @@ function usualWay(): keyof typeof ways {
   return localStorage.getItem(stored) === "password" ? "password" : "token";
 }
 
+interface SignInProps {
+  readonly done: (me: Me) => void;
+  readonly keepsToken?: boolean;
+}
+
 /** Asks for a name and password, or for a token. */
-export function SignIn({ done }: { readonly done: (me: Me) => void }) {
+export function SignIn({ done, keepsToken = false }: SignInProps) {
   const [way, setWay] = useState(usualWay);
   const [problem, setProblem] = useState<string | undefined>();
   const [isBusy, setBusy] = useState(false);
@@ -35,6 +40,11 @@ export function SignIn({ done }: { readonly done: (me: Me) => void }) {
     <main class="lonely">
       <img src="console/icon.svg" alt="" width="44" height="44" />
       <h1>Sign in to Quorate</h1>
+      {keepsToken && (
+        <p role="status">
+          This browser has forgotten your token. The token itself works until it expires or is revoked.
+        </p>
+      )}
       <form onSubmit={send} class="card">
         <Choice label="Sign in with" titles={ways} current={way} choose={setWay} isSmall />
         {way === "password" ? (

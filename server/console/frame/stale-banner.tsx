@@ -18,8 +18,23 @@ export function StaleBanner({ me }: { readonly me: Me }) {
     MEMBERS_MS,
   );
   const isLed = value === undefined || ((value.leaderId ?? "0") !== "0" && value.unheard !== true);
+  const hasNoLeader = problem === undefined && !isLed;
+  const survey = useLoaded(
+    async () => (hasNoLeader ? await call<{ readonly nodes: readonly Member[] }>("survey") : undefined),
+    [hasNoLeader],
+    hasNoLeader ? MEMBERS_MS : undefined,
+  );
   if (problem === undefined && isLed) return null;
-  const consoles = otherConsoles(others.value?.members ?? [], me.node, location);
+  const all = otherConsoles(others.value?.members ?? [], me.node, location);
+  const reached = all.filter((other) =>
+    survey.value?.nodes.some(({ name, status }) => name === other.name && status),
+  );
+  // The browser may reach a node that this one cannot.
+  const consoles = reached.length > 0 || (hasNoLeader && survey.value === undefined) ? reached : all;
+  const advice =
+    reached.length > 0 || !hasNoLeader
+      ? " Try another node: "
+      : " It reaches no other node. If one is running, try its console: ";
   return (
     <p class="banner wrong" role="status">
       {problem === undefined ? (
@@ -33,7 +48,7 @@ export function StaleBanner({ me }: { readonly me: Me }) {
           data on this page may be stale. The page reconnects automatically.
         </>
       )}
-      {consoles.length > 0 && " Try another node: "}
+      {consoles.length > 0 && advice}
       {consoles.map(({ name, address }, at) => (
         <span key={name}>
           {at > 0 && ", "}

@@ -1,9 +1,13 @@
-import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { type ComponentChildren, createContext } from "preact";
+import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../api/request.js";
 import { Alert } from "./alert.js";
 import { Icon } from "./icon.js";
+import { announce } from "./notice.js";
 import { useFocusAfter } from "./use-focus.js";
+
+/** Whether the sign-in form has replaced the page. An open dialog would block the form, though unseen. */
+export const PageHidden = createContext(false);
 
 interface DialogProps {
   readonly title: string;
@@ -17,7 +21,9 @@ interface DialogProps {
  */
 export function Dialog({ title, close, children }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null);
+  const isHidden = useContext(PageHidden);
   useLayoutEffect(() => {
+    if (isHidden) return undefined;
     const dialog = element.current;
     const opener = document.activeElement;
     dialog?.showModal();
@@ -28,7 +34,7 @@ export function Dialog({ title, close, children }: DialogProps) {
       const isThere = opener instanceof HTMLElement && opener.isConnected;
       (isThere ? opener : document.getElementById("content"))?.focus({ preventScroll: true });
     };
-  }, []);
+  }, [isHidden]);
   const keepTyped = (event: KeyboardEvent): void => {
     if (event.key !== "Escape" || !element.current?.querySelector("textarea")?.value) return;
     event.preventDefault();
@@ -58,12 +64,14 @@ interface ConfirmProps {
   readonly children: ComponentChildren;
   /** Performs the action, with the values of the form fields in `children`. */
   readonly run: (fields: FormData) => Promise<unknown>;
+  /** Announced once `run` has succeeded. Omitted if `run` shows a result of its own. */
+  readonly result?: string;
   readonly close: () => void;
 }
 
 /** A confirmation dialog that runs an action and shows its error, if any. */
 export function Confirm(props: ConfirmProps) {
-  const { title, action, isDangerous = false, isReady = true, children, run, close } = props;
+  const { title, action, isDangerous = false, isReady = true, children, run, result, close } = props;
   const [problem, setProblem] = useState<string | undefined>();
   const [isBusy, setBusy] = useState(false);
   const button = useFocusAfter<HTMLButtonElement>(problem);
@@ -74,6 +82,7 @@ export function Confirm(props: ConfirmProps) {
     setProblem(undefined);
     try {
       await run(fields);
+      if (result !== undefined) announce(result);
       close();
     } catch (thrown) {
       setProblem(messageOf(thrown));

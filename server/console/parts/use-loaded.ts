@@ -1,8 +1,10 @@
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
-import { isTransient, messageOf } from "../api/request.js";
+import { isDenied, isTransient, messageOf } from "../api/request.js";
 
 /** The delay before retrying after a transient error, in milliseconds. */
 const RETRY_MS = 3_000;
+/** The interval between polls that are denied, in milliseconds. Each of them writes an audit record. */
+const DENIED_POLL_MS = 60_000;
 /**
  * The minimum pause between polls, as a multiple of the last response time, so that expensive requests are
  * sent less often.
@@ -42,6 +44,7 @@ export function useLoaded<Value>(
           (value) => ({ value }),
           (thrown: unknown) => {
             if (isTransient(thrown)) nextMs ??= RETRY_MS;
+            else if (nextMs !== undefined && isDenied(thrown)) nextMs = DENIED_POLL_MS;
             return { problem: messageOf(thrown) };
           },
         );

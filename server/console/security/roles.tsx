@@ -56,6 +56,7 @@ export function Roles() {
           title={`Delete ${deleted}`}
           action="Delete"
           isDangerous
+          result="Deleted the role."
           run={() => call("Auth/deleteRole", { name: deleted }).then(reload)}
           close={() => setDeleted(undefined)}
         >
@@ -105,6 +106,7 @@ function SetRole({ role, done, close }: SetRoleProps) {
     <Confirm
       title={role === undefined ? "New role" : `Role ${role.name}`}
       action="Save"
+      result="Saved the role."
       run={run}
       close={close}
     >

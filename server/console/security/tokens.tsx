@@ -69,6 +69,7 @@ export function Tokens() {
       {deleted !== undefined && (
         <Confirm
           title="Revoke token"
+          result="Revoked the token."
           action="Revoke"
           isDangerous
           run={() => call("Auth/deleteToken", { id: deleted.id }).then(reload)}
@@ -107,7 +108,7 @@ function NewToken({ made, close }: NewTokenProps) {
       </label>
       <label>
         Expires after days (0 for never)
-        <input name="days" type="number" min="0" max="3650" defaultValue="90" />
+        <input name="days" type="number" min="0" max="3650" required defaultValue="90" />
       </label>
     </Confirm>
   );

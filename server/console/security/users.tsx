@@ -71,6 +71,7 @@ export function Users() {
           title={`Delete ${dialog.user.name}`}
           action="Delete"
           isDangerous
+          result="Deleted the user."
           run={() => call("Auth/deleteUser", { name: dialog.user.name }).then(reload)}
           close={close}
         >
@@ -119,6 +120,7 @@ function SetUser({ user, roles, done, close }: SetUserProps) {
     <Confirm
       title={user === undefined ? "New user" : `Roles of ${user.name}`}
       action={user === undefined ? "Create" : "Save"}
+      result="Saved the user."
       run={run}
       close={close}
     >
@@ -143,6 +145,7 @@ function SetPassword({ user, close }: { readonly user: string; readonly close: (
     <Confirm
       title={`Set password for ${user}`}
       action="Set"
+      result="Changed the password."
       run={() => call("Auth/setPassword", { user, password })}
       close={close}
     >

@@ -27,6 +27,7 @@ export type StateView = Pick<
   | "historyId"
   | "keyCount"
   | "leaseCount"
+  | "leasesAfter"
   | "limits"
   | "quota"
   | "quotas"

@@ -2,13 +2,15 @@ import { formatClient } from "@quorate/common/client-info";
 import { span } from "@quorate/common/format";
 import {
   durationMsOf,
-  findJobs,
   type Job,
   jobNotes,
   jobProblems,
+  readJobs,
   scheduleText,
   toSeconds,
 } from "@quorate/common/health/jobs";
+import { jobOfRecord } from "@quorate/common/recipes/job-record";
+import { searchPaths } from "@quorate/common/recipes/path-search";
 import { withoutSlash } from "../../arguments/option.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
@@ -42,9 +44,10 @@ export const cronLs = defineCommand({
   async run(argv, context) {
     const { terminal, output } = context;
     const path = withoutSlash(argv.path);
-    const { found, isAll } = await withClient(context, { session: "none" }, (client) =>
-      findJobs(jobReader(client), [path]),
-    );
+    const found = await withClient(context, { session: "none" }, async (client) => {
+      const reader = jobReader(client);
+      return await readJobs(reader, (await searchPaths(reader.list, [path], jobOfRecord)).found);
+    });
     const nowMs = Date.now();
     const jobs = found.map((job) => ({ ...job, problems: jobProblems(job, nowMs) }));
     const text = (): string => {
@@ -57,10 +60,8 @@ export const cronLs = defineCommand({
       const below = remarks.length === 0 ? [] : ["", ...remarks.map(escapeLine)];
       return `${[...tableLines(columns, rows, terminal.columns), ...below].join("\n")}\n`;
     };
-    output.document({ path, jobs, complete: isAll }, text, jobs);
-    if (!isAll)
-      terminal.error("quorate: the list may be incomplete, because you may not list some of the keys");
-    else if (jobs.length === 0 && !output.structured)
+    output.document({ path, jobs }, text, jobs);
+    if (jobs.length === 0 && !output.structured)
       terminal.error(`quorate: there is no job at or below ${path}`);
   },
 });

@@ -1,10 +1,9 @@
 import type { Finding } from "@quorate/common/health/finding";
-import { jobProblems, readJob } from "@quorate/common/health/jobs";
+import { jobProblems, readJobs } from "@quorate/common/health/jobs";
 import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { jobOfRecord } from "@quorate/common/recipes/job-record";
-import { GroupPaths, parseAssignment } from "@quorate/common/recipes/partition-groups";
+import { GroupPaths, groupOfAssignment, parseAssignment } from "@quorate/common/recipes/partition-groups";
 import { searchPaths } from "@quorate/common/recipes/path-search";
-import { unless } from "@quorate/common/recipes/unless";
 import type { Quorate } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 import { count } from "../../output/quantity.js";
@@ -12,7 +11,7 @@ import { jobReader } from "../cron/job-reader.js";
 import { wholeStore } from "../keys/foreign-names.js";
 
 /** When the search for jobs and partitions gives up. It takes a second or two on a typical cluster. */
-const searchLimits = { requestsMax: 300, foundMax: 2_000 };
+const searchLimits = { pagesMax: 300, foundMax: 2_000 };
 /** The keys in each page of the search for top-level directories. */
 const PAGE_KEYS = 200;
 /** The maximum number of requests made to find the top-level directories of keys without a leading slash. */
@@ -38,8 +37,6 @@ interface SharedWork {
   readonly workers: number;
 }
 
-const workersSuffix = new GroupPaths("").workers;
-
 const incomplete: Finding = {
   severity: "note",
   check: "work-search",
@@ -57,7 +54,7 @@ export async function workFindings(client: Reader): Promise<Finding[]> {
     const { found, isAll } = await searchPaths(
       (path, options) => client.list(path, { ...options, consistency: "serializable" }),
       ["/", ...(await unslashedDirectories(client))],
-      (path) => (jobOfRecord(path) ?? groupOf(path)) && path,
+      (path) => (jobOfRecord(path) ?? groupOfAssignment(path)) && path,
       searchLimits,
     );
     const jobs = await jobFindings(
@@ -66,7 +63,7 @@ export async function workFindings(client: Reader): Promise<Finding[]> {
     );
     const groups = await groupFindings(
       client,
-      found.flatMap((path) => groupOf(path) ?? []),
+      found.flatMap((path) => groupOfAssignment(path) ?? []),
     );
     return [...jobs, ...groups, ...(isAll ? [] : [incomplete])];
   } catch {
@@ -76,33 +73,19 @@ export async function workFindings(client: Reader): Promise<Finding[]> {
 }
 
 async function jobFindings(client: Reader, keys: readonly string[]): Promise<Finding[]> {
-  const jobs = await eachLimited(keys, (key) =>
-    readJob(jobReader(client), key).catch(unless("PERMISSION_DENIED")),
+  return (await readJobs(jobReader(client), keys)).flatMap((job) =>
+    jobProblems(job, Date.now()).map(({ problem, advice }) => ({
+      severity: "risky" as const,
+      check: "jobs",
+      node: null,
+      problem: `the job ${job.key} ${problem}`,
+      advice,
+    })),
   );
-  return jobs
-    .filter((job) => job !== undefined)
-    .flatMap((job) =>
-      jobProblems(job, Date.now()).map(({ problem, advice }) => ({
-        severity: "risky" as const,
-        check: "jobs",
-        node: null,
-        problem: `the job ${job.key} ${problem}`,
-        advice,
-      })),
-    );
-}
-
-/** The group whose assignment would be stored at `path`. */
-function groupOf(path: string): string | undefined {
-  return path.endsWith(workersSuffix) && path !== workersSuffix
-    ? path.slice(0, -workersSuffix.length)
-    : undefined;
 }
 
 async function groupFindings(client: Reader, roots: readonly string[]): Promise<Finding[]> {
-  const groups = await eachLimited(roots, (root) =>
-    sharedWork(client, root).catch(unless("PERMISSION_DENIED")),
-  );
+  const groups = await eachLimited(roots, (root) => sharedWork(client, root));
   const idle = await unowned(
     client,
     groups.filter((group) => group !== undefined),

@@ -1,8 +1,6 @@
 import { eachLimited } from "@quorate/common/recipes/each-limited";
-import { allContenders, minRevisionFor } from "@quorate/common/recipes/lock-contenders";
-import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
-import { isClaim } from "@quorate/common/recipes/message-queues";
-import type { Entry, ListOptions, Quorate } from "@quorate/sdk";
+import { allContenders, lockOf, minRevisionFor } from "@quorate/common/recipes/lock-contenders";
+import type { ListOptions, Quorate } from "@quorate/sdk";
 import { listEntries } from "../keys/listing.js";
 
 /**
@@ -27,10 +25,5 @@ export async function contendersBelow(client: Quorate, root: string, options: Li
     listEntries(client, root, { ...asOf, after: run.after }, run.count),
   );
   const entries = listings.flat();
-  return { contenders: allContenders(entries.filter((entry) => lockOf(entry) !== undefined)), revision };
-}
-
-function lockOf(entry: Entry): string | undefined {
-  const key = queuePositionOf(entry)?.key;
-  return key === undefined || isClaim(key) ? undefined : key;
+  return { contenders: allContenders(entries), revision };
 }

@@ -1,6 +1,5 @@
 import { clientsOf } from "@quorate/common/recipes/contender-details";
-import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
-import { indicatesService, parseInstance, servicesRoot } from "@quorate/common/recipes/service-instances";
+import { indicatesService, mayBeInstance, parseInstance } from "@quorate/common/recipes/service-instances";
 import type { Quorate } from "@quorate/sdk";
 import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withClient } from "../../client/client.js";
@@ -73,10 +72,9 @@ async function servicesBelow(client: Quorate, root: string): Promise<string[]> {
   const services = new Set<string>();
   for await (const { path, lease } of client.walk(root, { keysOnly: true })) {
     const directory = path.slice(0, path.lastIndexOf("/"));
-    const isCandidate = lease !== 0 || path.startsWith(`${servicesRoot}/`);
-    if (!isCandidate || path === root || services.has(directory) || parseSequentialPath(path)) continue;
+    if (path === root || services.has(directory) || !mayBeInstance(path, lease !== 0)) continue;
     const text = (await client.get(path))?.text() ?? "";
-    if (path.startsWith("/") && indicatesService(path, lease !== 0, text)) services.add(directory);
+    if (indicatesService(path, lease !== 0, text)) services.add(directory);
   }
   return [...services].sort();
 }

@@ -1,4 +1,5 @@
-import { messageOfClaim, QueuePaths } from "#common/recipes/message-queues";
+import { QueuePaths } from "#common/recipes/message-queues";
+import { countMessages, type ListQueuePage } from "#common/recipes/queue-count";
 import { bounds } from "../../bounds.js";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { isFinal, isTemporary } from "../../errors/classification.js";
@@ -206,39 +207,10 @@ export class MessageQueue extends Handle {
 
   async #count(options: CallOptions): Promise<QueueCount> {
     const left = timeLeft(options);
-    let nowMs: number | undefined;
-    const count = { ready: 0, delayed: 0, taken: 0, dead: 0 };
-    let last: { readonly path: string; readonly kind: "ready" | "delayed" } | undefined;
-    let page: { readonly after?: string | undefined; readonly revision?: number } = {};
-    for (;;) {
-      const names = {
-        ...options,
-        ...left(),
-        ...page,
-        recursive: true,
-        keysOnly: true,
-        limit: COUNT_PAGE_NODES,
-      };
-      const { nodes, more, revision } = await this.#client.list(this.#paths.root, names);
-      for (const { path } of nodes) {
-        const place = this.#paths.place(path);
-        if (place !== undefined) {
-          // Fetch the cluster's time only if a delayed message is found.
-          if (place.dueMs > 0) nowMs ??= await this.#clock.now();
-          last = { path, kind: place.dueMs > (nowMs ?? 0) ? "delayed" : "ready" };
-          count[last.kind] += 1;
-        } else if (this.#paths.isDeadLetter(path)) count.dead += 1;
-        else if (last !== undefined && messageOfClaim(path) === last.path) {
-          // A receiver's claim key sorts directly after its message. Further entries may be queued behind the
-          // claim.
-          count[last.kind] -= 1;
-          count.taken += 1;
-          last = undefined;
-        }
-      }
-      if (!more) return count;
-      page = { after: nodes.at(-1)?.path, revision: page.revision ?? revision };
-    }
+    const names = { recursive: true, keysOnly: true, limit: COUNT_PAGE_NODES };
+    const list: ListQueuePage = (page) =>
+      this.#client.list(this.#paths.root, { ...options, ...left(), ...page, ...names });
+    return (await countMessages(this.#paths, list, () => this.#clock.now())).count;
   }
 
   /**

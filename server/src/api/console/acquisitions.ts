@@ -4,8 +4,8 @@ import { acquisitionOf, type ListQueue } from "@quorate/common/recipes/lock-hold
 import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import type { StateReader } from "../../operations/state-reader.js";
 import type { Reader } from "./console-client.js";
-import { queuedEntry } from "./held-entries.js";
 import { textIn } from "./json-request.js";
+import { queuedEntry } from "./locks.js";
 
 /** Maximum holders per response. Each takes up to about thirty short reads. */
 const HOLDERS_MAX = 200;

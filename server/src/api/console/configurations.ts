@@ -1,30 +1,40 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { ConfigPaths, configDirectories, configDirectoryOf } from "@quorate/common/recipes/configurations";
+import {
+  ConfigPaths,
+  configDirectories,
+  configDirectoryOf,
+  configOfKey,
+} from "@quorate/common/recipes/configurations";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { RequestError } from "../../operations/errors.js";
 import { keyOf } from "../../operations/path.js";
 import { keyRange, listRange } from "../../operations/ranges.js";
 import type { StateReader } from "../../operations/state-reader.js";
 import type { Range } from "../../state-machine/index.js";
-import { entryJson, type Reader } from "./console-client.js";
-import { findDirectories } from "./directories.js";
-import { textIn } from "./json-request.js";
+import { entryJson } from "./console-client.js";
+import type { Finder } from "./finder.js";
 
 /** Maximum number of paths per request to {@link configurationsOf}. Each takes two lookups. */
 const PATHS_MAX = 200;
 /** Maximum number of documents listed per configuration. */
 const DOCUMENTS_MAX = 200;
 
-/**
- * Finds the published configurations below `path`, with their documents. The SDK keeps earlier versions in
- * PATH/.versions, and a schema in PATH/.schema. Values are omitted, except for feature flags.
- */
-export function configurations(request: JsonObject, reader: Reader): Promise<JsonObject> {
-  return findDirectories(textIn(request.path, "path"), reader, async (path, children) => {
-    const has = (wanted: string): boolean => children.some(({ name }) => name === wanted);
-    if (!has(configDirectories.versions) && !has(configDirectories.schema)) return undefined;
-    const { nodes } = await reader.list(path, { keysOnly: true, limit: DOCUMENTS_MAX });
+/** Finds the published configurations, with their documents. Values are omitted, except for feature flags. */
+export async function configurations(finder: Finder): Promise<JsonObject> {
+  const { reader } = finder;
+  const directories = await finder.find(configOfKey);
+  let { isAll } = directories;
+  const found = await eachLimited(directories.found, async (path) => {
+    const paths = new ConfigPaths(path);
+    const { nodes, more } = await reader.list(path, {
+      keysOnly: true,
+      uncounted: true,
+      limit: DOCUMENTS_MAX,
+    });
+    isAll &&= !more;
     const documents = nodes.flatMap(({ entry }) => (entry === undefined ? [] : [entryJson(entry)]));
-    const flags = has("flags") ? await reader.get(`${path}/flags`) : undefined;
+    const has = (name: string): boolean => nodes.some((node) => node.path === paths.document(name));
+    const flags = has("flags") ? await reader.get(paths.document("flags")) : undefined;
     return {
       path,
       documents,
@@ -32,6 +42,7 @@ export function configurations(request: JsonObject, reader: Reader): Promise<Jso
       ...(flags === undefined ? {} : { flags: entryJson(flags) }),
     };
   });
+  return { found, isAll };
 }
 
 /**

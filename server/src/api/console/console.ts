@@ -3,6 +3,7 @@ import { TLSSocket } from "node:tls";
 import type { JsonObject } from "@bufbuild/protobuf";
 import { AuthService } from "@quorate/proto";
 import { type Caller, nobody } from "../../operations/auth/callers.js";
+import type { Logins } from "../../operations/auth/logins.js";
 import { type Call, local } from "../../operations/calls.js";
 import { outcomeOf, RequestError } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
@@ -16,10 +17,12 @@ import { type ConsoleBackend, type ConsoleCaller, ConsoleClient, type Reader } f
 import { TokenCookie } from "./cookie.js";
 import { deletionBelow } from "./deletions.js";
 import type { ConsoleMode } from "./exposure.js";
+import { Finder } from "./finder.js";
 import { admit, type GuardSettings } from "./guard.js";
 import { holdings } from "./holdings.js";
 import { jobs } from "./jobs.js";
 import { numberIn, readJson, readShortJson, sendJson, sendProblem, textIn } from "./json-request.js";
+import { locks } from "./locks.js";
 import { withinRate } from "./pacing.js";
 import { PageFiles } from "./page-files.js";
 import { placesOf, rightsAt } from "./places.js";
@@ -41,6 +44,7 @@ export interface ConsoleSettings
     SurveySources,
     Pick<GuardSettings, "clientsNeedCertificates" | "clientsAreLocal" | "hosts"> {
   readonly node: Pick<NodeInfo, "name" | "leader" | "status">;
+  readonly logins: Pick<Logins, "end">;
   readonly mode: ConsoleMode;
   readonly clusterId: number;
   /** The file of the audit log; "" for none, "-" for stdout. */
@@ -95,7 +99,8 @@ export class Console {
     holdings: (given, { reader }) =>
       holdings(given, reader, (ids) => sessionAddresses(this.#settings, reader, ids)),
     clients: (given, { caller }) => sessionClients(given, caller.user, this.#settings.operations.state),
-    services: (given, { reader }) => services(given, reader),
+    services: this.#finding(services),
+    locks: this.#finding(locks),
     changes: (given, { reader }) => subtreeChanges(given, reader, this.#settings.operations),
     "revision-at": ({ timeMs }) =>
       this.#settings.operations.state.afterApply((view) => revisionAtTime(view, numberIn(timeMs, "timeMs"))),
@@ -105,10 +110,10 @@ export class Console {
       return { directories: await configurationsOf(given, caller.user, this.#settings.operations.state) };
     },
     acquisitions: (given, { reader }) => acquisitions(given, reader, this.#settings.operations.state),
-    queues: (given, { reader }) => queues(given, reader),
-    jobs: (given, { reader }) => jobs(given, reader),
-    configurations: (given, { reader }) => configurations(given, reader),
-    "work-groups": (given, { reader }) => workGroups(given, reader),
+    queues: this.#finding(queues),
+    jobs: this.#finding(jobs),
+    configurations: this.#finding(configurations),
+    "work-groups": this.#finding(workGroups),
     sizes: (given, { reader }) => sizes(given, reader),
     quotas: (_, { caller }) => readableQuotas(caller.user, this.#settings.operations.state),
     deletion: (given, { reader }) => deletionBelow(given, reader, this.#settings.operations),
@@ -147,9 +152,12 @@ export class Console {
       response.setHeader("set-cookie", this.#cookie.write(token, request));
       return this.#me({ ...visitor, token });
     },
-    "sign-out": async (_, { request, response }) => {
+    "sign-out": async (_, { request, response, visitor }) => {
+      // If this fails, the cookie stays, so that the user can try again.
+      const isEnded = await this.#settings.logins.end(visitor.token ?? "");
+      const { user } = await this.#settings.guard.callers.recognize({ ...visitor, token: undefined });
       response.setHeader("set-cookie", this.#cookie.write(undefined, request));
-      return {};
+      return { hasCertificate: user !== "", keepsToken: visitor.token !== undefined && !isEnded };
     },
   };
 
@@ -180,6 +188,12 @@ export class Console {
     } catch (thrown) {
       sendProblem(response, thrown);
     }
+  }
+
+  /** Makes a route of a list. The request's `path` limits the search. */
+  #finding(list: (finder: Finder) => Promise<JsonObject>): Route {
+    return ({ path }, { reader, caller: { user } }) =>
+      list(new Finder({ reader, user, state: this.#settings.operations.state, path: textIn(path, "path") }));
   }
 
   get #isReadOnly(): boolean {

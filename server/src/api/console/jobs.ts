@@ -1,25 +1,21 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { findJobs, jobNotes, jobProblems } from "@quorate/common/health/jobs";
-import { type Reader, valueText } from "./console-client.js";
-import { objectIn, textIn } from "./json-request.js";
+import { type JobReader, jobNotes, jobProblems, readJobs } from "@quorate/common/health/jobs";
+import { jobOfRecord } from "@quorate/common/recipes/job-record";
+import { valueText } from "./console-client.js";
+import type { Finder } from "./finder.js";
+import { objectIn } from "./json-request.js";
 
-/** The limits of one response. The page asks again every few seconds. */
-const searchLimits = { requestsMax: 100, foundMax: 1_000 };
-
-/** Finds the scheduled jobs at and below `path`, each with what needs attention by this node's clock. */
-export async function jobs(request: JsonObject, reader: Reader): Promise<JsonObject> {
-  const { found, isAll } = await findJobs(
-    {
-      list: (path, options) => reader.list(path, { ...options, uncounted: true }),
-      async text(path, revision) {
-        const entry = await reader.get(path, { revision });
-        return entry && valueText(entry);
-      },
+/** Finds the scheduled jobs, each with what needs attention by this node's clock. */
+export async function jobs(finder: Finder): Promise<JsonObject> {
+  const reader: JobReader = {
+    list: finder.list,
+    async text(path, revision) {
+      const entry = await finder.reader.get(path, { revision });
+      return entry && valueText(entry);
     },
-    [textIn(request.path, "path") || "/"],
-    searchLimits,
-  );
-  const described = found.map((job) => ({
+  };
+  const { found, isAll } = await finder.find(jobOfRecord);
+  const described = (await readJobs(reader, found)).map((job) => ({
     ...job,
     path: job.key,
     problems: jobProblems(job, Date.now()),

@@ -1,71 +1,49 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import { eachLimited } from "@quorate/common/recipes/each-limited";
-import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
-import { indicatesService, parseInstance, servicesRoot } from "@quorate/common/recipes/service-instances";
-import { LeaseService } from "@quorate/proto";
+import {
+  indicatesService,
+  mayBeInstance,
+  parseInstance,
+  servicesRoot,
+} from "@quorate/common/recipes/service-instances";
 import { pathOf } from "../../operations/path.js";
 import type { Entry } from "../../state-machine/index.js";
-import { type Reader, valueText } from "./console-client.js";
-import { type Child, directoryOf, findDirectories, nameOf } from "./directories.js";
-import { textIn } from "./json-request.js";
+import { valueText } from "./console-client.js";
+import { directoryOf, type Finder, nameOf } from "./finder.js";
 
-/**
- * Maximum instances returned per service, and maximum keys read to decide whether a directory is a service.
- */
+/** Maximum instances returned per service. */
 const INSTANCES_MAX = 1_000;
-const SAMPLED_KEYS = 3;
-/**
- * Maximum leases, and keys per lease, inspected to find services that are nested too deeply for the directory
- * search.
- */
-const LEASES_MAX = 100;
-const LEASE_KEYS_MAX = 10;
-
-type Candidate = Pick<Child, "path" | "isKey" | "isLeased">;
+/** The keys that are read to decide whether a directory outside /services is a service. */
+const SAMPLED_KEYS = 200;
 
 /**
- * Finds the services at and below `path`, each with the instances that the SDK's `discover` returns. With
- * `exact`, `path` itself counts as a service, whatever its keys look like.
+ * Finds the services, each with the instances that the SDK's `discover` returns. A path that the user has
+ * given counts as a service, whatever its keys look like.
  */
-export async function services(request: JsonObject, reader: Reader): Promise<JsonObject> {
-  const root = textIn(request.path, "path");
-  const found = new Map<string, JsonObject>();
-  const examine = async (path: string, children: readonly Candidate[]): Promise<undefined> => {
-    if (found.has(path)) return undefined;
-    const isConventional = `${path}/`.startsWith(`${servicesRoot}/`);
-    const candidates = children.filter(
-      (child) =>
-        (isConventional ? child.isKey : child.isLeased) && parseSequentialPath(child.path) === undefined,
-    );
-    let isService = request.exact === true && path === root;
-    for (const { path: key, isLeased } of candidates.slice(0, SAMPLED_KEYS)) {
-      isService ||= indicatesService(key, isLeased, valueText(await reader.get(key)));
-    }
-    if (!isService) return undefined;
-    const { nodes, more } = await reader.list(path, { limit: INSTANCES_MAX, uncounted: true });
-    const instances = nodes.flatMap(({ entry }) => (entry === undefined ? [] : instanceIn(entry)));
-    if (instances.length > 0) found.set(path, { path, instances, more });
-    // Services can be nested, so the search continues below this one.
-    return undefined;
-  };
-  const { isAll } = await findDirectories(root, reader, examine);
-  if (isAll !== true && root === "/") {
-    await findDirectories(servicesRoot, reader, examine);
-    // Listing leases fails without a quorum. That can be ignored, because the response is already marked as
-    // possibly incomplete.
-    for (const path of await leasedPaths(reader).catch(() => [])) {
-      await examine(directoryOf(path), [{ path, isKey: true, isLeased: true }]);
-    }
-  }
-  return { found: [...found.values()], isAll: isAll === true };
-}
-
-async function leasedPaths(reader: Reader): Promise<string[]> {
-  const { leases } = await reader.call(LeaseService.method.leases, { limit: BigInt(LEASES_MAX) });
-  const states = await eachLimited(leases, ({ leaseId }) =>
-    reader.call(LeaseService.method.timeToLive, { leaseId, keys: true, limit: BigInt(LEASE_KEYS_MAX) }),
+export async function services(finder: Finder): Promise<JsonObject> {
+  const usual = await finder.find(
+    (path) => (mayBeInstance(path, false) ? directoryOf(path) : undefined),
+    servicesRoot,
   );
-  return states.flatMap(({ paths }) => paths).filter((path) => path.startsWith("/"));
+  const leased = await finder.findLeased((path) => mayBeInstance(path, true) && !mayBeInstance(path, false));
+  let isAll = usual.isAll && leased.isAll;
+  const entriesIn = async (path: string, limit: number): Promise<{ entries: Entry[]; more: boolean }> => {
+    const { nodes, more } = await finder.reader.list(path, { limit, uncounted: true });
+    return { entries: nodes.flatMap(({ entry }) => entry ?? []), more };
+  };
+  const others = await eachLimited(leased.found, async (path) => {
+    const { entries, more } = await entriesIn(path, SAMPLED_KEYS);
+    if (entries.some((entry) => indicatesService(pathOf(entry.key), entry.lease !== 0, valueText(entry))))
+      return [path];
+    isAll &&= !more;
+    return [];
+  });
+  const paths = new Set([...usual.found, ...others.flat(), ...(finder.path === "" ? [] : [finder.path])]);
+  const found = await eachLimited([...paths], async (path) => {
+    const { entries, more } = await entriesIn(path, INSTANCES_MAX);
+    return { path, instances: entries.flatMap(instanceIn), more };
+  });
+  return { found: found.filter(({ instances }) => instances.length > 0), isAll };
 }
 
 function instanceIn(entry: Entry): JsonObject[] {

@@ -19,7 +19,7 @@ export async function signIn(
   verify: (token: string) => Promise<unknown>,
 ): Promise<string | undefined> {
   const given = textIn(request.token, "token").trim();
-  if (given !== "") {
+  if (request.user === undefined) {
     if (!/^[\x21-\x7e]+$/.test(given)) {
       throw new RequestError(
         "INVALID_ARGUMENT",

@@ -1,45 +1,51 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import {
   GroupPaths,
-  groupDirectories,
+  groupOfAssignment,
+  isAssignment,
   parseAssignment,
   parsePartitionLock,
   parseWorker,
 } from "@quorate/common/recipes/partition-groups";
 import { type Reader, valueText } from "./console-client.js";
-import { findDirectories, nameOf } from "./directories.js";
-import { textIn } from "./json-request.js";
+import { type Finder, nameOf } from "./finder.js";
 
-/** Maximum workers and partitions reported per group. */
+/** Maximum workers reported per group. */
 const WORKERS_MAX = 1_000;
-const PARTITIONS_MAX = 10_000;
+/** Maximum lock entries read per group: an owner and a waiter for the largest number of partitions. */
+const ENTRIES_MAX = 20_000;
 
 /**
- * Finds the worker groups below `path` that share partitions. The SDK stores the assignment in GROUP/workers,
- * each worker in a key below it, and a partition's current owner in the lock queue GROUP/partitions/NUMBER.
+ * Finds the worker groups that share partitions. The SDK stores the assignment in GROUP/workers, each worker
+ * in a key below it, and a partition's current owner in the lock queue GROUP/partitions/NUMBER.
  */
-export function workGroups(request: JsonObject, reader: Reader): Promise<JsonObject> {
-  return findDirectories(textIn(request.path, "path"), reader, async (path, children) => {
-    const isGroup =
-      children.every(({ name }) => Object.hasOwn(groupDirectories, name)) &&
-      children.some(({ name, isKey }) => name === groupDirectories.workers && isKey);
-    return isGroup ? await groupAt(path, reader) : undefined;
-  });
+export async function workGroups(finder: Finder): Promise<JsonObject> {
+  const { found, isAll } = await finder.find(groupOfAssignment);
+  const groups = (await eachLimited(found, (path) => groupAt(path, finder.reader))).filter(
+    (each) => each !== undefined,
+  );
+  return { found: groups.map(({ group }) => group), isAll: isAll && groups.every((each) => each.isAll) };
 }
 
-async function groupAt(path: string, reader: Reader): Promise<JsonObject> {
+/** Returns undefined if the key that is named like an assignment has some other value. */
+async function groupAt(
+  path: string,
+  reader: Reader,
+): Promise<{ group: JsonObject; isAll: boolean } | undefined> {
   const paths = new GroupPaths(path);
-  const entry = await reader.get(paths.workers);
-  const { partitions, workers: assigned } = parseAssignment(valueText(entry));
-  const { nodes } = await reader.list(paths.workers, { limit: WORKERS_MAX });
+  const text = valueText(await reader.get(paths.workers));
+  if (!isAssignment(text)) return undefined;
+  const { partitions, workers: assigned } = parseAssignment(text);
+  const { nodes, more } = await reader.list(paths.workers, { limit: WORKERS_MAX });
   const present = new Map(
     nodes.map((node) => [nameOf(node.path), parseWorker(valueText(node.entry))?.weight ?? 0]),
   );
   const leases = new Map(nodes.map((node) => [nameOf(node.path), String(node.entry?.lease ?? 0)]));
   const owned = await owners(paths, reader);
   const names = [...new Set([...present.keys(), ...assigned.keys()])].sort();
-  return {
+  const group = {
     path,
     partitions,
     workers: names.map((id) => ({
@@ -52,6 +58,7 @@ async function groupAt(path: string, reader: Reader): Promise<JsonObject> {
       owned: owned.get(id) ?? [],
     })),
   };
+  return { group, isAll: !more };
 }
 
 /** The partitions that each worker owns. The first entry in a partition's lock queue names the owner. */
@@ -59,7 +66,7 @@ async function owners(paths: GroupPaths, reader: Reader): Promise<ReadonlyMap<st
   const owned = new Map<string, number[]>();
   const seen = new Set<string>();
   let after = "";
-  for (let more = true, read = 0; more && read < PARTITIONS_MAX;) {
+  for (let more = true, read = 0; more && read < ENTRIES_MAX;) {
     const page = await reader.list(paths.partitions, {
       recursive: true,
       limit: 1_000,

@@ -1,0 +1,27 @@
+import type { Entry } from "../../state-machine/index.js";
+import { Finder } from "./finder.js";
+import { fakeReader } from "./reader.test-support.js";
+
+/** A finder on a fake node with these entries. With `may`, authentication is on. */
+export function finderOf(entries: readonly Entry[], { path = "", may = undefined } = {}): Finder {
+  const sorted = entries.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+  const reader = fakeReader({
+    get: (key) => sorted.find((entry) => entry.key === key),
+    list(directory, { recursive, after = "", limit }) {
+      const prefix = directory === "/" ? "/" : `${directory}/`;
+      const nodes = new Map();
+      for (const entry of sorted.filter(({ key }) => key.startsWith(prefix))) {
+        const child = recursive ? entry.key : prefix + entry.key.slice(prefix.length).split("/")[0];
+        if (child > after && !nodes.has(child))
+          nodes.set(child, { path: child, entry: child === entry.key ? entry : undefined });
+      }
+      return { nodes: [...nodes.values()].slice(0, limit), more: nodes.size > limit };
+    },
+  });
+  const leases = [...Map.groupBy(sorted, ({ lease }) => lease)]
+    .map(([id, own]) => ({ id, keys: (from = "") => own.map(({ key }) => key).filter((key) => key >= from) }))
+    .sort((a, b) => a.id - b.id);
+  const view = { leasesAfter: (after, max) => leases.filter(({ id }) => id > after).slice(0, max) };
+  const auth = { isOn: may !== undefined, person: () => ({ may }) };
+  return new Finder({ reader, path, user: "ann", state: { auth, afterApply: async (read) => read(view) } });
+}

@@ -1,0 +1,39 @@
+import { QueuePaths } from "@quorate/common/recipes/message-queues";
+import { expect, it } from "vitest";
+import { configurations } from "./configurations.js";
+import { finderOf } from "./finder.test-support.js";
+import { queues } from "./queues.js";
+import { entryAt } from "./reader.test-support.js";
+
+const named = (directory, revision) => `${directory}/${String(revision).padStart(16, "0")}`;
+const finder = (paths) => finderOf(paths.map((path) => entryAt(path)));
+
+it("counts a queue with more lanes than a page, and a queue below it", async () => {
+  const mail = new QueuePaths("/mail");
+  const later = (dueMs) => named(mail.laterLane({ dueMs, priority: 0, deliveries: 0 }), 1);
+  const paths = [
+    ...Array.from({ length: 1_200 }, (_, at) => later(Date.now() + 3_600_000 + at)),
+    ...[later(1), named(mail.readyLane(0), 2), named(mail.readyLane(0), 3)],
+    named(`${named(mail.readyLane(0), 3)}/claim`, 4),
+    mail.deadLetter(named(mail.readyLane(0), 5)),
+    named(new QueuePaths("/mail/urgent").readyLane(0), 6),
+    ...["/mail/note", "/i18n/messages", "/chat/room1/messages/1"],
+  ];
+  expect(await queues(finder(paths))).toEqual({
+    found: [
+      { path: "/mail", ready: 2, taken: 1, delayed: 1_200, dead: 1, more: false },
+      { path: "/mail/urgent", ready: 1, taken: 0, delayed: 0, dead: 0, more: false },
+    ],
+    isAll: true,
+  });
+});
+
+it("finds a configuration below another", async () => {
+  const { found } = await configurations(
+    finder(["/shop/.versions/after-1", "/shop/a", "/shop/eu/.schema/json"]),
+  );
+  expect(found).toMatchObject([
+    { path: "/shop", hasSchema: false, documents: [{ path: "/shop/a" }] },
+    { path: "/shop/eu", hasSchema: true },
+  ]);
+});
