@@ -147,6 +147,20 @@ describe("cron run", () => {
   });
 });
 
+it("a job keeps running when its quota is full, and is recorded again once there is room", async () => {
+  await using client = await cluster.connect();
+  await using job = start("cron", "/full/job", "* * * * * *", "--", "echo", "ran");
+  const runs = () => job.stdout.split("ran").length;
+  await job.prints(/ran/);
+  expect((await quorate("quota", "set", "/full", "--bytes", "1")).code).toBe(0);
+  await client.delete("/full/job/job-record");
+  await job.complains(/its runs are not recorded/);
+  const before = runs();
+  await eventually(() => runs() > before + 1, "further runs");
+  expect((await quorate("quota", "set", "/full", "--bytes", "1MiB")).code).toBe(0);
+  await eventually(async () => (await listed("/full/job"))?.lastSuccess !== undefined, "the record");
+});
+
 it("the exit code of a command is the reason of its failed run", async () => {
   await using job = start("cron", "/exits", NEVER_SOON, "--", "sh", "-c", "exit 3");
   await eventually(async () => (await listed("/exits")) !== undefined, "the job's record");

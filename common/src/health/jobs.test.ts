@@ -27,7 +27,7 @@ const problemsAt = (job, now) => jobProblems(job, Date.parse(time(now))).map(({ 
 describe("a job", () => {
   it("has no problem until a minute after its next time", async () => {
     const job = await read({ lastRun: succeeded }, [7, 8]);
-    expect([job.processes, problemsAt(job, "2T03:01"), jobNotes(job)]).toEqual([2, [], []]);
+    expect([job.processes, problemsAt(job, "2T03:01"), jobNotes(job, 0)]).toEqual([2, [], []]);
     expect(problemsAt(job, "2T03:02")).toEqual([
       "is overdue by 2m: the holder of its lock has not started it",
     ]);
@@ -58,7 +58,7 @@ describe("a job", () => {
     const lastFailure = { ...run, startedAt: time("1T01:00"), outcome: "failed", reason: "no paper" };
     const job = await read({ lastRun: succeeded, lastFailure, since: time("1T04:00") }, [7]);
     expect(problemsAt(job, "1T09:00")).toEqual([]);
-    expect(jobNotes(job)).toEqual([
+    expect(jobNotes(job, 0)).toEqual([
       "has had this schedule since 2026-03-01T04:00:00Z",
       "earlier failed in its run of 2026-03-01T01:00:00Z, by shop on web-1: no paper",
     ]);
@@ -67,6 +67,8 @@ describe("a job", () => {
   it("is not judged by a record that a later run has not updated", async () => {
     const job = await read({ lastRun: { ...run, outcome: "failed" } }, [8], time("5T03:00"));
     expect([job.unrecordedRun, problemsAt(job, "5T09:00")]).toEqual([time("5T03:00"), []]);
+    const abandoned = await read({}, [], time("5T03:00"));
+    expect(problemsAt(abandoned, "5T09:00")).toEqual(["may be overdue: no process is there to run it"]);
   });
 });
 

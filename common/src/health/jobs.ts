@@ -82,16 +82,15 @@ export function jobProblems(job: Job, nowMs: number): JobProblem[] {
 
 function overdue(job: Job, nowMs: number): JobProblem | undefined {
   const { key, next, lastRun, lastSuccess, processes } = job;
-  if (next === undefined) return undefined;
+  const start = `Start the application that has this job. If the job is gone for good, run \`quorate del --recursive ${key}\`.`;
+  if (next === undefined) {
+    const mayBeDue = job.unrecordedRun !== undefined && processes === 0;
+    return mayBeDue ? { problem: "may be overdue: no process is there to run it", advice: start } : undefined;
+  }
   const lateMs = nowMs - Date.parse(next);
   if (lateMs <= LATE_MS_MAX) return undefined;
   const late = `is overdue by ${span(lateMs)}`;
-  if (processes === 0) {
-    return {
-      problem: `${late}: no process is there to run it`,
-      advice: `Start the application that has this job. If the job is gone for good, run \`quorate del --recursive ${key}\`.`,
-    };
-  }
+  if (processes === 0) return { problem: `${late}: no process is there to run it`, advice: start };
   if (lastRun?.outcome !== "running") {
     return {
       problem: `${late}: the holder of its lock has not started it`,
@@ -109,17 +108,23 @@ function overdue(job: Job, nowMs: number): JobProblem | undefined {
 
 function unsuccessful({ key, lastRun }: Job): JobProblem | undefined {
   if (lastRun?.outcome !== "failed" && lastRun?.outcome !== "interrupted") return undefined;
+  const caution =
+    lastRun.outcome === "failed"
+      ? "A run is not repeated by itself."
+      : "Check whether it had completed its work.";
   return {
     problem: failureText(lastRun),
-    advice: `A run is not repeated by itself. To run the job now, use \`quorate cron run ${key}\`.`,
+    advice: `${caution} To run the job now, use \`quorate cron run ${key}\`.`,
   };
 }
 
 /** What else may explain a run that seems to be missing, as clauses that follow the name of the job. */
-export function jobNotes({ since, lastRun, lastFailure, unrecordedRun, processes }: Job): string[] {
+export function jobNotes(job: Job, nowMs: number): string[] {
+  const { since, lastRun, lastFailure, unrecordedRun, processes } = job;
   const notes = [];
-  if (processes === 0) notes.push("has no running process");
-  if (unrecordedRun !== undefined) notes.push("was last run by a process with an SDK that keeps no record");
+  if (processes === 0 && overdue(job, nowMs) === undefined) notes.push("has no running process");
+  if (unrecordedRun !== undefined)
+    notes.push("has no record of its last run: its process has an old SDK, or its quota is full");
   else if (lastRun === undefined || lastRun.startedAt < since)
     notes.push(`has had this schedule since ${toSeconds(since)}`);
   if (lastFailure !== undefined && lastFailure.startedAt !== lastRun?.startedAt)

@@ -26,8 +26,8 @@ export const jobMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/schedule/job-keys.ts",
-        find: "{ then, fence: lock }",
-        replace: "{ then, fence: null }",
+        find: "{ then: [time, record], fence: lock }",
+        replace: "{ then: [time, record], fence: null }",
       },
     ],
   },

@@ -14,6 +14,9 @@ import { searchPaths } from "@quorate/common/recipes/path-search";
 import { withoutSlash } from "../../arguments/option.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
+import { exitCodeOf } from "../../errors/cluster-error.js";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { hasCode } from "../../errors/has-code.js";
 import { escapeLine } from "../../output/control-characters.js";
 import { type Column, tableLines } from "../../output/table.js";
 import { jobReader } from "./job-reader.js";
@@ -47,6 +50,12 @@ export const cronLs = defineCommand({
     const found = await withClient(context, { session: "none" }, async (client) => {
       const reader = jobReader(client);
       return await readJobs(reader, (await searchPaths(reader.list, [path], jobOfRecord)).found);
+    }).catch((error: unknown) => {
+      if (path !== "/" || !hasCode(error, "PERMISSION_DENIED")) throw error;
+      throw new CommandFailure(
+        exitCodeOf(error),
+        `${error.message}; name a directory that you may read: quorate cron ls PATH`,
+      );
     });
     const nowMs = Date.now();
     const jobs = found.map((job) => ({ ...job, problems: jobProblems(job, nowMs) }));
@@ -55,7 +64,7 @@ export const cronLs = defineCommand({
       const rows = jobs.map((job) => cellsOf(job, nowMs));
       const remarks = jobs.flatMap((job) => [
         ...job.problems.flatMap(({ problem, advice }) => [`${job.key} ${problem}`, `  ${advice}`]),
-        ...jobNotes(job).map((note) => `${job.key} ${note}`),
+        ...jobNotes(job, nowMs).map((note) => `${job.key} ${note}`),
       ]);
       const below = remarks.length === 0 ? [] : ["", ...remarks.map(escapeLine)];
       return `${[...tableLines(columns, rows, terminal.columns), ...below].join("\n")}\n`;

@@ -38,8 +38,12 @@ export class CronSchedule {
   next(last: Date, now: Date): Date | undefined {
     const next = this.after(last);
     if (next === undefined || next > now) return next;
-    // `previousRuns` excludes the given moment, but `now` may be a due time itself.
-    const [latestRun = next] = this.#cron.previousRuns(1, new Date(now.getTime() + 1));
-    return latestRun;
+    return this.latest(now) ?? next;
+  }
+
+  /** Returns the latest scheduled time at or before `time`, or undefined if there is none. */
+  latest(time: Date): Date | undefined {
+    // `previousRuns` excludes the given moment.
+    return this.#cron.previousRuns(1, new Date(time.getTime() + 1))[0];
   }
 }

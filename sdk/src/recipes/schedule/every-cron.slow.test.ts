@@ -186,7 +186,7 @@ describe("the record of a job", () => {
     });
     expect(await recordOf(client)).toMatchObject({
       lastSuccess: { due: seen[2].lastRun.due, endedAt: expect.any(String) },
-      lastRun: { outcome: "interrupted", reason: "its process stopped the job" },
+      lastRun: { outcome: "interrupted", reason: "its process asked it to stop" },
     });
   });
 
@@ -214,6 +214,29 @@ describe("the record of a job", () => {
     });
   });
 
+  it("does not run for a request that is withdrawn while its start cannot be written", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const [stop, work] = [new AbortController(), vi.fn()];
+    const job = client.everyCron("/jobs/a", "0 3 29 2 *", work, { signal: stop.signal });
+    await eventually(async () => (await recordOf(client)).pattern !== undefined);
+    let attempts = 0;
+    node.onOperation = ({ operation }) => {
+      if (operation.case !== "txn" || operation.value.fence === undefined) return { kind: "serve" };
+      attempts += 1;
+      return node.store.entries.has("/jobs/a/job-request")
+        ? { kind: "answer", code: ErrorCode.SPACE_EXCEEDED }
+        : { kind: "serve" };
+    };
+    await client.put("/jobs/a/job-request", "");
+    await eventually(() => attempts > 0);
+    await client.delete("/jobs/a/job-request");
+    await new Promise((resolve) => setTimeout(resolve, 2_000));
+    stop.abort();
+    await job;
+    expect([work.mock.calls, (await recordOf(client)).lastRun]).toEqual([[], undefined]);
+  });
+
   it("lets a changed schedule run only the missed time that it shares with the stored one", async () => {
     const client = await open(await startNode());
     const [through, next] = ["2020-01-01T00:00:00.000Z", "2021-01-01T00:00:00.000Z"];
@@ -231,6 +254,6 @@ describe("the record of a job", () => {
       stop.abort();
       await job;
     }
-    expect(runs).toEqual([next]);
+    expect(runs).toEqual([`${new Date().getUTCFullYear()}-01-01T00:00:00.000Z`]);
   });
 });

@@ -19,7 +19,7 @@ import type { SessionClient, WorkSource } from "../ownership/queue-client.js";
 import { isLost } from "../ownership/run-failure.js";
 import { runWhileOwned } from "../ownership/run-while-owned.js";
 import type { CronSchedule } from "./cron-schedule.js";
-import { JobKeys, type JobStore } from "./job-keys.js";
+import { JobKeys, type JobKeysParts, type JobStore } from "./job-keys.js";
 import { type JobSuccess, jobSuccesses } from "./job-successes.js";
 import type { CronOptions } from "./options.js";
 
@@ -69,10 +69,16 @@ export async function everyCron(client: JobClient, definition: JobDefinition): P
   const { key, signal, onFailure } = definition;
   const warning = new RejectionWarning(`everyCron ${key}: cannot run the job`);
   const success: JobSuccess = { key, endedAtMs: undefined };
-  const acquire = (session: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
-    warning.of(Lock.acquire(session, key, waiting, "job"));
+  let heldAt: Date | undefined;
+  const acquire = (session: SessionClient, waiting: AcquireOptions): Promise<Lock> => {
+    heldAt = undefined;
+    const onWait = (): void => {
+      heldAt = new Date(Date.now());
+    };
+    return warning.of(Lock.acquire(session, key, { ...waiting, onWait }, "job"));
+  };
   const hold = (stop: AbortSignal, lock: Lock): Promise<void> =>
-    new HeldJob({ ...client, ...definition, lock, stop, warning, success }).followSchedule();
+    new HeldJob({ ...client, ...definition, lock, stop, warning, heldAt, success }).followSchedule();
   jobSuccesses.add(success);
   try {
     await runWhileOwned(client.sessions, "everyCron", acquire, hold, { signal, onFailure });
@@ -81,11 +87,8 @@ export async function everyCron(client: JobClient, definition: JobDefinition): P
   }
 }
 
-interface HeldJobParts extends JobClient, JobDefinition {
+interface HeldJobParts extends JobClient, JobDefinition, JobKeysParts {
   readonly lock: Lock;
-  /** Aborted when the job is stopped, or its lock may be lost. */
-  readonly stop: AbortSignal;
-  readonly warning: RejectionWarning;
   readonly success: JobSuccess;
 }
 
@@ -154,12 +157,10 @@ class HeldJob {
   }
 
   async #runRequested(keys: JobKeys): Promise<void> {
-    // The request may have been withdrawn during the previous run.
     const request = await keys.readRequest();
     if (request === undefined) return;
     const run = { requestedBy: request.user || undefined, ...this.#newRun() };
-    await keys.beginRequested(run);
-    await this.#run(keys, run, new Date(run.startedAt));
+    if (await keys.beginRequested(run, request)) await this.#run(keys, run, new Date(run.startedAt));
   }
 
   #newRun(): JobRun {
@@ -212,7 +213,7 @@ class HeldJob {
       if (!hasObeyed) return { outcome: "failed", reason: thrownText(error) };
     }
     if (!stop.aborted) return { outcome: "succeeded" };
-    const reason = isLost(lock) ? thrownText(lock.signal.reason) : "its process stopped the job";
+    const reason = isLost(lock) ? thrownText(lock.signal.reason) : "its process asked it to stop";
     return { outcome: "interrupted", reason };
   }
 

@@ -9,17 +9,18 @@ import {
   withRun,
 } from "#common/recipes/job-record";
 import { isFinal } from "../../errors/classification.js";
-import { Fenced } from "../../errors/quorate-error.js";
+import { Fenced, QuotaExceeded } from "../../errors/quorate-error.js";
 import { compare } from "../../kv/compare.js";
 import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
 import type { Ownership } from "../../kv/options.js";
 import type { TxnOutcome } from "../../kv/outcome.js";
-import type { TxnOp, TxnSpec } from "../../kv/txn.js";
+import type { TxnSpec } from "../../kv/txn.js";
 import { untilAborted } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import type { RejectionWarning } from "../../process/rejection-warning.js";
 import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
+import { warn } from "../../process/warning.js";
 import type { CronSchedule } from "./cron-schedule.js";
 import { hasSchedule, planTakeover, type Takeover } from "./takeover.js";
 
@@ -37,6 +38,8 @@ export interface JobKeysParts {
   /** Aborted when the job is stopped, or its lock may be lost. It ends the retries. */
   readonly stop: AbortSignal;
   readonly warning: RejectionWarning;
+  /** When this process found the lock held by another; undefined if it did not have to wait. */
+  readonly heldAt: Date | undefined;
 }
 
 /**
@@ -48,6 +51,7 @@ export class JobKeys {
   #record: JobRecord;
   /** The revision at which the last run's start was recorded; undefined if that write did not succeed. */
   #revision: number | undefined;
+  #hasWarnedOfQuota = false;
 
   private constructor(parts: JobKeysParts, record: JobRecord) {
     this.#parts = parts;
@@ -56,13 +60,13 @@ export class JobKeys {
 
   /** Reads the keys, and stores this process's schedule unless they have it. */
   static async takeOver(parts: JobKeysParts): Promise<Takeover & { readonly keys: JobKeys }> {
-    const { schedule, lock } = parts;
+    const { schedule, lock, heldAt } = parts;
     const [time, text] = await Promise.all([read(parts, lock.key), read(parts, jobRecordPath(lock.key))]);
     const throughMs = Date.parse(time?.text() ?? "");
     const through = Number.isNaN(throughMs) ? undefined : new Date(throughMs);
     const stored = parseJobRecord(text?.text() ?? "");
     const now = new Date(Date.now());
-    const takeover = planTakeover({ through, record: stored }, schedule, now);
+    const takeover = planTakeover({ through, record: stored, heldAt }, schedule, now);
     const isSame = stored !== undefined && hasSchedule(stored, schedule);
     const record = {
       ...(stored && withoutUnfinishedRun(stored)),
@@ -74,7 +78,7 @@ export class JobKeys {
     const keys = new JobKeys(parts, record);
     const isStored = isSame && stored.through === record.through && stored.next === record.next;
     // The start of the missed run stores the schedule. A separate write could lose that run in a crash.
-    if (!isStored && takeover.missed === undefined) await keys.#advance([], through === undefined);
+    if (!isStored && takeover.missed === undefined) await keys.#advance(through === undefined);
     return { ...takeover, keys };
   }
 
@@ -91,13 +95,29 @@ export class JobKeys {
   /** Records that a scheduled run starts, and that no time up to `through` is due any longer. */
   beginScheduled(run: JobRun, through: Date): Promise<void> {
     this.#record = { ...withRun(this.#record, run), ...position(this.#parts.schedule, through) };
-    return this.#advance([]);
+    return this.#advance();
   }
 
-  /** Records that a requested run starts, and deletes the request at the same revision. */
-  beginRequested(run: JobRun): Promise<void> {
-    this.#record = withRun(this.#record, run);
-    return this.#advance([op.delete(jobRequestPath(this.#parts.lock.key))]);
+  /**
+   * Records that a requested run starts, and deletes the request at the same revision. Resolves with false if
+   * the request was withdrawn first.
+   */
+  async beginRequested(run: JobRun, request: Entry): Promise<boolean> {
+    const { lock } = this.#parts;
+    const record = withRun(this.#record, run);
+    const [path, text] = [jobRecordPath(lock.key), jobRecordText(record)];
+    const outcome = await this.#write({
+      compares: [compare.modRevision(request.path).equals(request.modRevision)],
+      then: [op.put(lock.key, record.through), op.put(path, text), op.delete(request.path)],
+      fence: lock,
+    });
+    if (outcome === undefined) return false;
+    // An earlier attempt of this write may be what deleted the request.
+    const written = outcome.succeeded ? undefined : await read(this.#parts, path);
+    if (!outcome.succeeded && written?.text() !== text) return false;
+    this.#record = record;
+    this.#revision = written?.modRevision ?? outcome.revision;
+    return true;
   }
 
   /**
@@ -105,31 +125,50 @@ export class JobKeys {
    * that has lost the lock can still say why it ended.
    */
   async end(run: JobRun): Promise<void> {
-    if (this.#revision === undefined) return;
     this.#record = withRun(this.#record, run);
+    if (this.#revision === undefined) return;
     const path = jobRecordPath(this.#parts.lock.key);
-    await this.#write({
+    await this.#writeIfItFits({
       compares: [compare.modRevision(path).equals(this.#revision)],
       then: [op.put(path, jobRecordText(this.#record))],
       fence: null,
     });
   }
 
-  async #advance(more: readonly TxnOp[], isNewJob = false): Promise<void> {
-    const { lock } = this.#parts;
-    const then = [
-      op.put(lock.key, this.#record.through),
-      op.put(jobRecordPath(lock.key), jobRecordText(this.#record)),
-      ...more,
-    ];
-    this.#revision = (await this.#write({ then, fence: lock }, isNewJob))?.revision;
+  async #advance(isNewJob = false): Promise<void> {
+    const { lock, stop } = this.#parts;
+    const time = op.put(lock.key, this.#record.through);
+    const record = op.put(jobRecordPath(lock.key), jobRecordText(this.#record));
+    this.#revision = (await this.#writeIfItFits({ then: [time, record], fence: lock }, isNewJob))?.revision;
+    // The time keeps its size, so the job runs although its quota is full. It may be the job that frees it.
+    if (this.#revision === undefined && !stop.aborted)
+      await this.#write({ then: [time], fence: lock }, isNewJob);
+  }
+
+  /** Like `#write`, but also resolves with undefined if a quota has no room for the record. */
+  async #writeIfItFits(spec: TxnSpec, isNewJob = false): Promise<TxnOutcome | undefined> {
+    try {
+      const outcome = await this.#write(spec, isNewJob, (error) => error instanceof QuotaExceeded);
+      this.#hasWarnedOfQuota = false;
+      return outcome;
+    } catch (error) {
+      if (!(error instanceof QuotaExceeded)) throw error;
+      if (!this.#hasWarnedOfQuota)
+        warn(error.code, `everyCron ${this.#parts.lock.key}: its runs are not recorded: ${error.message}`);
+      this.#hasWarnedOfQuota = true;
+      return undefined;
+    }
   }
 
   /**
    * Makes at least one attempt, and resolves with undefined if none succeeded. Permission and quota errors
    * are permanent only for a new job, where they indicate a misconfiguration.
    */
-  async #write(spec: TxnSpec, isNewJob = false): Promise<TxnOutcome | undefined> {
+  async #write(
+    spec: TxnSpec,
+    isNewJob = false,
+    givesUp = (_error: unknown): boolean => false,
+  ): Promise<TxnOutcome | undefined> {
     const { store, stop, warning } = this.#parts;
     for (;;) {
       try {
@@ -138,7 +177,7 @@ export class JobKeys {
         if (stop.aborted) return undefined;
         // The lock's own signal will be aborted soon.
         if (error instanceof Fenced) await untilAborted(stop);
-        else if (isFinal(error, isNewJob)) throw error;
+        else if (isFinal(error, isNewJob) || givesUp(error)) throw error;
       }
       await pause(RETRY_PAUSE_MS);
       if (stop.aborted) return undefined;

@@ -38,6 +38,21 @@ describe("with a stored schedule", () => {
     expect(plan(stored, "0 4 * * *", now)).toEqual({ through: now });
   });
 
+  it("owes the latest of several missed times that both schedules have", () => {
+    const thrice = { through: ran, record: { ...record, pattern: "0 3,5,7,9 * * *" } };
+    const missedBy = (pattern) => plan(thrice, pattern, at("1T14:00")).missed;
+    expect(["0 3,7 * * *", "0 3-12 * * *", "30 * * * *"].map(missedBy)).toEqual([
+      at("1T07:00"),
+      at("1T09:00"),
+      undefined,
+    ]);
+  });
+
+  it("owes nothing for a stored schedule that it cannot read", () => {
+    const unknown = { through: ran, record: { ...record, timezone: "Mars/Base" } };
+    expect(plan(unknown, "0 3 * * *", at("2T14:00"))).toEqual({ through: at("2T14:00") });
+  });
+
   it("does not go back behind a run of a machine whose clock is ahead", () => {
     expect(plan(stored, "0 3,15 * * *", at("1T02:59"))).toEqual({ through: ran });
   });
@@ -54,6 +69,11 @@ describe.each([
 
   it("catches up if the last run fits the schedule", () => {
     expect(plan(stored, "0 3 * * *", at("2T14:00"))).toEqual({ through: ran });
+  });
+
+  it("owes no time that passed while another process held the lock", () => {
+    const waited = { ...stored, heldAt: at("1T16:00") };
+    expect(plan(waited, "0 3,15 * * *", at("1T16:05"))).toEqual({ through: at("1T15:59") });
   });
 
   it("catches up for a job that has never run", () => {

@@ -1,11 +1,18 @@
 import type { JobRecord } from "#common/recipes/job-record";
-import type { CronSchedule } from "./cron-schedule.js";
+import { CronSchedule } from "./cron-schedule.js";
 
-/** What a process finds in a job's keys when it has acquired the lock. */
+/** How long the lock of a process that has died may remain, in milliseconds. It is several default TTLs. */
+const DEAD_HOLDER_MS_MAX = 60_000;
+/** How many past times are compared. Two schedules that differ that often have next to nothing in common. */
+const COMPARED_TIMES_MAX = 100;
+
+/** What a process knows about a job when it has acquired the lock. */
 export interface StoredJob {
   /** The time in the job's key; undefined for a new job. */
   readonly through: Date | undefined;
   readonly record: JobRecord | undefined;
+  /** When this process found the lock held by another; undefined if it did not have to wait. */
+  readonly heldAt?: Date | undefined;
 }
 
 /** Where the new holder of a job's lock continues. */
@@ -21,23 +28,56 @@ export interface Takeover {
  * old and new versions of an application may alternate.
  *
  * Invariant: a past time is due only if the schedule that was then in force has it, and so does this one.
+ * Without a record, the earlier schedule is taken to be this one unless something shows that it was not.
  */
-export function planTakeover({ through, record }: StoredJob, schedule: CronSchedule, now: Date): Takeover {
+export function planTakeover(
+  { through, record, heldAt }: StoredJob,
+  schedule: CronSchedule,
+  now: Date,
+): Takeover {
   if (through === undefined) return { through: now };
-  const fromNow = { through: through > now ? through : now };
+  const fromNow = { through: later(through, now) };
   if (record?.through !== through.toISOString()) {
-    // Only the time is known. It is that of the last run or, if it has a fraction, of the job's creation.
-    const fitsSchedule = through.getUTCMilliseconds() !== 0 || schedule.includes(through);
-    return fitsSchedule ? { through } : fromNow;
+    // The time is that of the last run or, if it has a fraction, of the job's creation.
+    if (through.getUTCMilliseconds() === 0 && !schedule.includes(through)) return fromNow;
+    // A time that a living holder let pass was not in its schedule.
+    return { through: heldAt ? later(through, new Date(heldAt.getTime() - DEAD_HOLDER_MS_MAX)) : through };
   }
   if (hasSchedule(record, schedule)) return { through };
-  const next = record.next === undefined ? undefined : new Date(record.next);
-  return next !== undefined && next <= now && schedule.includes(next)
-    ? { ...fromNow, missed: next }
-    : fromNow;
+  const missed = latestOfBoth(record, schedule, through, now);
+  return missed === undefined ? fromNow : { ...fromNow, missed };
 }
 
 /** Whether the record has this schedule. */
 export function hasSchedule({ pattern, timezone }: JobRecord, schedule: CronSchedule): boolean {
   return pattern === schedule.pattern && timezone === schedule.timezone;
+}
+
+/** The latest time after `through`, and not after `now`, that both schedules have. */
+function latestOfBoth(record: JobRecord, schedule: CronSchedule, through: Date, now: Date): Date | undefined {
+  const stored = scheduleOf(record);
+  let time = stored?.latest(now);
+  for (
+    let compared = 0;
+    time !== undefined && time > through && compared < COMPARED_TIMES_MAX;
+    compared += 1
+  ) {
+    const own = schedule.latest(time);
+    if (own?.getTime() === time.getTime()) return time;
+    time = own && stored?.latest(own);
+  }
+  return undefined;
+}
+
+/** Returns undefined if this process does not know the record's pattern or time zone. */
+function scheduleOf({ pattern, timezone }: JobRecord): CronSchedule | undefined {
+  try {
+    return new CronSchedule(pattern, timezone);
+  } catch {
+    return undefined;
+  }
+}
+
+function later(a: Date, b: Date): Date {
+  return a > b ? a : b;
 }

@@ -19,7 +19,7 @@ export async function jobs(finder: Finder): Promise<JsonObject> {
     ...job,
     path: job.key,
     problems: jobProblems(job, Date.now()),
-    notes: jobNotes(job),
+    notes: jobNotes(job, Date.now()),
   }));
   // A JSON value has no undefined fields.
   return objectIn(JSON.parse(JSON.stringify({ found: described, isAll })));
