@@ -1,3 +1,4 @@
+import { isInside } from "@quorate/common/key-paths";
 import { shellWord } from "@quorate/common/shell-word";
 import { useRef, useState } from "preact/hooks";
 import { messageOf } from "../api/request.js";
@@ -36,7 +37,7 @@ export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
   const verb = isRename ? "Rename" : "Copy";
   const run = async (): Promise<void> => {
     if (value === undefined) return;
-    if (`${to}/`.startsWith(`${path}/`)) throw new Error("The new path must be outside the original.");
+    if (isInside(to, path)) throw new Error("The new path must be outside the original.");
     if (unfinished.current !== to || !(await isCopied(value, to))) {
       await checkQuotasCanMove(quotas, path, to);
       unfinished.current = to;

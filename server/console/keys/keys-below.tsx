@@ -1,6 +1,6 @@
 import type { ChildrenResponse } from "../api/messages.js";
 import { KeyLink } from "../parts/key-link.js";
-import { nameOf } from "./tree.js";
+import { labelOf } from "./tree.js";
 
 /** The maximum number of children listed in a directory's panel. The tree shows all of them. */
 export const BELOW_MAX = 100;
@@ -13,7 +13,7 @@ export function KeysBelow({ below: { nodes, more } }: { readonly below: Children
       <ul class="below">
         {nodes.map(({ path, isDirectory }) => (
           <li key={path}>
-            <KeyLink path={path} name={nameOf(path)} />
+            <KeyLink path={path} name={labelOf(path)} />
             {isDirectory === true && "/"}
           </li>
         ))}

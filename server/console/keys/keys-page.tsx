@@ -1,3 +1,4 @@
+import { directoryOf } from "@quorate/common/key-paths";
 import { wholeStore } from "@quorate/common/pathless-keys";
 import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type ChildrenResponse, type Me, numberOf, type Status } from "../api/messages.js";
@@ -217,7 +218,7 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
       )}
       {isImporting && <ImportKeys made={changed} close={() => setImporting(false)} />}
       {isMaking && (
-        <NewKey directory={directoryOf(path, tree)} made={changed} close={() => setMaking(false)} />
+        <NewKey directory={selectedDirectory(path, tree)} made={changed} close={() => setMaking(false)} />
       )}
     </div>
   );
@@ -225,9 +226,9 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
 }
 
 /** The selected directory, or else the directory of the selected key. */
-function directoryOf(path: string, tree: Tree): string {
+function selectedDirectory(path: string, tree: Tree): string {
   if (!path.startsWith("/")) return "/";
   if (tree.rows.some((row) => row.kind === "node" && row.node.path === path && row.node.isDirectory))
     return path;
-  return path.slice(0, path.lastIndexOf("/")) || "/";
+  return directoryOf(path);
 }

@@ -1,3 +1,4 @@
+import { isInside } from "@quorate/common/key-paths";
 import type { Rights } from "../api/messages.js";
 import { call } from "../api/request.js";
 import type { Quota } from "./set-quota.js";
@@ -5,7 +6,7 @@ import type { Quota } from "./set-quota.js";
 /** The quotas at and below a path. */
 export async function quotasAt(path: string): Promise<Quota[]> {
   const { quotas = [] } = await call<{ quotas?: readonly Quota[] }>("quotas");
-  return quotas.filter((quota) => `${quota.path}/`.startsWith(`${path}/`));
+  return quotas.filter((quota) => isInside(quota.path, path));
 }
 
 /** Throws an Error that says what to do, unless the quotas below `from` can follow its keys to `to`. */

@@ -8,7 +8,7 @@ import { bytes, count, counted } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { visibleName } from "../parts/visible-name.js";
 import { type Quota, SetQuota } from "./set-quota.js";
-import { nameOf } from "./tree.js";
+import { labelOf } from "./tree.js";
 import { tilesOf } from "./treemap.js";
 import { useLive } from "./use-live.js";
 
@@ -38,7 +38,7 @@ export function Sizes({ path }: { readonly path: string }) {
     return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Measuring…"}</p>;
   const { parts, others, quotas, mayLimit } = value;
   const tiles = tilesOf([
-    ...parts.map((part) => ({ ...part, name: visibleName(nameOf(part.path)) })),
+    ...parts.map((part) => ({ ...part, name: visibleName(labelOf(part.path)) })),
     ...(others === undefined ? [] : [{ ...others, name: "other keys", path: undefined, isDirectory: false }]),
   ]);
   const about = quotas.filter((quota) => isRelated(quota.path, path));
@@ -100,7 +100,7 @@ export function Sizes({ path }: { readonly path: string }) {
         {tiles.map(({ part }) => (
           <tr key={part.path ?? ""}>
             <td>
-              {part.path === undefined ? part.name : <KeyLink path={part.path} name={nameOf(part.path)} />}
+              {part.path === undefined ? part.name : <KeyLink path={part.path} name={labelOf(part.path)} />}
             </td>
             <td>{count(part.keys)}</td>
             <td>{bytes(part.bytes)}</td>

@@ -2,7 +2,7 @@ import { wholeStore } from "@quorate/common/pathless-keys";
 import { keyAddress } from "../frame/route.js";
 import { Icon } from "../parts/icon.js";
 import { visibleName } from "../parts/visible-name.js";
-import { idOf, nameOf, type Row } from "./tree.js";
+import { idOf, labelOf, type Row } from "./tree.js";
 
 interface TreeRowProps {
   readonly row: Row;
@@ -69,7 +69,7 @@ export function TreeRow({ row, top, isSelected, isActive, toggle, fromStart }: T
       <span class="name">
         {node.path === wholeStore
           ? "Keys without a leading slash"
-          : visibleName(level === 1 && node.path.lastIndexOf("/") > 0 ? node.path : nameOf(node.path))}
+          : visibleName(level === 1 && node.path.lastIndexOf("/") > 0 ? node.path : labelOf(node.path))}
       </span>
     </div>
   );

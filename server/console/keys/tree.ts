@@ -1,3 +1,4 @@
+import { directoryOf, isInside, nameOf } from "@quorate/common/key-paths";
 import { wholeStore } from "@quorate/common/pathless-keys";
 import type { ChildrenResponse, TreeNode } from "../api/messages.js";
 
@@ -69,7 +70,7 @@ export class Tree {
 
   /** Expands the ancestors of a key, and loads in each the page that contains the next path segment. */
   async reveal(path: string): Promise<void> {
-    const root = this.roots.find((each) => each === "/" || path === each || path.startsWith(`${each}/`));
+    const root = this.roots.find((each) => isInside(path, each));
     if (root === undefined || path === root) return;
     await this.open(root);
     for (
@@ -90,13 +91,13 @@ export class Tree {
     if (directory === undefined || (directory.after === "" && !directory.more)) return;
     if (directory.children.some((node) => node.path === path)) return;
     // A listing starts after the given path.
-    const name = nameBefore(path.slice(path.lastIndexOf("/") + 1));
+    const name = nameBefore(nameOf(path));
     await this.#load(parent, name === "" ? "" : `${parent === "/" ? "" : parent}/${name}`, []);
   }
 
   close(path: string): void {
     for (const each of [...this.#open.keys()]) {
-      if (each === path || each.startsWith(`${path}/`)) this.#open.delete(each);
+      if (isInside(each, path)) this.#open.delete(each);
     }
     this.#show();
   }
@@ -197,7 +198,7 @@ export class Tree {
 
   #parentOf(path: string): string {
     if (!path.startsWith("/") && !path.startsWith(`${wholeStore}/`)) return wholeStore;
-    return path.slice(0, path.lastIndexOf("/")) || "/";
+    return directoryOf(path);
   }
 
   #line(node: TreeNode, level: number): Row[] {
@@ -236,7 +237,7 @@ export function idOf(row: Row): string {
 }
 
 /** The last segment of a path, or the whole name of a key that is not a path, such as "etcd:/app/". */
-export function nameOf(path: string): string {
+export function labelOf(path: string): string {
   if (!path.startsWith("/")) return path;
-  return path.slice(path.lastIndexOf("/") + 1) || "/";
+  return nameOf(path) || "/";
 }

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { nameOf } from "@quorate/common/key-paths";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
@@ -95,7 +96,7 @@ export const edit = defineCommand({
 
 /** Names the file after the key, so that the editor recognizes its format. */
 function fileNameOf(key: string): string {
-  const name = key.slice(key.lastIndexOf("/") + 1) || "value";
+  const name = nameOf(key) || "value";
   // On Windows, other characters and names such as CON have a meaning in a path or to the shell.
   return isWindows ? `key-${name.replace(/[^\w.-]/g, "_")}` : name;
 }

@@ -1,4 +1,5 @@
 import { exportMetadata } from "@quorate/common/backup/exported-key";
+import { nameOf } from "@quorate/common/key-paths";
 import type { Entry, ListedNode, WalkOptions } from "@quorate/sdk";
 import type { Options } from "../../arguments/option.js";
 import { isSelected } from "../../arguments/prefix.js";
@@ -184,7 +185,7 @@ function entryLine(
 
 function nodeName(node: ListedNode): string {
   if (!node.path.startsWith("/")) return node.path;
-  const name = node.path.slice(node.path.lastIndexOf("/") + 1);
+  const name = nameOf(node.path);
   return node.childCount > 0 ? `${name}/` : name;
 }
 

@@ -1,3 +1,4 @@
+import { directoryOf } from "@quorate/common/key-paths";
 import { clientsOf } from "@quorate/common/recipes/contender-details";
 import { indicatesService, mayBeInstance, parseInstance } from "@quorate/common/recipes/service-instances";
 import type { Quorate } from "@quorate/sdk";
@@ -71,7 +72,7 @@ export const serviceList = defineCommand({
 async function servicesBelow(client: Quorate, root: string): Promise<string[]> {
   const services = new Set<string>();
   for await (const { path, lease } of client.walk(root, { keysOnly: true })) {
-    const directory = path.slice(0, path.lastIndexOf("/"));
+    const directory = directoryOf(path);
     if (path === root || services.has(directory) || !mayBeInstance(path, lease !== 0)) continue;
     const text = (await client.get(path))?.text() ?? "";
     if (indicatesService(path, lease !== 0, text)) services.add(directory);

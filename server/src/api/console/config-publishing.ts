@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
 import { parseJson } from "@quorate/common/json";
+import { nameOf } from "@quorate/common/key-paths";
 import {
   type Change,
   type ConfigTransaction,
@@ -149,7 +150,7 @@ function editIn(given: JsonValue): Edit {
 }
 
 function documentIn({ path, text }: Edit, paths: ConfigPaths): [name: string, value: unknown] {
-  const name = path.slice(path.lastIndexOf("/") + 1);
+  const name = nameOf(path);
   if (paths.document(name) !== path) throw invalid(`${path} is not in this configuration`);
   if (!documentNamePattern.test(name)) {
     throw invalid(

@@ -1,4 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { directoryOf, isInside } from "@quorate/common/key-paths";
 import type { Operations } from "../../operations/operations.js";
 import { directoryKeyOf, pathOf } from "../../operations/path.js";
 import { revisionAtTime } from "../../operations/revision-times.js";
@@ -90,7 +91,6 @@ export async function subtreeChanges(
 /** The deepest path that has both paths at or below it; "" for the root. */
 function commonPath(one: string, other: string): string {
   let path = one;
-  while (path !== "" && !`${other}/`.startsWith(`${path}/`))
-    path = path.slice(0, Math.max(0, path.lastIndexOf("/")));
-  return path;
+  while (!isInside(other, path)) path = directoryOf(path);
+  return path === "/" ? "" : path;
 }
