@@ -7,7 +7,7 @@ import { operationBounds } from "../bounds.js";
 import { errorOf, type Problem, problemOf, RequestError } from "../errors.js";
 import { addressOf, type LimiterBounds, Limiters } from "../limits/limiters.js";
 import { type Credentials, withCachedCertificate } from "./credentials.js";
-import { isValid, readLoginToken } from "./login-tokens.js";
+import { isEnded, isValid, readLoginToken } from "./login-tokens.js";
 import { TokenRenewals } from "./token-renewals.js";
 
 /** The identity of a caller. */
@@ -309,7 +309,7 @@ export class Callers {
     const isStillValid = (): boolean => {
       this.#renewals.use(login);
       const current = this.#node.machine.auth.password(user);
-      return current?.tokenKey === password.tokenKey && !current.endedLogins?.includes(login.expiresMs);
+      return current?.tokenKey === password.tokenKey && !isEnded(login, current);
     };
     return { user, tokenHash: undefined, isStillValid };
   }

@@ -42,11 +42,16 @@ export function readLoginToken(token: string): LoginToken | undefined {
 }
 
 /** Whether the token was issued for this password, and has not been ended. It may have expired. */
-export function isValid(token: LoginToken, { tokenKey, endedLogins }: PasswordRecord): boolean {
-  if (endedLogins?.includes(token.expiresMs)) return false;
-  const right = Buffer.from(signatureOf(token, tokenKey));
+export function isValid(token: LoginToken, record: PasswordRecord): boolean {
+  if (isEnded(token, record)) return false;
+  const right = Buffer.from(signatureOf(token, record.tokenKey));
   const given = Buffer.from(token.signature);
   return given.length === right.length && timingSafeEqual(given, right);
+}
+
+/** Whether the token's holder has signed out. */
+export function isEnded({ expiresMs }: LoginToken, { endedLogins }: PasswordRecord): boolean {
+  return endedLogins?.includes(expiresMs) === true;
 }
 
 /** Returns a record for which the token is no longer valid. */
