@@ -55,6 +55,17 @@ describe("after a restart of all nodes of a cluster from init", () => {
 
   afterAll(() => stack.disposeAsync());
 
+  it("cron ls tells a user of one subtree to name it, and leaves out jobs that may only be listed", async () => {
+    await using shop = await connectAs("shop", "reports");
+    shop.everyCron("/shop/job", "0 3 29 2 *", () => undefined).catch(() => undefined);
+    await eventually(async () => (await as("pager", "cron", "ls", "/shop")).stdout.includes("/shop/job"));
+    expect((await as("pager", "cron", "ls")).stderr).toContain("quorate cron ls PATH");
+    expect(await as("stranger", "cron", "ls", "/shop")).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("left out"),
+    });
+  });
+
   it("who shows a reader of a lock which process holds it, and since when", async () => {
     const { stdout, stderr } = await as("pager", "who", "/shop/lock");
     expect(stdout).toContain(`checkout on ${hostname()} (PID ${process.pid})`);

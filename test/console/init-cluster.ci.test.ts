@@ -107,6 +107,17 @@ describe.runIf(program !== undefined)("the console of a cluster from init, with 
     await page.getByText("Subtrees that you can list: /team/b").waitFor();
   });
 
+  it("asks who the user is when another tab signs in as someone else, and keeps what was typed", async () => {
+    const page = await signIn(await open(`${address("n1")}#/keys`));
+    await page.getByRole("button", { name: "New key" }).click();
+    await page.getByLabel("Path").fill("/team/half");
+    const [cookie] = await page.context().cookies();
+    await page.context().addCookies([{ ...cookie, value: (await root.auth.createToken("root")).secret }]);
+    await page.getByRole("heading", { name: "Sign in to Quorate" }).waitFor();
+    await signIn(page);
+    expect(await page.getByRole("dialog").getByLabel("Path").inputValue()).toBe("/team/half");
+  });
+
   it("needs a number of days for a new token", async () => {
     const page = await signIn(
       await open(`${address("n1")}#/security/tokens`),

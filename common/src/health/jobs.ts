@@ -1,7 +1,6 @@
 // The state of scheduled jobs, for `quorate cron ls`, `quorate doctor` and the console.
 import { formatClient } from "../client-info.js";
 import { span } from "../format.js";
-import { eachLimited } from "../recipes/each-limited.js";
 import {
   type JobRun,
   type JobRuns,
@@ -40,12 +39,6 @@ export interface Job extends JobRuns {
   readonly unrecordedRun?: string | undefined;
   /** The number of processes that hold the job's lock or wait for it. */
   readonly processes: number;
-}
-
-/** Reads the jobs among these keys. */
-export async function readJobs(reader: JobReader, keys: readonly string[]): Promise<Job[]> {
-  const jobs = await eachLimited(keys, (key) => readJob(reader, key));
-  return jobs.filter((job) => job !== undefined);
 }
 
 /** Reads a job at one revision. Returns undefined if the key is not that of a job with a record. */

@@ -2,7 +2,7 @@
 import { parseObject } from "../json.js";
 
 /** The children of a group's key. */
-export const groupDirectories = { workers: "workers", partitions: "partitions" } as const;
+const groupDirectories = { workers: "workers", partitions: "partitions" } as const;
 
 /** The paths of a group's keys. */
 export class GroupPaths {

@@ -42,7 +42,8 @@ export function SignIn({ done, keepsToken = false }: SignInProps) {
       <h1>Sign in to Quorate</h1>
       {keepsToken && (
         <p role="status">
-          This browser has forgotten your token. The token itself works until it expires or is revoked.
+          This browser has forgotten the token of your sign-in. The token itself works until it expires or is
+          revoked.
         </p>
       )}
       <form onSubmit={send} class="card">

@@ -41,7 +41,8 @@ export function useVisitor(): Visitor {
       try {
         const next = me !== undefined && document.hidden ? me : await call<Me>("me");
         if (isOver) return;
-        if (me !== undefined && !next.signedIn) setOut(true);
+        // Another tab may have signed in as someone else. Unsaved edits are kept until the user decides.
+        if (me !== undefined && (!next.signedIn || next.user !== me.user)) setOut(true);
         else if (JSON.stringify(next) !== JSON.stringify(me)) enter(next);
         else timer = setTimeout(look, POLL_MS);
       } catch (thrown) {

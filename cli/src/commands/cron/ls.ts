@@ -5,10 +5,11 @@ import {
   type Job,
   jobNotes,
   jobProblems,
-  readJobs,
+  readJob,
   scheduleText,
   toSeconds,
 } from "@quorate/common/health/jobs";
+import { eachPermitted } from "@quorate/common/recipes/each-limited";
 import { jobOfRecord } from "@quorate/common/recipes/job-record";
 import { searchPaths } from "@quorate/common/recipes/path-search";
 import { withoutSlash } from "../../arguments/option.js";
@@ -47,9 +48,10 @@ export const cronLs = defineCommand({
   async run(argv, context) {
     const { terminal, output } = context;
     const path = withoutSlash(argv.path);
-    const found = await withClient(context, { session: "none" }, async (client) => {
+    const { found, isAll } = await withClient(context, { session: "none" }, async (client) => {
       const reader = jobReader(client);
-      return await readJobs(reader, (await searchPaths(reader.list, [path], jobOfRecord)).found);
+      const keys = (await searchPaths(reader.list, [path], jobOfRecord)).found;
+      return await eachPermitted(keys, (key) => readJob(reader, key));
     }).catch((error: unknown) => {
       if (path !== "/" || !hasCode(error, "PERMISSION_DENIED")) throw error;
       throw new CommandFailure(
@@ -70,7 +72,8 @@ export const cronLs = defineCommand({
       return `${[...tableLines(columns, rows, terminal.columns), ...below].join("\n")}\n`;
     };
     output.document({ path, jobs }, text, jobs);
-    if (jobs.length === 0 && !output.structured)
+    if (!isAll) terminal.error("quorate: the jobs that you may not read are left out");
+    else if (jobs.length === 0 && !output.structured)
       terminal.error(`quorate: there is no job at or below ${path}`);
   },
 });

@@ -1,6 +1,6 @@
 import type { Finding } from "@quorate/common/health/finding";
-import { jobProblems, readJobs } from "@quorate/common/health/jobs";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
+import { type Job, jobProblems, readJob } from "@quorate/common/health/jobs";
+import { eachPermitted } from "@quorate/common/recipes/each-limited";
 import { jobOfRecord } from "@quorate/common/recipes/job-record";
 import { GroupPaths, groupOfAssignment, parseAssignment } from "@quorate/common/recipes/partition-groups";
 import { searchPaths } from "@quorate/common/recipes/path-search";
@@ -57,39 +57,37 @@ export async function workFindings(client: Reader): Promise<Finding[]> {
       (path) => (jobOfRecord(path) ?? groupOfAssignment(path)) && path,
       searchLimits,
     );
-    const jobs = await jobFindings(
-      client,
+    const jobs = await eachPermitted(
       found.flatMap((path) => jobOfRecord(path) ?? []),
+      (key) => readJob(jobReader(client), key),
     );
-    const groups = await groupFindings(
-      client,
+    const groups = await eachPermitted(
       found.flatMap((path) => groupOfAssignment(path) ?? []),
+      (root) => sharedWork(client, root),
     );
-    return [...jobs, ...groups, ...(isAll ? [] : [incomplete])];
+    return [
+      ...jobs.found.flatMap(jobFindings),
+      ...(await groupFindings(client, groups.found)),
+      ...(isAll && jobs.isAll && groups.isAll ? [] : [incomplete]),
+    ];
   } catch {
     // Cluster errors are reported by the other checks.
     return [];
   }
 }
 
-async function jobFindings(client: Reader, keys: readonly string[]): Promise<Finding[]> {
-  return (await readJobs(jobReader(client), keys)).flatMap((job) =>
-    jobProblems(job, Date.now()).map(({ problem, advice }) => ({
-      severity: "risky" as const,
-      check: "jobs",
-      node: null,
-      problem: `the job ${job.key} ${problem}`,
-      advice,
-    })),
-  );
+function jobFindings(job: Job): Finding[] {
+  return jobProblems(job, Date.now()).map(({ problem, advice }) => ({
+    severity: "risky",
+    check: "jobs",
+    node: null,
+    problem: `the job ${job.key} ${problem}`,
+    advice,
+  }));
 }
 
-async function groupFindings(client: Reader, roots: readonly string[]): Promise<Finding[]> {
-  const groups = await eachLimited(roots, (root) => sharedWork(client, root));
-  const idle = await unowned(
-    client,
-    groups.filter((group) => group !== undefined),
-  );
+async function groupFindings(client: Reader, groups: readonly SharedWork[]): Promise<Finding[]> {
+  const idle = await unowned(client, groups);
   if (idle.size === 0) return [];
   await new Promise((resolve) => setTimeout(resolve, HAND_OVER_MS));
   const still = await unowned(client, [...idle.keys()]);

@@ -5,7 +5,6 @@ import {
   configDirectoryOf,
   configOfKey,
 } from "@quorate/common/recipes/configurations";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { RequestError } from "../../operations/errors.js";
 import { keyOf } from "../../operations/path.js";
 import { keyRange, listRange } from "../../operations/ranges.js";
@@ -20,18 +19,16 @@ const PATHS_MAX = 200;
 const DOCUMENTS_MAX = 200;
 
 /** Finds the published configurations, with their documents. Values are omitted, except for feature flags. */
-export async function configurations(finder: Finder): Promise<JsonObject> {
+export async function configurations(finder: Finder): Promise<JsonObject[]> {
   const { reader } = finder;
-  const directories = await finder.find(configOfKey);
-  let { isAll } = directories;
-  const found = await eachLimited(directories.found, async (path) => {
+  return await finder.each(await finder.find(configOfKey), async (path) => {
     const paths = new ConfigPaths(path);
     const { nodes, more } = await reader.list(path, {
       keysOnly: true,
       uncounted: true,
       limit: DOCUMENTS_MAX,
     });
-    isAll &&= !more;
+    if (more) finder.omit();
     const documents = nodes.flatMap(({ entry }) => (entry === undefined ? [] : [entryJson(entry)]));
     const has = (name: string): boolean => nodes.some((node) => node.path === paths.document(name));
     const flags = has("flags") ? await reader.get(paths.document("flags")) : undefined;
@@ -42,7 +39,6 @@ export async function configurations(finder: Finder): Promise<JsonObject> {
       ...(flags === undefined ? {} : { flags: entryJson(flags) }),
     };
   });
-  return { found, isAll };
 }
 
 /**

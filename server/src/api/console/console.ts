@@ -191,9 +191,17 @@ export class Console {
   }
 
   /** Makes a route of a list. The request's `path` limits the search. */
-  #finding(list: (finder: Finder) => Promise<JsonObject>): Route {
-    return ({ path }, { reader, caller: { user } }) =>
-      list(new Finder({ reader, user, state: this.#settings.operations.state, path: textIn(path, "path") }));
+  #finding(list: (finder: Finder) => Promise<JsonObject[]>): Route {
+    return async ({ path }, { reader, caller: { user } }) => {
+      const finder = new Finder({
+        reader,
+        user,
+        state: this.#settings.operations.state,
+        path: textIn(path, "path"),
+      });
+      const found = await list(finder);
+      return { found, isAll: finder.isAll };
+    };
   }
 
   get #isReadOnly(): boolean {

@@ -1,13 +1,19 @@
+import { RequestError } from "../../operations/errors.js";
 import type { Entry } from "../../state-machine/index.js";
 import { Finder } from "./finder.js";
 import { fakeReader } from "./reader.test-support.js";
 
 /** A finder on a fake node with these entries. With `may`, authentication is on. */
-export function finderOf(entries: readonly Entry[], { path = "", may = undefined } = {}): Finder {
+export function finderOf(
+  entries: readonly Entry[],
+  { path = "", may = undefined, isSession = (_id: number) => true, listsMax = Number.POSITIVE_INFINITY } = {},
+): Finder {
   const sorted = entries.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+  let lists = 0;
   const reader = fakeReader({
     get: (key) => sorted.find((entry) => entry.key === key),
     list(directory, { recursive, after = "", limit }) {
+      if (++lists > listsMax) throw new RequestError("OVERLOADED", "over the rate", 0, 100);
       const prefix = directory === "/" ? "/" : `${directory}/`;
       const nodes = new Map();
       for (const entry of sorted.filter(({ key }) => key.startsWith(prefix))) {
@@ -19,9 +25,16 @@ export function finderOf(entries: readonly Entry[], { path = "", may = undefined
     },
   });
   const leases = [...Map.groupBy(sorted, ({ lease }) => lease)]
-    .map(([id, own]) => ({ id, keys: (from = "") => own.map(({ key }) => key).filter((key) => key >= from) }))
+    .map(([id, own]) => ({
+      id,
+      isSession: isSession(id),
+      keys: (from = "") => own.map(({ key }) => key).filter((key) => key >= from),
+    }))
     .sort((a, b) => a.id - b.id);
   const view = { leasesAfter: (after, max) => leases.filter(({ id }) => id > after).slice(0, max) };
-  const auth = { isOn: may !== undefined, person: () => ({ may }) };
+  const auth = {
+    isOn: may !== undefined,
+    person: () => ({ may, listed: { subtrees: ["/shop"], keys: [] } }),
+  };
   return new Finder({ reader, path, user: "ann", state: { auth, afterApply: async (read) => read(view) } });
 }

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import type { StateReader, StateView } from "../../operations/state-reader.js";
-import type { Key, LeaseId } from "../../state-machine/index.js";
+import type { Key, LeaseId, LeaseInfo } from "../../state-machine/index.js";
 
 /** The leases, and the keys, that are visited in one iteration of the event loop. */
 const STEP_LEASES = 1_000;
@@ -8,7 +8,7 @@ const STEP_KEYS = 2_000;
 /** The steps after which a scan gives up. */
 const STEPS_MAX = 100;
 
-type Visit = (key: Key, lease: LeaseId) => void;
+type Visit = (key: Key, lease: LeaseInfo) => void;
 
 /** Where a scan continues: after a lease, and perhaps in the middle of the next. */
 interface Cursor {
@@ -41,7 +41,7 @@ function step(view: StateView, cursor: Cursor, visit: Visit): Cursor | undefined
     for (const key of lease.keys(lease.id === cursor.inside?.id ? cursor.inside.from : undefined)) {
       if (keys === STEP_KEYS) return { after, inside: { id: lease.id, from: key } };
       keys += 1;
-      visit(key, lease.id);
+      visit(key, lease);
     }
     after = lease.id;
   }

@@ -9,8 +9,8 @@ const queued = (queue, revision, lease = revision) =>
 const many = (count, make) => Array.from({ length: count }, (_, at) => make(at + 1));
 
 async function listed(entries, options) {
-  const { found, isAll } = await locks(finderOf(entries, options));
-  return { paths: found.map(({ path }) => path).sort(), isAll };
+  const finder = finderOf(entries, options);
+  return { paths: (await locks(finder)).map(({ path }) => path).sort(), isAll: finder.isAll };
 }
 const all = (entries) => ({ paths: entries.map(({ key }) => key).sort(), isAll: true });
 
@@ -36,11 +36,40 @@ it("omits the locks that the user may not read", async () => {
   expect(await listed([own, queued("/bank/lock", 2)], { may })).toEqual(all([own]));
 });
 
-it("says that it has omitted locks or waiters, and finds a lock by its path", async () => {
+it("says that it has omitted locks, and finds a lock by its path", async () => {
   const thousands = many(1_100, (at) => queued(`/l/${at}`, at));
   expect(await listed(thousands)).toMatchObject({ isAll: false });
   expect(await listed(thousands, { path: "/l/1100" })).toEqual(all([thousands[1_099]]));
-  expect(await listed(many(1_100, (at) => queued("/l", at)))).toMatchObject({ isAll: false });
+});
+
+it("reads a long queue whole, also of etcd clients, or leaves the lock out", async () => {
+  const ofEtcd = many(1_100, (at) => entryAt(`/l/${at.toString(16)}`, { lease: at }));
+  const long = [...many(1_100, (at) => queued("/l", 2_000 + at)), ...ofEtcd];
+  expect(await listed(long)).toEqual(all(long));
+  expect(await listed(many(12_000, (at) => queued("/l", at)))).toEqual({ paths: [], isAll: false });
+});
+
+it("shows the locks of sessions before those of other leases", async () => {
+  const late = queued("/z", 5_000);
+  const { paths } = await listed([...many(1_100, (at) => queued(`/l/${at}`, at)), late], {
+    isSession: (id) => id === 5_000,
+  });
+  expect(paths).toContain(late.key);
+});
+
+it("finds a user's lock behind more leases of others than are scanned", async () => {
+  const own = queued("/shop/lock", 200_000);
+  const others = many(101_000, (at) => entryAt(`/bank/n${at}`, { lease: at }));
+  expect(await listed([...others, own], { may: (_right, { key }) => key.startsWith("/shop") })).toEqual(
+    all([own]),
+  );
+});
+
+it("says that it has omitted a lock with a denied part, or beyond the user's rate limit", async () => {
+  const held = [queued("/a", 1), queued("/b", 2)];
+  const may = (_right, { key, recursive }) => !(recursive && key === "/b");
+  for (const options of [{ may }, { listsMax: 1 }])
+    expect(await listed(held, options)).toEqual({ paths: [held[0].key], isAll: false });
 });
 
 it("does not show a writer as the holder when the search stopped before its readers", async () => {

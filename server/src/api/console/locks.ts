@@ -1,5 +1,4 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
 import {
   etcdStart,
   isEtcdContender,
@@ -18,29 +17,34 @@ import type { Entry } from "../../state-machine/index.js";
 import { entryJson, type Reader } from "./console-client.js";
 import { directoryOf, type Finder } from "./finder.js";
 
-/** Maximum keys to read from one directory. A lock's holders are at the front of its queue. */
-const DIRECTORY_KEYS_MAX = 1_000;
-/** The entries after which a response omits further locks. */
+/** The keys in one page of a queue. */
+const PAGE_KEYS = 1_000;
+/** The entries after which a response omits further locks, and the longest queue that is read. */
 const ENTRIES_MAX = 10_000;
 
-/**
- * Returns the queue entries of the locks that the user may read, and the requests for their release. `isAll`
- * is false if there may be other locks or waiters.
- */
-export async function locks(finder: Finder): Promise<JsonObject> {
+/** Returns the queue entries of the locks that the user may read, and the requests for their release. */
+export async function locks(finder: Finder): Promise<JsonObject[]> {
   const directories = await finder.findLeased(mayBelongToLock);
-  let { isAll } = directories;
-  // Readers and writers wait for each other, so a lock must be read whole or not at all.
-  const byLock = Map.groupBy(directories.found, (directory) => queueAt(directory).key);
-  const found: Entry[] = [];
-  await eachLimited([...byLock.values()], async (queues) => {
-    const isFull = found.length >= ENTRIES_MAX;
-    const wanted = directories.isAll ? queues : [...new Set(queues.flatMap(withRival))];
-    const read = isFull ? [] : await Promise.all(wanted.map((queue) => entriesIn(queue, finder.reader)));
-    isAll &&= !isFull && read.every(({ isCut }) => !isCut);
-    found.push(...read.flatMap(({ entries }) => entries));
-  });
-  return { found: found.map(entryJson), isAll };
+  const queues = finder.isAll ? directories : [...new Set(directories.flatMap(withRival))];
+  let entries = 0;
+  // Any entry may be the holder, so a lock is shown whole or not at all.
+  const found = await finder.each(
+    [...Map.groupBy(queues, (each) => queueAt(each).key).values()],
+    async (own) => {
+      const read =
+        entries >= ENTRIES_MAX
+          ? [undefined]
+          : await Promise.all(own.map((queue) => entriesIn(queue, finder.reader)));
+      if (read.includes(undefined)) {
+        finder.omit();
+        return undefined;
+      }
+      const whole = read.flatMap((each) => each ?? []);
+      entries += whole.length;
+      return whole;
+    },
+  );
+  return found.flat().map(entryJson);
 }
 
 function mayBelongToLock(path: string, lease: QueuedEntry["lease"]): boolean {
@@ -55,21 +59,34 @@ function withRival(directory: string): string[] {
   return kind === "read" || kind === "write" ? [readersOf(key), writersOf(key)] : [directory];
 }
 
-/** Reads the first queue entries in a directory, or the release request if the directory is a holder. */
-async function entriesIn(directory: string, reader: Reader): Promise<{ entries: Entry[]; isCut: boolean }> {
-  const options = { limit: DIRECTORY_KEYS_MAX, uncounted: true, serializable: true };
-  const front = await reader.list(directory, { ...options, after: queueStart(directory) });
-  // The entries of etcd clients sort after the others, whatever their age.
-  const after = etcdStart(directory);
-  const isCutBeforeEtcd = front.more && (front.nodes.at(-1)?.path ?? "") < after;
-  const rest = isCutBeforeEtcd ? (await reader.list(directory, { ...options, after })).nodes : [];
-  const entries = [...front.nodes, ...rest].flatMap(({ path, entry }) => {
-    if (entry === undefined) return [];
-    return queuePositionOf(queuedEntry(entry)) !== undefined || releaseRequestTarget(path) !== undefined
-      ? entry
-      : [];
-  });
-  return { entries, isCut: isCutBeforeEtcd };
+/**
+ * Reads the queue entries in a directory, or the release request if the directory is a holder. Returns
+ * undefined if there are too many.
+ */
+async function entriesIn(directory: string, reader: Reader): Promise<Entry[] | undefined> {
+  const entries: Entry[] = [];
+  for (let after = queueStart(directory); entries.length <= ENTRIES_MAX;) {
+    const { nodes, more } = await reader.list(directory, {
+      after,
+      limit: PAGE_KEYS,
+      uncounted: true,
+      serializable: true,
+    });
+    const page = nodes.flatMap(({ entry }) => (entry !== undefined && belongsToLock(entry) ? entry : []));
+    entries.push(...page);
+    const last = nodes.at(-1)?.path;
+    if (!more || last === undefined) return entries;
+    // A page without entries is the application's data. Only those of etcd clients can sort after it.
+    if (page.length > 0) after = last;
+    else if (last < etcdStart(directory)) after = etcdStart(directory);
+    else return entries;
+  }
+  return undefined;
+}
+
+function belongsToLock(entry: Entry): boolean {
+  const queued = queuedEntry(entry);
+  return queuePositionOf(queued) !== undefined || releaseRequestTarget(queued.path) !== undefined;
 }
 
 /** Converts an entry for the rules of lock queues. */

@@ -19,21 +19,22 @@ it("counts a queue with more lanes than a page, and a queue below it", async () 
     named(new QueuePaths("/mail/urgent").readyLane(0), 6),
     ...["/mail/note", "/i18n/messages", "/chat/room1/messages/1"],
   ];
-  expect(await queues(finder(paths))).toEqual({
-    found: [
-      { path: "/mail", ready: 2, taken: 1, delayed: 1_200, dead: 1, more: false },
-      { path: "/mail/urgent", ready: 1, taken: 0, delayed: 0, dead: 0, more: false },
-    ],
-    isAll: true,
-  });
+  expect(await queues(finder(paths))).toEqual([
+    { path: "/mail", ready: 2, taken: 1, delayed: 1_200, dead: 1, more: false },
+    { path: "/mail/urgent", ready: 1, taken: 0, delayed: 0, dead: 0, more: false },
+  ]);
 });
 
 it("finds a configuration below another", async () => {
-  const { found } = await configurations(
-    finder(["/shop/.versions/after-1", "/shop/a", "/shop/eu/.schema/json"]),
-  );
+  const found = await configurations(finder(["/shop/.versions/after-1", "/shop/a", "/shop/eu/.schema/json"]));
   expect(found).toMatchObject([
     { path: "/shop", hasSchema: false, documents: [{ path: "/shop/a" }] },
     { path: "/shop/eu", hasSchema: true },
   ]);
+});
+
+it("leaves out a configuration that the user may list but not read, and says so", async () => {
+  const entries = ["/own/.versions/after-1", "/secret/.versions/after-1"].map((path) => entryAt(path));
+  const limited = finderOf(entries, { may: (right, { key }) => right === "list" || key === "/own" });
+  expect([await configurations(limited), limited.isAll]).toMatchObject([[{ path: "/own" }], false]);
 });

@@ -1,5 +1,4 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { QueuePaths, queueOfKey } from "@quorate/common/recipes/message-queues";
 import { countMessages, type ListQueuePage } from "@quorate/common/recipes/queue-count";
 import type { Finder } from "./finder.js";
@@ -10,15 +9,14 @@ const PAGE_KEYS = 1_000;
 const FURTHER_PAGES_MAX = 200;
 
 /** Finds the message queues, and counts their messages by name. `more` marks counts that stopped early. */
-export async function queues(finder: Finder): Promise<JsonObject> {
-  const { found, isAll } = await finder.find(queueOfKey);
+export async function queues(finder: Finder): Promise<JsonObject[]> {
+  const found = await finder.find(queueOfKey, "list");
   let furtherPages = 0;
   const mayContinue = (): boolean => ++furtherPages <= FURTHER_PAGES_MAX;
-  const counted = await eachLimited(found, async (path) => {
+  return await finder.each(found, async (path) => {
     const list: ListQueuePage = (page) =>
       finder.list(path, { ...page, keysOnly: true, recursive: true, limit: PAGE_KEYS });
     const messages = await countMessages(new QueuePaths(path), list, Date.now, mayContinue);
     return { path, ...messages.count, more: !messages.isAll };
   });
-  return { found: counted, isAll };
 }

@@ -1,5 +1,4 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
 import {
   indicatesService,
   mayBeInstance,
@@ -20,30 +19,34 @@ const SAMPLED_KEYS = 200;
  * Finds the services, each with the instances that the SDK's `discover` returns. A path that the user has
  * given counts as a service, whatever its keys look like.
  */
-export async function services(finder: Finder): Promise<JsonObject> {
+export async function services(finder: Finder): Promise<JsonObject[]> {
   const usual = await finder.find(
     (path) => (mayBeInstance(path, false) ? directoryOf(path) : undefined),
+    "read",
     servicesRoot,
   );
   const leased = await finder.findLeased((path) => mayBeInstance(path, true) && !mayBeInstance(path, false));
-  let isAll = usual.isAll && leased.isAll;
-  const entriesIn = async (path: string, limit: number): Promise<{ entries: Entry[]; more: boolean }> => {
-    const { nodes, more } = await finder.reader.list(path, { limit, uncounted: true });
-    return { entries: nodes.flatMap(({ entry }) => entry ?? []), more };
-  };
-  const others = await eachLimited(leased.found, async (path) => {
-    const { entries, more } = await entriesIn(path, SAMPLED_KEYS);
-    if (entries.some((entry) => indicatesService(pathOf(entry.key), entry.lease !== 0, valueText(entry))))
-      return [path];
-    isAll &&= !more;
-    return [];
+  const certain = new Set([...usual, ...(finder.path === "" ? [] : [finder.path])]);
+  return await finder.each([...new Set([...certain, ...leased])], async (path) => {
+    const read = async (limit: number): Promise<{ entries: Entry[]; more: boolean }> => {
+      const { nodes, more } = await finder.reader.list(path, { limit, uncounted: true });
+      return { entries: nodes.flatMap(({ entry }) => entry ?? []), more };
+    };
+    if (!certain.has(path)) {
+      const sample = await read(SAMPLED_KEYS);
+      if (!sample.entries.some(looksLikeInstance)) {
+        if (sample.more) finder.omit();
+        return undefined;
+      }
+    }
+    const { entries, more } = await read(INSTANCES_MAX);
+    const instances = entries.flatMap(instanceIn);
+    return instances.length === 0 ? undefined : { path, instances, more };
   });
-  const paths = new Set([...usual.found, ...others.flat(), ...(finder.path === "" ? [] : [finder.path])]);
-  const found = await eachLimited([...paths], async (path) => {
-    const { entries, more } = await entriesIn(path, INSTANCES_MAX);
-    return { path, instances: entries.flatMap(instanceIn), more };
-  });
-  return { found: found.filter(({ instances }) => instances.length > 0), isAll };
+}
+
+function looksLikeInstance(entry: Entry): boolean {
+  return indicatesService(pathOf(entry.key), entry.lease !== 0, valueText(entry));
 }
 
 function instanceIn(entry: Entry): JsonObject[] {

@@ -22,21 +22,18 @@ function nodeWith(plan: unknown, workers: Readonly<Record<string, unknown>>, que
 it("lists each worker's partitions, including those of a departed worker", async () => {
   const plan = { partitions: 3, workers: { a: [0, 1], gone: [2] } };
   const reader = nodeWith(plan, { a: { weight: 2, partitions: 3 } }, [["a", "gone"], ["a"], []]);
-  expect(await workGroups(reader)).toEqual({
-    found: [
-      {
-        path: "/work",
-        partitions: 3,
-        workers: [
-          { id: "a", weight: 2, isHere: true, leaseId: "0", assigned: [0, 1], owned: [0, 1] },
-          { id: "gone", weight: 0, isHere: false, leaseId: "0", assigned: [2], owned: [] },
-        ],
-      },
-    ],
-    isAll: true,
-  });
+  expect(await workGroups(reader)).toEqual([
+    {
+      path: "/work",
+      partitions: 3,
+      workers: [
+        { id: "a", weight: 2, isHere: true, leaseId: "0", assigned: [0, 1], owned: [0, 1] },
+        { id: "gone", weight: 0, isHere: false, leaseId: "0", assigned: [2], owned: [] },
+      ],
+    },
+  ]);
 });
 
 it("does not take an ordinary key named workers for a group", async () => {
-  expect(await workGroups(nodeWith("5", {}, []))).toEqual({ found: [], isAll: true });
+  expect(await workGroups(nodeWith("5", {}, []))).toEqual([]);
 });

@@ -1,5 +1,4 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import {
   GroupPaths,
@@ -21,31 +20,26 @@ const ENTRIES_MAX = 20_000;
  * Finds the worker groups that share partitions. The SDK stores the assignment in GROUP/workers, each worker
  * in a key below it, and a partition's current owner in the lock queue GROUP/partitions/NUMBER.
  */
-export async function workGroups(finder: Finder): Promise<JsonObject> {
-  const { found, isAll } = await finder.find(groupOfAssignment);
-  const groups = (await eachLimited(found, (path) => groupAt(path, finder.reader))).filter(
-    (each) => each !== undefined,
-  );
-  return { found: groups.map(({ group }) => group), isAll: isAll && groups.every((each) => each.isAll) };
+export async function workGroups(finder: Finder): Promise<JsonObject[]> {
+  return await finder.each(await finder.find(groupOfAssignment), (path) => groupAt(path, finder));
 }
 
 /** Returns undefined if the key that is named like an assignment has some other value. */
-async function groupAt(
-  path: string,
-  reader: Reader,
-): Promise<{ group: JsonObject; isAll: boolean } | undefined> {
+async function groupAt(path: string, finder: Finder): Promise<JsonObject | undefined> {
+  const { reader } = finder;
   const paths = new GroupPaths(path);
   const text = valueText(await reader.get(paths.workers));
   if (!isAssignment(text)) return undefined;
   const { partitions, workers: assigned } = parseAssignment(text);
   const { nodes, more } = await reader.list(paths.workers, { limit: WORKERS_MAX });
+  if (more) finder.omit();
   const present = new Map(
     nodes.map((node) => [nameOf(node.path), parseWorker(valueText(node.entry))?.weight ?? 0]),
   );
   const leases = new Map(nodes.map((node) => [nameOf(node.path), String(node.entry?.lease ?? 0)]));
   const owned = await owners(paths, reader);
   const names = [...new Set([...present.keys(), ...assigned.keys()])].sort();
-  const group = {
+  return {
     path,
     partitions,
     workers: names.map((id) => ({
@@ -58,7 +52,6 @@ async function groupAt(
       owned: owned.get(id) ?? [],
     })),
   };
-  return { group, isAll: !more };
 }
 
 /** The partitions that each worker owns. The first entry in a partition's lock queue names the owner. */
