@@ -1,5 +1,14 @@
 import { EventEmitter } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pino from "pino";
@@ -59,6 +68,40 @@ it("the audit log removes a torn last line, and counts it as lost", async () => 
   log.append({ i: 4 });
   await log.written();
   expect(linesOf(file)).toMatchObject([{ i: 1 }, { i: 3 }, { lost: 1 }, { i: 4 }]);
+});
+
+/** A log on a disk with room for `disk.bytes` above the node's reserve. */
+function logOn(disk) {
+  const usedBytes = () => readdirSync(dir).reduce((sum, name) => sum + statSync(join(dir, name)).size, 0);
+  const spareBytes = () => disk.bytes - usedBytes();
+  const log = new AuditLog(join(dir, "audit.log"), pino({ level: "silent" }), {
+    ...limits,
+    filesKept: 9,
+    spareBytes,
+  });
+  return { log, spareBytes };
+}
+
+it("the audit log deletes its oldest files to stay clear of the node's reserve", async () => {
+  const { log, spareBytes } = logOn({ bytes: 400 });
+  for (let i = 1; i <= 6; i++) {
+    log.append({ i, text: "x".repeat(100) });
+    await log.written();
+    expect(spareBytes()).toBeGreaterThanOrEqual(0);
+  }
+  const kept = readdirSync(dir).flatMap((name) => linesOf(join(dir, name)));
+  expect(kept).toMatchObject([{ i: 6 }, { i: 5 }, { i: 4 }]);
+});
+
+it("the audit log counts records as lost while there is no room and nothing to delete", async () => {
+  const disk = { bytes: 10 };
+  const { log } = logOn(disk);
+  for (const i of [1, 2, 3]) {
+    if (i === 3) disk.bytes = 100;
+    log.append({ i });
+    await log.written();
+  }
+  expect(linesOf(join(dir, "audit.log"))).toMatchObject([{ i: 1 }, { lost: 1 }, { i: 3 }]);
 });
 
 /** A fake stdout whose reader can disconnect or hang. */

@@ -1,12 +1,10 @@
 import { appendFileSync } from "node:fs";
-import { appendFile, open, rename, stat, truncate } from "node:fs/promises";
+import { appendFile, open, rename, stat, truncate, unlink } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "pino";
 import { nextTurn } from "../node/next-turn.js";
 import { observabilityBounds } from "./bounds.js";
 
-/** Bytes read at the end of a file to find its last whole line: longer than any record. */
-const END_BYTES = 1_048_576;
 const NEWLINE = 0x0a;
 
 /** The size limits of the audit log. */
@@ -17,7 +15,16 @@ export interface AuditLogBounds {
   readonly filesKept: number;
   /** Maximum number of bytes queued for writing. */
   readonly waitingBytesMax: number;
+  /** Returns how many more bytes the log may take on its disk. Absent if it may fill the disk. */
+  readonly spareBytes?: (() => number) | undefined;
 }
+
+/** The limits of a node's audit log. */
+export const auditLogBounds: AuditLogBounds = {
+  fileBytesMax: observabilityBounds.auditFileBytesMax,
+  filesKept: observabilityBounds.auditFilesKept,
+  waitingBytesMax: observabilityBounds.auditWaitingBytesMax,
+};
 
 /** The part of stdout that records are written to. */
 export interface RecordStream {
@@ -42,16 +49,7 @@ export class AuditLog {
   /** Whether the file is known to end with a complete line. A previous process may have died mid-line. */
   #endsWithNewline = false;
 
-  constructor(
-    file: string,
-    logger: Logger,
-    limits: AuditLogBounds = {
-      fileBytesMax: observabilityBounds.auditFileBytesMax,
-      filesKept: observabilityBounds.auditFilesKept,
-      waitingBytesMax: observabilityBounds.auditWaitingBytesMax,
-    },
-    stdout: RecordStream = process.stdout,
-  ) {
+  constructor(file: string, logger: Logger, limits: AuditLogBounds, stdout: RecordStream = process.stdout) {
     this.#stdout = stdout;
     // The failed write also reports the error. The listener only keeps it from crashing the process.
     if (file === "-") stdout.on("error", () => undefined);
@@ -129,6 +127,8 @@ export class AuditLog {
     }
     if (!this.#endsWithNewline) await this.#removeTornLine();
     this.#endsWithNewline = true;
+    const bytes = Buffer.byteLength(text);
+    await this.#makeRoom(bytes);
     const size = await sizeOf(this.#file);
     try {
       await appendFile(this.#file, text, { mode: 0o600 });
@@ -138,7 +138,21 @@ export class AuditLog {
       if (size > 0) await truncate(this.#file, size).catch(() => undefined);
       throw error;
     }
-    if (size + Buffer.byteLength(text) >= this.#bounds.fileBytesMax) await this.#rotate();
+    if (size + bytes >= this.#bounds.fileBytesMax) await this.#rotate();
+  }
+
+  /** Deletes the oldest rotated files until `bytes` more fit. Throws if that is not enough. */
+  async #makeRoom(bytes: number): Promise<void> {
+    const { filesKept, spareBytes } = this.#bounds;
+    if (spareBytes === undefined) return;
+    for (let number = filesKept; spareBytes() < bytes; number -= 1) {
+      if (number === 0)
+        throw new Error("the disk is nearly full, and the node needs the rest (--disk-space-min-bytes)");
+      const file = `${this.#file}.${number}`;
+      if ((await sizeOf(file)) === 0) continue;
+      await unlink(file);
+      this.#logger.warn({ file }, "deleted the oldest audit records, because the disk is nearly full");
+    }
   }
 
   /** Truncates the file after its last complete line, and counts the partial record as lost. */
@@ -147,7 +161,8 @@ export class AuditLog {
     if (size === 0) return;
     const file = await open(this.#file, "r+");
     try {
-      const from = Math.max(0, size - END_BYTES);
+      // No record is longer than the queue.
+      const from = Math.max(0, size - this.#bounds.waitingBytesMax);
       const end = Buffer.alloc(size - from);
       await file.read(end, 0, end.length, from);
       const intactBytes = from + end.lastIndexOf(NEWLINE) + 1;

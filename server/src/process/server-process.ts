@@ -1,4 +1,4 @@
-import { accessSync, closeSync, constants, existsSync, openSync } from "node:fs";
+import { accessSync, closeSync, constants, existsSync, openSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isatty } from "node:tty";
 import { makePrivateDirectory } from "@quorate/common/make-directory";
@@ -6,7 +6,8 @@ import { readableSecrets } from "@quorate/common/readable-secrets";
 import type { Logger } from "pino";
 import { directoryProblem } from "../checklist/directory-problem.js";
 import { MemberRemoved } from "../node/members/member-removed.js";
-import { AuditLog } from "../observability/audit-log.js";
+import { AuditLog, auditLogBounds } from "../observability/audit-log.js";
+import { observabilityBounds } from "../observability/bounds.js";
 import { LiveHeap } from "../observability/live-heap.js";
 import { LogLevels } from "../observability/log-levels.js";
 import { stderrOutput } from "../observability/log-output.js";
@@ -22,6 +23,7 @@ import { readOptions } from "../options/read-options.js";
 import type { ServerOptions } from "../options/server-options.js";
 import { type RunningServer, type ServerExtras, startServer } from "../server.js";
 import { CorruptData, SqliteMissing, UnsupportedPlatform, UnusableDataDirectory } from "../storage/errors.js";
+import { freeBytesOf } from "../storage/free-space.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import { SystemFailure } from "../storage/system-failure.js";
 import { VERSION } from "../version.js";
@@ -217,7 +219,8 @@ export function runServer(storage: NodeStorage): Promise<void> {
  * Opens the audit log, or returns undefined if none is configured. Throws ConfigurationError if it is not
  * writable, because a node must not run without its audit log.
  */
-function openAuditLog({ auditLog: file, dataDir }: ServerOptions, logger: Logger): AuditLog | undefined {
+function openAuditLog(options: ServerOptions, logger: Logger): AuditLog | undefined {
+  const { auditLog: file, dataDir } = options;
   if (file === "") return undefined;
   try {
     // The data directory does not exist at the first start. Any other missing folder may be an unmounted
@@ -234,5 +237,16 @@ function openAuditLog({ auditLog: file, dataDir }: ServerOptions, logger: Logger
       { cause },
     );
   }
-  return new AuditLog(file, logger);
+  return new AuditLog(file, logger, { ...auditLogBounds, spareBytes: () => auditSpareBytes(options) });
+}
+
+/** The bytes that the audit log may still take. On the disk of the data directory, the node comes first. */
+function auditSpareBytes({ auditLog: file, dataDir, diskSpaceMinBytes }: ServerOptions): number {
+  if (diskSpaceMinBytes === 0) return Number.POSITIVE_INFINITY;
+  const freeBytes = freeBytesOf(dataDir) ?? Number.POSITIVE_INFINITY;
+  const spareBytes = freeBytes - diskSpaceMinBytes - observabilityBounds.auditHeadroomBytes;
+  // With ample space, it does not matter where the log is.
+  if (spareBytes > observabilityBounds.auditFileBytesMax) return spareBytes;
+  const disk = (statSync(file, { throwIfNoEntry: false }) ?? statSync(dirname(file))).dev;
+  return disk === statSync(dataDir).dev ? spareBytes : Number.POSITIVE_INFINITY;
 }
