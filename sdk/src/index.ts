@@ -1,5 +1,6 @@
 // The public API. Everything else is internal.
 export { type ErrorDefinition, errorDefinitions } from "@quorate/proto";
+export type { LoadCounts } from "#common/load-counts";
 export type { ConfigVersion } from "#common/recipes/config-state";
 export { wholeStore } from "./arguments/whole-store.js";
 export type {
@@ -34,7 +35,7 @@ export type {
 } from "./cluster/cluster.js";
 export type { ImportBatch, ImportedChange, ImportedLease, ImportedPut } from "./cluster/import-batch.js";
 export type { Member } from "./cluster/member.js";
-export type { LoadCounts, NodeLoad, SourceLoad } from "./cluster/node-load.js";
+export type { NodeLoad, SourceLoad } from "./cluster/node-load.js";
 export type {
   BackupStatus,
   DurationCounts,

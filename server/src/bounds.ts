@@ -1,3 +1,5 @@
+import { COST_UNIT_BYTES } from "@quorate/common/load-counts";
+
 const values = {
   /**
    * Maximum value size in bytes. All APIs use etcd's limit, which Kubernetes relies on, so that any stored
@@ -68,7 +70,7 @@ const values = {
    * work. A small put costs 1, and each `costUnitBytes` of a write adds 1.
    */
   proposedCostMax: 2_048,
-  costUnitBytes: 4_096,
+  costUnitBytes: COST_UNIT_BYTES,
 
   /**
    * Retry interval for `quorate auth regain`, in milliseconds. The cluster may temporarily have no leader.

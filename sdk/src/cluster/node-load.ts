@@ -1,16 +1,5 @@
 import type { LoadReport } from "@quorate/proto";
-
-/** What clients have caused on a node. */
-export interface LoadCounts {
-  /** Calls that change nothing, including new watches and renewals of leases. */
-  readonly reads: number;
-  /** Calls that may change keys or leases. */
-  readonly writes: number;
-  /** The approximate size of the requests. */
-  readonly receivedBytes: number;
-  /** The approximate size of the responses and watch events. */
-  readonly sentBytes: number;
-}
+import type { LoadCounts } from "#common/load-counts";
 
 /** The counts of one application of a user or, for clients that report no name, of one host. */
 export interface SourceLoad extends LoadCounts {

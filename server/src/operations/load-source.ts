@@ -1,4 +1,5 @@
 import { unescape as percentDecoded } from "node:querystring";
+import type { Caller } from "./auth/callers.js";
 import { operationBounds } from "./bounds.js";
 
 /** Whom a call's load is attributed to: an application of a user or, if it has no name, its host. */
@@ -22,6 +23,11 @@ export class LoadSource {
   get host(): string {
     return this.#address.slice(0, Math.max(0, this.#address.lastIndexOf(":")));
   }
+}
+
+/** Adds the application that a call's `user-agent` header names. */
+export function withApplication(caller: Caller, userAgent: string | undefined): Caller {
+  return { ...caller, application: applicationIn(userAgent) };
 }
 
 /**

@@ -1,4 +1,5 @@
-import type { LoadCounts, NodeReport } from "@quorate/sdk";
+import { activityOf, combined, type LoadCounts, noLoad } from "@quorate/common/load-counts";
+import type { NodeReport } from "@quorate/sdk";
 
 /** The load that one application of a user, or one host without a name, puts on the cluster. */
 export interface ApplicationActivity {
@@ -22,22 +23,18 @@ export interface ReportPair {
 type Names = Pick<ApplicationActivity, "application" | "user" | "host">;
 
 const unattributed: Names = { application: null, user: null, host: null };
-const noLoad: LoadCounts = { reads: 0, writes: 0, receivedBytes: 0, sentBytes: 0 };
-
-/** The bytes that weigh as much as one call in the ranking, as they do when a node admits writes. */
-const CALL_BYTES = 4_096;
 
 /** Adds up the load between the reports of each node, by application. The busiest comes first. */
 export function applicationsOf(pairs: readonly ReportPair[], seconds: number): ApplicationActivity[] {
   const sums = new Map<string, Names & LoadCounts>();
   for (const [names, counts] of pairs.flatMap(loadBetween)) {
-    if (weightOf(counts) <= 0) continue;
+    if (activityOf(counts) <= 0) continue;
     const key = JSON.stringify([names.user, names.application, names.application === null && names.host]);
     sums.set(key, { ...names, ...combined(sums.get(key) ?? noLoad, 1, counts) });
   }
   const rate = (count: number): number => Math.round((10 * count) / seconds) / 10;
   return [...sums.values()]
-    .sort((a, b) => weightOf(b) - weightOf(a))
+    .sort((a, b) => activityOf(b) - activityOf(a))
     .map(({ reads, writes, receivedBytes, sentBytes, ...names }) => ({
       ...names,
       readsPerSecond: rate(reads),
@@ -59,17 +56,4 @@ function loadBetween({ before, now }: ReportPair): (readonly [Names, LoadCounts]
   const all = combined(now.load.total, -1, earlier?.total ?? noLoad);
   const rest = known.reduce((left, [, counts]) => combined(left, -1, counts), all);
   return [...known, [unattributed, rest]];
-}
-
-function combined(a: LoadCounts, sign: 1 | -1, b: LoadCounts): LoadCounts {
-  return {
-    reads: a.reads + sign * b.reads,
-    writes: a.writes + sign * b.writes,
-    receivedBytes: a.receivedBytes + sign * b.receivedBytes,
-    sentBytes: a.sentBytes + sign * b.sentBytes,
-  };
-}
-
-function weightOf({ reads, writes, receivedBytes, sentBytes }: LoadCounts): number {
-  return reads + writes + (receivedBytes + sentBytes) / CALL_BYTES;
 }

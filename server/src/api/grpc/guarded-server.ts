@@ -19,7 +19,7 @@ import type { Guard } from "../../operations/auth/guard.js";
 import { type Call, isOperation } from "../../operations/calls.js";
 import { outcomeOf, type Problem, problemOf } from "../../operations/errors.js";
 import { type Limiter, unlimited } from "../../operations/limits/limiters.js";
-import { applicationIn } from "../../operations/load-source.js";
+import { withApplication } from "../../operations/load-source.js";
 import { type Client, RequestClient } from "../../operations/origin.js";
 import type { CallWithCredentials } from "./credentials.js";
 import { tooManyFields, withFieldLimit } from "./field-limit.js";
@@ -62,8 +62,8 @@ function clientFor(call: UnaryCall, caller: Caller, address: string, limiter: Li
   return new RequestClient(caller, address, limiter, () => call.cancelled, onEnd);
 }
 
-function withApplication(caller: Caller, metadata: Metadata): Caller {
-  return { ...caller, application: applicationIn(metadata.get("user-agent")[0]?.toString()) };
+function userAgentOf({ metadata }: { readonly metadata: Metadata }): string | undefined {
+  return metadata.get("user-agent")[0]?.toString();
 }
 
 function attachCaller(metadata: Admitted, caller: Caller, client?: Client): void {
@@ -200,7 +200,7 @@ class GuardedCalls {
         attachCaller(
           call.metadata,
           caller,
-          clientFor(call, withApplication(caller, call.metadata), address, limiter),
+          clientFor(call, withApplication(caller, userAgentOf(call)), address, limiter),
         );
         const reply: typeof callback = (error, ...rest) => callback(this.#errorFor(call, error), ...rest);
         if (row.isLimited) this.#serveWithinMemory(call, row, method, limiter, reply, serve);
@@ -332,7 +332,7 @@ class GuardedCalls {
           call.emit("error", this.#toStreamError(caller, call));
           return;
         }
-        attachCaller(call.metadata, withApplication(caller, call.metadata));
+        attachCaller(call.metadata, withApplication(caller, userAgentOf(call)));
         // Skip a call that is already cancelled, because its handler would never see the cancellation.
         if (!call.cancelled) serve(call);
       };

@@ -1,14 +1,9 @@
-import { bounds } from "../../bounds.js";
+import { activityOf, combined, type LoadCounts, noLoad } from "@quorate/common/load-counts";
 import { operationBounds } from "../bounds.js";
 import type { LoadSource } from "../load-source.js";
 
-/** What clients have caused. The sizes are those of keys and values, and an estimate for their framing. */
-export interface LoadCounts {
-  reads: number;
-  writes: number;
-  receivedBytes: number;
-  sentBytes: number;
-}
+/** Counts that are updated in place, because that happens for every call. */
+type Counters = { -readonly [Name in keyof LoadCounts]: number };
 
 /** The counts of one source. `id` is new if the source was forgotten and has returned. */
 export interface SourceLoad extends Pick<LoadSource, "user" | "application" | "host"> {
@@ -18,7 +13,7 @@ export interface SourceLoad extends Pick<LoadSource, "user" | "application" | "h
 
 interface Row {
   readonly id: number;
-  readonly counts: LoadCounts;
+  readonly counts: Counters;
   latest: LoadSource;
   /** Its {@link activityOf} when the meter last made room. */
   earlierActivity: number;
@@ -30,7 +25,7 @@ interface Row {
  */
 export class LoadMeter {
   readonly #rows = new Map<string, Row>();
-  readonly #forgotten: LoadCounts = noLoad();
+  #forgotten = noLoad;
   #lastId = 0;
 
   /** Counts a call with a request of `bytes`. */
@@ -54,12 +49,10 @@ export class LoadMeter {
 
   /** The counts of all sources, including the forgotten ones. */
   get total(): LoadCounts {
-    const total = { ...this.#forgotten };
-    for (const { counts } of this.#rows.values()) addTo(total, counts);
-    return total;
+    return this.#rows.values().reduce((sum, { counts }) => combined(sum, 1, counts), this.#forgotten);
   }
 
-  #countsOf(source: LoadSource): LoadCounts {
+  #countsOf(source: LoadSource): Counters {
     const row = this.#rows.get(source.key) ?? this.#add(source);
     row.latest = source;
     return row.counts;
@@ -67,7 +60,7 @@ export class LoadMeter {
 
   #add(source: LoadSource): Row {
     if (this.#rows.size >= operationBounds.loadSourcesMax) this.#makeRoom();
-    const row = { id: ++this.#lastId, counts: noLoad(), latest: source, earlierActivity: 0 };
+    const row = { id: ++this.#lastId, counts: { ...noLoad }, latest: source, earlierActivity: 0 };
     this.#rows.set(source.key, row);
     return row;
   }
@@ -77,23 +70,8 @@ export class LoadMeter {
     const rows = [...this.#rows.values()].sort((a, b) => recent(a) - recent(b));
     for (const { latest, counts } of rows.slice(0, rows.length / 2)) {
       this.#rows.delete(latest.key);
-      addTo(this.#forgotten, counts);
+      this.#forgotten = combined(this.#forgotten, 1, counts);
     }
     for (const row of this.#rows.values()) row.earlierActivity = activityOf(row.counts);
   }
-}
-
-function noLoad(): LoadCounts {
-  return { reads: 0, writes: 0, receivedBytes: 0, sentBytes: 0 };
-}
-
-function activityOf({ reads, writes, receivedBytes, sentBytes }: LoadCounts): number {
-  return reads + writes + (receivedBytes + sentBytes) / bounds.costUnitBytes;
-}
-
-function addTo(sum: LoadCounts, counts: LoadCounts): void {
-  sum.reads += counts.reads;
-  sum.writes += counts.writes;
-  sum.receivedBytes += counts.receivedBytes;
-  sum.sentBytes += counts.sentBytes;
 }

@@ -5,7 +5,7 @@ import { type Caller, nobody } from "../../../operations/auth/callers.js";
 import { bearerToken, type Credentials } from "../../../operations/auth/credentials.js";
 import type { Guard } from "../../../operations/auth/guard.js";
 import { outcomeOf } from "../../../operations/errors.js";
-import { applicationIn } from "../../../operations/load-source.js";
+import { withApplication } from "../../../operations/load-source.js";
 import { RequestClient } from "../../../operations/origin.js";
 import type { StateReader } from "../../../operations/state-reader.js";
 import { tolerateStall } from "../../../transport/stall-timeout.js";
@@ -242,7 +242,7 @@ class GatewayAuthorizer {
           });
     const limiter = this.guard.callers.limiters.of(caller.user, address);
     const onEnd = isStream ? undefined : (ended: () => void): void => void response.once("close", ended);
-    const named = { ...caller, application: applicationIn(request.headers["user-agent"]) };
+    const named = withApplication(caller, request.headers["user-agent"]);
     const client = new RequestClient(named, address, limiter, isGone, onEnd, placeInPipeline(response));
     return this.serving.begin(needsLeader(request), () => serve({ caller: named, client }));
   }

@@ -1,4 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import type { LoadCounts } from "@quorate/common/load-counts";
 import type { CertificateReport, ClusterService, ConfigurationWarning } from "@quorate/proto";
 import {
   type DurationsReportSchema,
@@ -11,7 +12,7 @@ import type { BackupReport } from "../../../node/backup-report.js";
 import { type Durations, durationBoundsMs } from "../../../node/durations.js";
 import { retainedBytesMax } from "../../../operations/limits/retained-results.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
-import type { LoadCounts, LoadMeter } from "../../../operations/observers/load-meter.js";
+import type { LoadMeter } from "../../../operations/observers/load-meter.js";
 import type { StateReader, StateView } from "../../../operations/state-reader.js";
 import type { ServerOptions } from "../../../options/server-options.js";
 import { leaseBounds } from "../../../state-machine/index.js";
