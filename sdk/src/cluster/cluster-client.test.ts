@@ -31,6 +31,7 @@ const learner = {
 
 let server: Server;
 let client: Quorate;
+let port: number;
 let asked: unknown[] = [];
 
 beforeEach(async () => {
@@ -71,7 +72,7 @@ beforeEach(async () => {
       members: answers(() => create(MembersResponseSchema, { members: [learner] })),
     },
   );
-  const port = await new Promise<number>((resolve, reject) => {
+  port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
       error === null ? resolve(bound) : reject(error),
     );
@@ -128,4 +129,12 @@ it("does not count an automatic refresh of the members as the application's acti
       .filter((each) => !("nextMs" in each));
   await eventuallyPasses(() => expect(responses()).toHaveLength(2));
   expect(responses().map(({ isBackground = false }) => isBackground)).toEqual([false, true]);
+});
+
+it("does not retry a call that the one node it is for does not support", async () => {
+  const endpoint = `127.0.0.1:${port}`;
+  await expect(client.audit("/k", { endpoint, timeoutMs: 10_000 })).rejects.toMatchObject({
+    code: "UNAVAILABLE",
+    message: expect.stringMatching(/^\S+ the server does not support this call: the node is too old/),
+  });
 });

@@ -71,6 +71,8 @@ export interface CallFailure {
    * "did not happen" is reliable. False for errors from gRPC itself, such as a broken connection.
    */
   readonly fromServer: boolean;
+  /** Set if the server does not have the method, so that only another server can serve the call. */
+  readonly isUnsupported?: true;
 }
 
 /** Converts a gRPC status and its trailers to a typed SDK error. */
@@ -89,8 +91,8 @@ export function failureOfStatus(
   }
   if (status.code === grpcStatus.UNIMPLEMENTED) {
     // An unimplemented method is rejected before it has any effect. Another node may implement it.
-    const message = `${endpoint}: the server does not support this call: check that this is the client port of a node, and that the node is not too old`;
-    return { error: new Unavailable(message), fromServer: true };
+    const message = `${endpoint}: the server does not support this call: the node is too old, or this is not its client port`;
+    return { error: new Unavailable(message), fromServer: true, isUnsupported: true };
   }
   const details = connectionProblem(status.details);
   const message = `${endpoint}: ${details || (grpcStatus[status.code] ?? `gRPC status ${status.code}`)}`;
