@@ -65,10 +65,10 @@ it("prints the history of a key", async () => {
   await quorate("put", "/h", "two");
   await quorate("del", "/h");
   const lines = (await quorate("history", "/h")).stdout.split("\n");
-  expect(lines.map((line) => line.replace(/^\d+/, "N"))).toEqual([
-    "N\tput\tone",
-    "N\tput\ttwo",
-    "N\tdelete",
+  expect(lines.map((line) => line.replace(/^\d+\t\d{4}-\S+Z/, "N\tTIME"))).toEqual([
+    "N\tTIME\tput\tone",
+    "N\tTIME\tput\ttwo",
+    "N\tTIME\tdelete",
     "",
   ]);
   const second = lines[1]?.split("\t")[0] ?? "";

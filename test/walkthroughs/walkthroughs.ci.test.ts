@@ -33,6 +33,7 @@ function maskedTutorial(text: string): string {
   return text
     .replace(/127\.0\.0\.1:\d+/g, "address")
     .replace(/on \S+ \(PID \d+\).*/g, "on a host")
+    .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, "time")
     .replace(/\(n\d leads\)/g, "(a node leads)")
     .replace(/(?:leader|follower)(?: +\d+){3} +[0-9a-f]{16}/g, "running");
 }

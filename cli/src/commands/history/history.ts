@@ -1,3 +1,4 @@
+import { isoTime } from "@quorate/common/iso-time";
 import type { Version } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
@@ -17,7 +18,7 @@ export const history = defineCommand({
   name: "history",
   summary: "Print the retained versions of a key or subtree, oldest first; exits 1 when there are none",
   details:
-    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. Changes from before feature level 16 have no time. Writes to any key, including locks, compact the history; `quorate audit` reaches further back.",
+    "Each line has the revision, the time, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. Changes from before feature level 16 have no time. Writes to any key, including locks, compact the history; `quorate audit` reaches further back.",
   positionals: {
     path: { describe: "An absolute path", required: true, completes: "key", directory: true },
   },
@@ -36,7 +37,7 @@ export const history = defineCommand({
   },
   paged: true,
   examples: [
-    ["quorate history /app/db", "Show every version with its revision, operation and value"],
+    ["quorate history /app/db", "Show every version with its revision, time, value and user"],
     ["quorate history /app/db --since 1d", "Show who changed the key in the last day, and when"],
     ["quorate history /app --recursive --since 1h --diff", "Show what changed below /app in the last hour"],
   ],
@@ -82,7 +83,7 @@ function versionLine(version: Version): string {
   const { kind, revision, user } = version;
   const value = kind === "delete" ? "" : valueLine(version.entry.value);
   const known = user !== "" ? [value, user] : kind === "delete" ? [] : [value];
-  return [revision, kind, ...known].join("\t");
+  return [revision, isoTime(version.timeMs) ?? "-", kind, ...known].join("\t");
 }
 
 function versionJson(path: string, version: Version, historyId: string | undefined): object {
