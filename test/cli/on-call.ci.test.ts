@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
-import { connect, type Lock, type Quorate } from "@quorate/sdk";
+import { compare, connect, type Lock, op, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { InitCluster } from "../cluster/init-cluster.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
@@ -69,6 +69,7 @@ describe("after a restart of all nodes of a cluster from init", () => {
   it("who shows a reader of a lock which process holds it, and since when", async () => {
     const { stdout, stderr } = await as("pager", "who", "/shop/lock");
     expect(stdout).toContain(`checkout on ${hostname()} (PID ${process.pid})`);
+    expect(stdout).toMatch(/ USER +CLIENT .*\n.* shop +checkout on /);
     expect([/held for \d/.test(stdout), stderr]).toEqual([true, ""]);
   });
 
@@ -127,10 +128,49 @@ describe("after a restart of all nodes of a cluster from init", () => {
     });
     await eventuallyPasses(async () => {
       expect((await cluster.admin("audit", "/shop/many/49")).stdout).toMatch(
-        /importer .* perhaps \/shop\/many\/49/,
+        /importer .* revision \d+ +\/shop\/many\/49\n/,
       );
     });
-    expect((await cluster.admin("audit", "/shop/many/50")).code).toBe(1);
+    expect((await cluster.admin("audit", "/shop/many/45x")).code).toBe(1);
+  });
+
+  it("audit shows the calls that changed a key, and none that only named it", async () => {
+    await using first = await connectAs("shop", "first");
+    await using second = await connectAs("shop", "second");
+    const shown = async (path, ...options) =>
+      (await cluster.admin("audit", path, ...options)).stdout
+        .split("\n")
+        .slice(1, -1)
+        .map((row) => row.replace(/^\S+ +shop +(\S+) +\S+ +\S+ +revision \d+ +/, "$1 "));
+    for (const path of ["/shop/t/m", "/shop/u/gone", "/shop/u/other"]) await first.put(path, "");
+    const exists = [compare.modRevision("/shop/t/m").equals(0)];
+    await second.txn({
+      compares: exists,
+      then: [op.put("/shop/t/m", "")],
+      otherwise: [op.put("/shop/t/o", "")],
+    });
+    await second.txn({ then: ["a", "z"].map((name) => op.delete(`/shop/t/${name}`, { recursive: true })) });
+    await second.put("/shop/t/m", "", { ifModRevision: 0 }).catch(() => undefined);
+    await second.put("/shop/t/m", "", { lease: 12_345 }).catch(() => undefined);
+    await second.delete("/shop/t/never");
+    await second.txn({ then: [op.get("/shop/t/m")] });
+    await second.txn({ then: [op.delete("/shop/u", { recursive: true })] });
+    await second.put("/shop/t/last", "");
+    await eventuallyPasses(async () => expect(await shown("/shop/t/last")).toEqual(["second /shop/t/last"]));
+
+    expect(await shown("/shop/t/m", "-n", "1")).toEqual(["first /shop/t/m"]);
+    expect(await shown("/shop/t", "-r")).toEqual([
+      "first /shop/t/m",
+      "second /shop/t/o",
+      "second /shop/t/last",
+    ]);
+    expect(await shown("/shop/u/gone", "-n", "1")).toEqual([
+      "first /shop/u/gone",
+      "second /shop/u and below",
+    ]);
+    expect((await cluster.admin("audit", "/shop/t")).stderr).toContain("add --recursive");
+    const log = readFileSync(cluster.path("n1", "data", "audit.log"), "utf8");
+    expect(log).not.toContain('"subjects":[],"succeeded"');
   });
 
   it("audit prints what it has, and fails, while a node is down", async () => {

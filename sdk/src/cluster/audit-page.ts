@@ -10,7 +10,7 @@ export interface AuditOptions extends CallOptions {
   readonly cursor?: string | undefined;
 }
 
-/** A put, delete or transaction that a node has received. */
+/** A put, delete or transaction that changed a wanted key, or may have. */
 export interface AuditedChange {
   /** In ISO 8601, by the node's clock. */
   readonly time: string;
@@ -22,10 +22,15 @@ export interface AuditedChange {
   /** The name that the client reported, if any. */
   readonly application?: string;
   readonly call: "put" | "delete" | "txn";
-  /** "ok", or the error's code. */
+  /** "ok", or the code of an error that leaves the outcome unknown. */
   readonly outcome: string;
-  /** The keys that it names: up to 32, from both branches of a transaction. */
-  readonly subjects: readonly string[];
+  /** A wanted key that it changed, or the key of a delete that covers one. */
+  readonly key: string;
+  /**
+   * False if the outcome is unknown, if a delete of more than the wanted keys may have found none of them, or if
+   * the record, from 0.7.0, does not tell which branch of a transaction has the key.
+   */
+  readonly certain: boolean;
   /** The store's revision after the call, if it succeeded. */
   readonly revision?: number;
   /** For a delete: whether it was recursive, or the end of its range. */
@@ -35,8 +40,6 @@ export interface AuditedChange {
   readonly deleted?: number;
   /** For a transaction: whether its compares succeeded. */
   readonly succeeded?: boolean;
-  /** For a transaction: the start and end of a range with the other keys that it may have changed. */
-  readonly range?: readonly [string, string];
 }
 
 /** Stands for records that a node could not write, as when its disk was full. */

@@ -81,7 +81,7 @@ export interface RequestInfo {
 }
 
 /** At most this many keys of a transaction, or leases of a keepalive, are recorded. */
-export const SUBJECTS_MAX = 32;
+const SUBJECTS_MAX = 32;
 
 /**
  * Returns the path in a request, or undefined unless there is exactly one. The path is not validated and may

@@ -9,7 +9,8 @@ import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { valueLine } from "../../output/entry.js";
 import { tableLines } from "../../output/table.js";
-import { type AuditQuery, type NodeAudit, searchNode } from "./audit-search.js";
+import { type AuditQuery, latestChanges, type NodeAudit, searchNode } from "./audit-search.js";
+import { RECURSIVE_HINT } from "./change-log.js";
 import { sinceMsOf, sinceOption } from "./since-option.js";
 
 const LIMIT_USUAL = 20;
@@ -27,7 +28,7 @@ export const audit = defineCommand({
   name: "audit",
   summary: "Show who changed a key and when, from the nodes' audit logs; exits 1 if there is no record",
   details:
-    "Prints the latest changes and failed attempts, oldest first, also after their history was compacted. It includes deletes of a subtree or range with the key, and transactions that may have changed it. The logs have no values, and no record of keys that ended with their lease. With authentication on, this requires an administrator. Exits with 3 if a node does not respond.",
+    "Prints the latest changes, oldest first, also after their history was compacted. Calls that changed nothing are left out. Deletes of a subtree or range around the key, and calls with an unknown outcome, are shown too, and have a --limit of their own. The logs have no values, and no record of keys that ended with their lease. With authentication on, this requires an administrator. Exits with 3 if a node does not respond.",
   positionals: {
     path: { describe: "An absolute path", required: true, completes: "key", directory: true },
   },
@@ -62,17 +63,13 @@ export const audit = defineCommand({
     const found = nodes
       .flatMap((node) => ("changes" in node ? node.changes.toReversed() : []))
       .sort((a, b) => a.time.localeCompare(b.time));
-    const changes = found.slice(-limit);
-    const lines =
-      changes.length === 0
-        ? []
-        : tableLines(
-            columns,
-            changes.map((change) => cellsOf(change, path)),
-          );
+    const changes = latestChanges(found, limit);
+    const lines = changes.length === 0 ? [] : tableLines(columns, changes.map(cellsOf));
     output.document({ changes }, () => lines.map((line) => `${line}\n`).join(""), changes);
     const notes =
-      found.length > limit ? ["there are earlier changes: raise --limit to see them"] : beginning(nodes);
+      found.length > changes.length
+        ? ["there are earlier changes: raise --limit to see them"]
+        : beginning(nodes);
     for (const note of [...notes, ...nodes.flatMap(gapsOf)]) terminal.error(`quorate: ${note}`);
     const problems = nodes.flatMap((node) => ("problem" in node ? [`${node.name}: ${node.problem}`] : []));
     if (problems.length > 0) {
@@ -81,7 +78,9 @@ export const audit = defineCommand({
         `the changes that some nodes received are missing: ${problems.join("; ")}`,
       );
     }
-    if (changes.length === 0) throw new CommandFailure(exitCode.failed, `${path}: no change is recorded`);
+    if (changes.length > 0) return;
+    const hint = query.recursive ? "" : RECURSIVE_HINT;
+    throw new CommandFailure(exitCode.failed, `${path}: no change is recorded${hint}`);
   },
 });
 
@@ -123,24 +122,19 @@ function gapsOf(node: Searched): string[] {
   return node.gaps.map((gap) => `${node.name} could not write ${gap}`);
 }
 
-function cellsOf(change: AuditedChange, path: string): string[] {
+function cellsOf(change: AuditedChange): string[] {
   const { time, user, application = "-", address, call } = change;
-  const cells = [time, user || "-", application, address, call, resultOf(change), keysOf(change, path)];
+  const cells = [time, user || "-", application, address, call, resultOf(change), keysOf(change)];
   return cells.map((cell) => valueLine(Buffer.from(cell)));
 }
 
-function resultOf({ outcome, succeeded, deleted, revision }: AuditedChange): string {
-  if (outcome !== "ok") return outcome;
-  if (succeeded === false) return `compare failed at revision ${revision}`;
-  return deleted === 0 ? "nothing deleted" : `revision ${revision}`;
+function resultOf({ outcome, revision, certain, recursive, end }: AuditedChange): string {
+  if (outcome !== "ok") return `perhaps applied: ${outcome}`;
+  // The keys of a delete show how far it reached.
+  return certain || recursive || end !== undefined ? `revision ${revision}` : `perhaps revision ${revision}`;
 }
 
-function keysOf({ subjects, recursive, end, range }: AuditedChange, path: string): string {
-  const below = path === "/" ? path : `${path}/`;
-  const named = subjects.find((each) => each === path) ?? subjects.find((each) => each.startsWith(below));
-  const shown = named ?? subjects[0] ?? "-";
-  if (recursive) return `${shown} and below`;
-  if (end !== undefined) return `${shown} up to ${end || "the end"}`;
-  if (named === undefined) return `${shown} and others, perhaps ${path}`;
-  return subjects.length > 1 || range !== undefined ? `${shown} and others` : shown;
+function keysOf({ key, recursive, end }: AuditedChange): string {
+  if (recursive) return `${key} and below`;
+  return end === undefined ? key : `${key} up to ${end || "the end"}`;
 }

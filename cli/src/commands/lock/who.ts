@@ -23,7 +23,7 @@ export const who = defineCommand({
   name: "who",
   summary: "Show the holders and waiters of locks, semaphores and elections; exits 1 if there are none",
   details:
-    "Lists native and etcd clients, each with its name and the application, host and PID of its session. A detached lock shows its remaining time instead. Whoever may read a lock sees these details, but a serializable read omits them. The workers of a group hold the locks of its partitions. TIME says how long a lock has been held. For a waiter, a read-write lock or compacted history it says when the client queued. Times from before feature level 16 are unknown.",
+    "Lists native and etcd clients, each with its name, its user if authentication is on, and the application, host and PID of its session. A detached lock shows its remaining time instead. Whoever may read a lock sees these details, but a serializable read omits them. The workers of a group hold the locks of its partitions. TIME says how long a lock has been held. For a waiter, a read-write lock or compacted history it says when the client queued. Times from before feature level 16 are unknown.",
   positionals: {
     key: { describe: "The lock; without it, all locks", completes: "key" },
   },
@@ -36,35 +36,46 @@ export const who = defineCommand({
     ["quorate who /locks/backup", "Find out which process holds the backup lock"],
     [
       "quorate who --filter backup",
-      "Show all locks whose key, name, host or application contains the given text",
+      "Show all locks whose key, name, user, host or application contains the given text",
     ],
   ],
   async run(argv, context) {
     const { key: given = "/", consistency, filter } = argv;
     const key = argv.recursive ? withoutSlash(given) : await lockKeyOf(given, context, consistency);
     const isRecursive = argv.recursive || key === "/";
-    const { contenders, cells, total } = await withClient(context, { session: "none" }, async (client) => {
-      const read = await (isRecursive ? contendersBelow : readContenders)(client, key, { consistency });
-      const warning = isRecursive ? undefined : innerQueueWarning(key, read.contenders);
-      if (warning !== undefined) context.terminal.error(`quorate: warning: ${warning}`);
-      const queued = read.contenders.filter((each) => isSelected(context.prefix, each.key));
-      // Looking up a lease or a session needs a quorum.
-      const found = await withOwners(consistency === "serializable" ? undefined : client, queued);
-      const cellsOf = ({ state, name, token, etcdLease, ...each }: (typeof found)[number]): string[] => [
-        ...(isRecursive ? [each.key] : []),
-        state,
-        valueLine(Buffer.from(name)) || (etcdLease === undefined ? "-" : `etcd lease ${etcdLease}`),
-        String(token),
-        each.detached ? detachedText(each.detached.remainingMs) : formatClient(each.client) || "-",
-      ];
-      const matching = found.filter((each) => matches(filter, cellsOf(each)));
-      const timed = await withTimes(client, matching, read.revision, { consistency });
-      return {
-        contenders: timed.map(({ entry, kind, client, ...each }) => ({ ...each, client })),
-        cells: timed.map((each) => [...cellsOf(each), timeCell(each)]),
-        total: found.length,
-      };
-    });
+    const { contenders, cells, total, hasUsers } = await withClient(
+      context,
+      { session: "none" },
+      async (client) => {
+        const read = await (isRecursive ? contendersBelow : readContenders)(client, key, { consistency });
+        const warning = isRecursive ? undefined : innerQueueWarning(key, read.contenders);
+        if (warning !== undefined) context.terminal.error(`quorate: warning: ${warning}`);
+        const queued = read.contenders.filter((each) => isSelected(context.prefix, each.key));
+        // Looking up a lease or a session needs a quorum.
+        const found = await withOwners(consistency === "serializable" ? undefined : client, queued);
+        const hasUsers = found.some(({ entry }) => entry.user !== "");
+        const cellsOf = ({ state, name, token, etcdLease, ...each }: (typeof found)[number]): string[] => [
+          ...(isRecursive ? [each.key] : []),
+          state,
+          valueLine(Buffer.from(name)) || (etcdLease === undefined ? "-" : `etcd lease ${etcdLease}`),
+          String(token),
+          ...(hasUsers ? [valueLine(Buffer.from(each.entry.user)) || "-"] : []),
+          each.detached ? detachedText(each.detached.remainingMs) : formatClient(each.client) || "-",
+        ];
+        const matching = found.filter((each) => matches(filter, cellsOf(each)));
+        const timed = await withTimes(client, matching, read.revision, { consistency });
+        return {
+          contenders: timed.map(({ entry, kind, client, ...each }) => ({
+            ...each,
+            ...(entry.user !== "" && { user: entry.user }),
+            client,
+          })),
+          cells: timed.map((each) => [...cellsOf(each), timeCell(each)]),
+          total: found.length,
+          hasUsers,
+        };
+      },
+    );
     if (contenders.length === 0) {
       if (context.output.structured) context.output.document({ key, contenders }, () => "", contenders);
       const none = isRecursive
@@ -72,7 +83,15 @@ export const who = defineCommand({
         : "there is no holder; add --recursive to include the locks below it";
       throw new CommandFailure(exitCode.failed, `${key}: ${total > 0 ? "nothing matches --filter" : none}`);
     }
-    const headings = [...(isRecursive ? ["LOCK"] : []), "", "WHO", "TOKEN", "CLIENT", "TIME"];
+    const headings = [
+      ...(isRecursive ? ["LOCK"] : []),
+      "",
+      "WHO",
+      "TOKEN",
+      ...(hasUsers ? ["USER"] : []),
+      "CLIENT",
+      "TIME",
+    ];
     const text = (): string => `${fittedLines(headings, cells, context.terminal.columns).join("\n")}\n`;
     context.output.document({ key, contenders }, text, contenders);
     if (contenders.some(({ clientDenied }) => clientDenied)) context.terminal.error(DENIED_NOTE);

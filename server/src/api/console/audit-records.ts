@@ -11,7 +11,7 @@ export async function auditRecords(
     ([field, text]) => [field, textIn(text, field).toLowerCase()] as const,
   );
   const { kept, records, next } = await searchAuditLog(log, textIn(cursor, "cursor"), (record) =>
-    wanted.every(([field, part]) => holds(record[field], part)),
+    wanted.every(([field, part]) => holds(record[field], part)) ? record : undefined,
   );
   return { kept, records, ...(next !== "" && { next: { cursor: next } }) };
 }

@@ -1,4 +1,5 @@
-import type { Txn } from "../../state-machine/index.js";
+import { errorDefinitions, isWireErrorCode } from "@quorate/proto";
+import { isReadOnly, type Result } from "../../state-machine/index.js";
 import { operationBounds } from "../bounds.js";
 import type { Call } from "../calls.js";
 import { isProblem, type Problem } from "../errors.js";
@@ -7,11 +8,10 @@ import {
   type OperationRequest,
   type OpResult,
   type RequestInfo,
-  SUBJECTS_MAX,
   subjectsOf,
 } from "../operation-request.js";
 import { shortPathOf } from "../path.js";
-import { unlistedSpan } from "./unlisted-span.js";
+import { type ChangedKeys, changesOf, possibleChangesOf } from "./changed-keys.js";
 
 /** Who did what, when, from where, and with what outcome. Never contains a value or a token. */
 export interface AuditRecord {
@@ -47,16 +47,24 @@ export interface AuditRecord {
   /** For a transaction: whether its compares succeeded. `subjects` has the keys of both branches. */
   readonly succeeded?: boolean;
   /**
-   * For a transaction that may change keys besides its `subjects`: the start and end of a range that contains
-   * them. The end is "" if the range is unbounded.
+   * For a transaction or a sequential put: the keys that it put, and those of its deletes that found a key. If
+   * the outcome is unknown, all that it may have changed.
    */
-  readonly range?: readonly [string, string] | undefined;
+  readonly changed?: readonly (string | RecordedSpan)[] | undefined;
   /** For a user update: the user's new roles. */
   readonly roles?: readonly string[];
   /** For a role update: whether the role grants administrator rights. */
   readonly administrator?: boolean;
   /** Number of unauthenticated calls omitted from the audit log since the last one that was recorded. */
   readonly leftOut?: number;
+}
+
+/** The subtree or range of a delete. */
+type RecordedSpan = { readonly key: string } & Pick<AuditRecord, "recursive" | "end">;
+
+/** Whether a change that failed with this code may have been applied. */
+export function isOutcomeUnknown(code: string): boolean {
+  return isWireErrorCode(code) && errorDefinitions[code].mutation === "unknown";
 }
 
 /** The rights that a successful call granted to a user or role. */
@@ -102,7 +110,8 @@ export class Audit {
   operation({ call, request, origin }: RequestInfo, outcome: OpResult | Problem): void {
     const code = isProblem(outcome) ? outcome.code : undefined;
     const isDenied = code !== undefined && denialCodes.has(code);
-    if (!call.changes && !isDenied) return;
+    const isChange = request.kind === "txn" ? !isReadOnly(request) : call.changes;
+    if (!isChange && !isDenied) return;
     const { client, sessionId = 0, sequence = 0 } = origin;
     const subjects = isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(request, isDenied);
     // Written out as one object, because this runs for every change. JSON omits what is undefined.
@@ -118,7 +127,7 @@ export class Audit {
       sequence: sessionId === 0 ? undefined : sequence,
       revision: code === undefined ? outcome.revision : undefined,
       subjects: subjects.map(safeName),
-      range: request.kind === "txn" ? unlistedRange(request, subjects.length) : undefined,
+      changed: changedBy(request, outcome)?.map(recorded),
       ...extentOf(request, outcome),
     });
   }
@@ -206,9 +215,27 @@ function safeName(name: string): string {
   return name.slice(0, operationBounds.pathBytesMax).replace(tokenForms, HIDDEN);
 }
 
-function unlistedRange(txn: Txn, listed: number): AuditRecord["range"] {
-  const span = unlistedSpan(txn, listed >= SUBJECTS_MAX);
-  return span && [safeName(shortPathOf(span.from)), span.end && safeName(shortPathOf(span.end))];
+/** Undefined if the other fields of the record tell what the call changed. */
+function changedBy(request: OperationRequest, outcome: OpResult | Problem): ChangedKeys[] | undefined {
+  if (request.kind !== "txn" && !(request.kind === "put" && request.sequential)) return undefined;
+  if (isProblem(outcome)) return isOutcomeUnknown(outcome.code) ? possibleChangesOf(request) : undefined;
+  return isWriteResult(outcome) ? changesOf(request, outcome) : undefined;
+}
+
+function isWriteResult(outcome: OpResult): outcome is Extract<Result, { kind: "put" | "txn" }> {
+  return outcome.kind === "put" || outcome.kind === "txn";
+}
+
+function recorded(keys: ChangedKeys): string | RecordedSpan {
+  const key = safeName(shortPathOf(keys.key));
+  return keys.subtree || keys.end !== undefined ? { key, ...spanOf(keys) } : key;
+}
+
+function spanOf({ subtree, end }: ChangedKeys): Pick<AuditRecord, "recursive" | "end"> {
+  return {
+    ...(subtree ? { recursive: true } : {}),
+    ...(end === undefined ? {} : { end: end && safeName(shortPathOf(end)) }),
+  };
 }
 
 function onlyTokenId(subject: string): string {
@@ -223,10 +250,8 @@ function extentOf(
   if ("succeeded" in outcome && typeof outcome.succeeded === "boolean")
     return { succeeded: outcome.succeeded };
   if (request.kind !== "delete") return {};
-  const { subtree, end } = request;
   return {
-    ...(subtree ? { recursive: true } : {}),
-    ...(end === undefined ? {} : { end: end && shortPathOf(end).slice(0, operationBounds.pathBytesMax) }),
+    ...spanOf(request),
     ...("deleted" in outcome && typeof outcome.deleted === "number" ? { deleted: outcome.deleted } : {}),
   };
 }

@@ -1570,7 +1570,8 @@ export type SearchAuditResponse = Message<"quorate.v1.SearchAuditResponse"> & {
   kept: boolean;
 
   /**
-   * The records, each in JSON as in the file. A page may be empty although more follow.
+   * The records, each in JSON as in the file, but with the matching `key`, and whether its change is `certain`, in place of
+   * the lists of keys. A page may be empty although more follow.
    *
    * @generated from field: repeated string records = 2;
    */

@@ -1,5 +1,6 @@
 import { type FileHandle, open } from "node:fs/promises";
 import type { JsonObject } from "@bufbuild/protobuf";
+import { observabilityBounds } from "../../../observability/bounds.js";
 import { RequestError } from "../../../operations/errors.js";
 
 /** Maximum bytes per file read and per page. A full page takes tens of milliseconds, in several steps. */
@@ -7,8 +8,6 @@ const STEP_BYTES = 262_144;
 const READ_BYTES_MAX = 4_194_304;
 /** Maximum records per page. */
 const RECORDS_MAX = 100;
-/** The highest number of a rotated file that is looked for. */
-const FILE_NUMBER_MAX = 32;
 
 /** Records of a node's audit log, newest first. */
 export interface AuditPage {
@@ -29,11 +28,16 @@ interface Place {
   readonly end: number;
 }
 
-/** Searches the audit log `log`, backwards from `cursor`, or from its end for "". @throws RequestError */
+/**
+ * Searches the audit log `log`, backwards from `cursor`, or from its end for "". `select` returns the result for
+ * a record, or undefined to skip it. Lines that do not match `pattern` are skipped without being parsed.
+ * @throws RequestError
+ */
 export async function searchAuditLog(
   log: string,
   cursor: string,
-  isWanted: (record: JsonObject) => boolean,
+  select: (record: JsonObject) => JsonObject | undefined,
+  pattern = /^/,
 ): Promise<AuditPage> {
   if (log === "" || log === "-") return { kept: false, records: [], next: "", searchedTo: "" };
   const found = await openAt(log, cursor === "" ? undefined : placeOf(cursor));
@@ -43,11 +47,13 @@ export async function searchAuditLog(
   let searchedTo = "";
   let { end } = found;
   while (end > 0 && found.end - end < READ_BYTES_MAX && records.length < RECORDS_MAX) {
-    for (const { text, at } of await linesBefore(file, end)) {
-      end = at;
+    const { bytes, from } = await linesBefore(file, end);
+    for (const { text, at } of matchingLines(bytes, pattern)) {
+      end = from + at;
       const record = recordIn(text);
       if (typeof record?.time === "string") searchedTo = record.time;
-      if (record !== undefined && isWanted(record)) records.push(record);
+      const selected = record && select(record);
+      if (selected !== undefined) records.push(selected);
       if (records.length === RECORDS_MAX) break;
     }
   }
@@ -74,7 +80,7 @@ async function openAt(
 ): Promise<(Place & { readonly file: FileHandle }) | undefined> {
   let isPassed = place === undefined;
   // A missing file does not end the log: a rotation may be under way.
-  for (let number = place?.number ?? 0; number <= FILE_NUMBER_MAX; number++) {
+  for (let number = place?.number ?? 0; number <= observabilityBounds.auditFilesKept; number++) {
     const file = await openIfPresent(number === 0 ? log : `${log}.${number}`);
     if (file === undefined) continue;
     const { ino: inode, size } = await file.stat({ bigint: true });
@@ -105,26 +111,31 @@ function recordIn(line: string): JsonObject | undefined {
   }
 }
 
-interface Line {
-  readonly text: string;
-  /** The line's offset in the file. */
-  readonly at: number;
+/** Reads the complete lines among the `STEP_BYTES` before the offset `end`, or more for a longer line. */
+async function linesBefore(file: FileHandle, end: number): Promise<{ bytes: Buffer; from: number }> {
+  for (let length = STEP_BYTES; ; length *= 2) {
+    const from = Math.max(0, end - length);
+    const bytes = Buffer.alloc(end - from);
+    await file.read(bytes, 0, bytes.length, from);
+    // No record is longer than the writer's queue.
+    if (from === 0 || length > observabilityBounds.auditWaitingBytesMax) return { bytes, from };
+    const begin = bytes.subarray(0, -1).indexOf("\n") + 1;
+    if (begin > 0) return { bytes: bytes.subarray(begin), from: from + begin };
+  }
 }
 
-/** Reads up to `STEP_BYTES` before the offset `end`, and returns the complete lines in reverse order. */
-async function linesBefore(file: FileHandle, end: number): Promise<Line[]> {
-  const from = Math.max(0, end - STEP_BYTES);
-  const bytes = Buffer.alloc(end - from);
-  await file.read(bytes, 0, bytes.length, from);
-  const lines: Line[] = [];
-  let last = bytes.length;
-  while (last > 0) {
-    // The line feed at `last - 1` ends the line.
-    const begin = last < 2 ? 0 : bytes.lastIndexOf(0x0a, last - 2) + 1;
-    // A line that starts before this chunk is left for the next read, unless it is longer than a chunk.
-    if (begin === 0 && from > 0 && lines.length > 0) break;
-    lines.push({ text: bytes.toString("utf8", begin, last), at: from + begin });
-    last = begin;
+/**
+ * Yields the lines that match, with their offsets, from the last to the first. The first line is always
+ * included, because it tells how far the search has come.
+ */
+function* matchingLines(bytes: Buffer, pattern: RegExp): Generator<{ text: string; at: number }> {
+  // In Latin-1, the index of a character is the offset of its byte.
+  const text = bytes.toString("latin1");
+  let end = pattern.test(text) ? text.length : text.indexOf("\n") + 1 || text.length;
+  while (end > 0) {
+    // The line feed at `end - 1` ends the line.
+    const at = end < 2 ? 0 : text.lastIndexOf("\n", end - 2) + 1;
+    if (at === 0 || pattern.test(text.slice(at, end))) yield { text: bytes.toString("utf8", at, end), at };
+    end = at;
   }
-  return lines;
 }
