@@ -72,6 +72,10 @@ const values = {
   proposedCostMax: 2_048,
   costUnitBytes: COST_UNIT_BYTES,
 
+  /** The number of rotated audit files to keep, and the maximum bytes of records that wait to be written. */
+  auditFilesKept: 9,
+  auditWaitingBytesMax: 8_388_608,
+
   /**
    * Retry interval for `quorate auth regain`, in milliseconds. The cluster may temporarily have no leader.
    */

@@ -2,6 +2,7 @@ import { appendFileSync } from "node:fs";
 import { appendFile, open, rename, stat, truncate, unlink } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "pino";
+import { bounds } from "../bounds.js";
 import { nextTurn } from "../node/next-turn.js";
 import { observabilityBounds } from "./bounds.js";
 
@@ -22,8 +23,8 @@ export interface AuditLogBounds {
 /** The limits of a node's audit log. */
 export const auditLogBounds: AuditLogBounds = {
   fileBytesMax: observabilityBounds.auditFileBytesMax,
-  filesKept: observabilityBounds.auditFilesKept,
-  waitingBytesMax: observabilityBounds.auditWaitingBytesMax,
+  filesKept: bounds.auditFilesKept,
+  waitingBytesMax: bounds.auditWaitingBytesMax,
 };
 
 /** The part of stdout that records are written to. */

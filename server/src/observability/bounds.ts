@@ -1,11 +1,6 @@
 const values = {
-  /**
-   * The size at which the audit log is rotated, the number of rotated files to keep, and the maximum bytes of
-   * buffered records.
-   */
+  /** The size at which the audit log is rotated. */
   auditFileBytesMax: 67_108_864,
-  auditFilesKept: 9,
-  auditWaitingBytesMax: 8_388_608,
   /**
    * Bytes that the audit log leaves free besides `--disk-space-min-bytes`. The node's own files grow in steps,
    * and by default a node that ran low needs this much to recover.

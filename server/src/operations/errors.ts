@@ -1,4 +1,4 @@
-import type { WireErrorCode } from "@quorate/proto";
+import { errorDefinitions, isWireErrorCode, type WireErrorCode } from "@quorate/proto";
 import type { Failure } from "../node/failure.js";
 import type { ErrorResult } from "../state-machine/index.js";
 
@@ -27,6 +27,11 @@ export type Problem = Failure | ErrorResult | RequestError;
 
 export function isProblem(outcome: { readonly kind: string }): outcome is Problem {
   return outcome.kind === "error" || outcome.kind === "failure";
+}
+
+/** Whether a change that failed with this code may have been applied. */
+export function isOutcomeUnknown(code: string): boolean {
+  return isWireErrorCode(code) && errorDefinitions[code].mutation === "unknown";
 }
 
 /** Converts a thrown value to a RequestError. Any other kind of exception indicates a server bug. */

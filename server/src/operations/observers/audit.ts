@@ -1,8 +1,7 @@
-import { errorDefinitions, isWireErrorCode } from "@quorate/proto";
 import { isReadOnly, type Result } from "../../state-machine/index.js";
 import { operationBounds } from "../bounds.js";
 import type { Call } from "../calls.js";
-import { isProblem, type Problem } from "../errors.js";
+import { isOutcomeUnknown, isProblem, type Problem } from "../errors.js";
 import {
   isGranted,
   type OperationRequest,
@@ -61,11 +60,6 @@ export interface AuditRecord {
 
 /** The subtree or range of a delete. */
 type RecordedSpan = { readonly key: string } & Pick<AuditRecord, "recursive" | "end">;
-
-/** Whether a change that failed with this code may have been applied. */
-export function isOutcomeUnknown(code: string): boolean {
-  return isWireErrorCode(code) && errorDefinitions[code].mutation === "unknown";
-}
 
 /** The rights that a successful call granted to a user or role. */
 export type GivenRights = Pick<AuditRecord, "roles" | "administrator">;

@@ -1,6 +1,6 @@
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
 import { BYTE_KEYS } from "../../../operations/byte-keys.js";
-import { isOutcomeUnknown } from "../../../operations/observers/audit.js";
+import { isOutcomeUnknown } from "../../../operations/errors.js";
 import { directoryKeyOf } from "../../../operations/path.js";
 import { type Key, subtreeEnd, subtreeStart } from "../../../state-machine/index.js";
 

@@ -1,6 +1,6 @@
 import { type FileHandle, open } from "node:fs/promises";
 import type { JsonObject } from "@bufbuild/protobuf";
-import { observabilityBounds } from "../../../observability/bounds.js";
+import { bounds } from "../../../bounds.js";
 import { RequestError } from "../../../operations/errors.js";
 
 /** Maximum bytes per file read and per page. A full page takes tens of milliseconds, in several steps. */
@@ -80,7 +80,7 @@ async function openAt(
 ): Promise<(Place & { readonly file: FileHandle }) | undefined> {
   let isPassed = place === undefined;
   // A missing file does not end the log: a rotation may be under way.
-  for (let number = place?.number ?? 0; number <= observabilityBounds.auditFilesKept; number++) {
+  for (let number = place?.number ?? 0; number <= bounds.auditFilesKept; number++) {
     const file = await openIfPresent(number === 0 ? log : `${log}.${number}`);
     if (file === undefined) continue;
     const { ino: inode, size } = await file.stat({ bigint: true });
@@ -118,7 +118,7 @@ async function linesBefore(file: FileHandle, end: number): Promise<{ bytes: Buff
     const bytes = Buffer.alloc(end - from);
     await file.read(bytes, 0, bytes.length, from);
     // No record is longer than the writer's queue.
-    if (from === 0 || length > observabilityBounds.auditWaitingBytesMax) return { bytes, from };
+    if (from === 0 || length > bounds.auditWaitingBytesMax) return { bytes, from };
     const begin = bytes.subarray(0, -1).indexOf("\n") + 1;
     if (begin > 0) return { bytes: bytes.subarray(begin), from: from + begin };
   }
