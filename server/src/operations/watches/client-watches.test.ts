@@ -26,6 +26,7 @@ function watchWithoutLeader(startRevision: number) {
       check: () => undefined,
       narrowed: (spec: unknown) => spec,
     },
+    load: { called: () => undefined },
     pace: { run: (read: () => void) => read() },
     stream: { outlivesLeader: true },
   } as unknown as ClientWatchesParts);
