@@ -1,3 +1,4 @@
+import { directoryOf, isInside } from "@quorate/common/key-paths";
 import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { type ListPaths, type Match, searchPaths } from "@quorate/common/recipes/path-search";
 import { directoryKeyOf, pathOf } from "../../operations/path.js";
@@ -131,18 +132,4 @@ export class Finder {
     const { auth } = this.#state;
     return !auth.isOn || auth.person(this.#user)?.may(right, scope) === true;
   }
-}
-
-function isInside(path: string, directory: string): boolean {
-  return directory === "/" || `${path}/`.startsWith(`${directory}/`);
-}
-
-/** The parent directory of a path; "/" for a top-level path. */
-export function directoryOf(path: string): string {
-  return path.slice(0, Math.max(0, path.lastIndexOf("/"))) || "/";
-}
-
-/** Returns the last segment of a path. */
-export function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
 }

@@ -1,4 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { directoryOf } from "@quorate/common/key-paths";
 import {
   etcdStart,
   isEtcdContender,
@@ -15,7 +16,7 @@ import { isClaim } from "@quorate/common/recipes/message-queues";
 import { pathOf } from "../../operations/path.js";
 import type { Entry } from "../../state-machine/index.js";
 import { entryJson, type Reader } from "./console-client.js";
-import { directoryOf, type Finder } from "./finder.js";
+import type { Finder } from "./finder.js";
 
 /** The keys in one page of a queue. */
 const PAGE_KEYS = 1_000;

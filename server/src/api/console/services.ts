@@ -1,4 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { directoryOf, nameOf } from "@quorate/common/key-paths";
 import {
   indicatesService,
   mayBeInstance,
@@ -8,7 +9,7 @@ import {
 import { pathOf } from "../../operations/path.js";
 import type { Entry } from "../../state-machine/index.js";
 import { valueText } from "./console-client.js";
-import { directoryOf, type Finder, nameOf } from "./finder.js";
+import type { Finder } from "./finder.js";
 
 /** Maximum instances returned per service. */
 const INSTANCES_MAX = 1_000;

@@ -1,4 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { nameOf } from "@quorate/common/key-paths";
 import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import {
   GroupPaths,
@@ -9,7 +10,7 @@ import {
   parseWorker,
 } from "@quorate/common/recipes/partition-groups";
 import { type Reader, valueText } from "./console-client.js";
-import { type Finder, nameOf } from "./finder.js";
+import type { Finder } from "./finder.js";
 
 /** Maximum workers reported per group. */
 const WORKERS_MAX = 1_000;
