@@ -41,7 +41,7 @@ it("queue consume exits after --count messages", async () => {
   expect(await output("queue", "count", "/queues/few")).toMatch(/^ready {3}1\ndelayed 0\ntaken {3}0\n/);
 });
 
-it("interrupting queue consume uses up no attempt of the running job's message", async () => {
+it("interrupting queue consume returns the running job's message at once", async () => {
   await output("queue", "send", "/queues/long", "job");
   const args = [
     "queue",
@@ -52,7 +52,7 @@ it("interrupting queue consume uses up no attempt of the running job's message",
     "-c",
     "echo $QUORATE_ATTEMPT; exec sleep 600",
   ];
-  for (const attempt of ["1", "2", "2"]) {
+  for (const attempt of ["1", "2", "3"]) {
     await using consuming = new CliProcess(args, { endpoints: cluster.endpoints });
     await consuming.prints(/\d\n/);
     consuming.signal("SIGTERM");

@@ -130,4 +130,12 @@ it("a user sees only the locks that it may read, with the processes of other use
   const locks = ann.lockManager("/shop");
   expect(await locks.request("a", { ifAvailable: true }, (lock) => lock)).toBeNull();
   expect((await locks.request("b", { ifAvailable: true }, () => locks.query())).held).toHaveLength(2);
+
+  // She may not read the leases of these locks.
+  const [detached, held] = [await root.lockDetached("/shop/c", 60_000), await root.lock("/shop/d")];
+  expect(await ann.releaseLock({ key: detached.key, token: detached.token })).toBe(true);
+  expect((await ann.who("/shop/c")).holders).toEqual([]);
+  await expect(ann.releaseLock({ key: held.key, token: held.token })).rejects.toThrow(
+    "not that of a detached",
+  );
 });

@@ -11,6 +11,7 @@ import {
   type ListQueue,
 } from "./lock-holders.js";
 import type { QueuedEntry } from "./lock-queues.js";
+import { unless } from "./unless.js";
 
 /** Up to this many sessions are looked up one by one. For more, listing all sessions is cheaper. */
 const LOOKUPS_MAX = 50;
@@ -133,12 +134,4 @@ export async function withTimes<Each extends Contender>(
     const acquiredMs = acquisition && (acquisition.path === path ? queuedMs : await timeMsOf(acquisition));
     return { ...each, queuedAt: isoTime(queuedMs), acquiredAt: isoTime(acquiredMs) };
   });
-}
-
-/** A rejection handler that rethrows every error except those with this code. */
-function unless(code: string): (error: unknown) => undefined {
-  return (error) => {
-    if (error instanceof Error && "code" in error && error.code === code) return undefined;
-    throw error;
-  };
 }

@@ -23,9 +23,9 @@ it.each([
 
 it("parses the paths of a message queue's directories and message locks", () => {
   const paths = new QueuePaths("/q");
-  const lane = { priority: 3, dueMs: 1_800_000_000_000, deliveries: 2 };
+  const lane = { priority: 3, dueMs: 1_800_000_000_000, deliveries: 20, interruptions: 3 };
   const [ready, later] = [`${paths.readyLane(7)}/${sequence}`, `${paths.laterLane(lane)}/${sequence}`];
-  expect(paths.place(ready)).toEqual({ path: ready, priority: 7, dueMs: 0, deliveries: 0 });
+  expect(paths.place(ready)).toEqual({ path: ready, priority: 7, dueMs: 0, deliveries: 0, interruptions: 0 });
   expect(paths.place(later)).toEqual({ path: later, ...lane });
   expect(paths.place(`${claimOf(ready)}/${sequence}`)).toBeUndefined();
   expect(paths.priorityOfDead(paths.deadLetter(ready))).toBe(7);

@@ -8,6 +8,7 @@ import {
   queueStart,
   releaseRequestPath,
 } from "./lock-queues.js";
+import { unless } from "./unless.js";
 
 /** Maximum keys to read when looking for etcd clients in a queue. */
 const QUEUE_KEYS_MAX = 1_000;
@@ -122,10 +123,7 @@ export async function detachedRemainingMs(
   const { path, createRevision, version, lease } = holder;
   if (version === 1 || lease === 0 || parseSequentialPath(path)?.revision !== createRevision)
     return undefined;
-  const status = await readLease().catch((error: unknown) => {
-    if (error instanceof Error && "code" in error && error.code === "PERMISSION_DENIED") return undefined;
-    throw error;
-  });
+  const status = await readLease().catch(unless("PERMISSION_DENIED"));
   return status?.session === false ? status.remainingMs : undefined;
 }
 

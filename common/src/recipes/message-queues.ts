@@ -8,7 +8,7 @@ export const queueDirectories = { messages: "messages", dead: "dead" } as const;
 export const PRIORITY_MAX = 9;
 
 const ready = "ready";
-const lanePattern = /^(?:ready-([0-9])|later-([0-9]{16})-([0-9])-([0-9]+))$/;
+const lanePattern = /^(?:ready-([0-9])|later-([0-9]{16})-([0-9])-(0*)([0-9]+))$/;
 
 /** A lane is a directory of messages that share these properties, which are encoded in its name. */
 export interface Lane {
@@ -17,6 +17,8 @@ export interface Lane {
   readonly dueMs: number;
   /** How many times each message was delivered before it was moved to this directory. */
   readonly deliveries: number;
+  /** How many of those deliveries do not count against the limit, because a shutdown interrupted them. */
+  readonly interruptions: number;
 }
 
 /** The path of a message, and its lane. */
@@ -28,11 +30,12 @@ export interface MessageLocation extends Lane {
 export function parseLane(name: string): Lane | undefined {
   const match = lanePattern.exec(name);
   if (match === null) return undefined;
-  const [, rank, dueMs = "0", priority = "0", deliveries = "0"] = match;
+  const [, rank, dueMs = "0", priority = "0", zeros = "", deliveries = "0"] = match;
   return {
     priority: rank === undefined ? Number(priority) : PRIORITY_MAX - Number(rank),
     dueMs: Number(dueMs),
     deliveries: Number(deliveries),
+    interruptions: zeros.length,
   };
 }
 
@@ -63,9 +66,13 @@ export class QueuePaths {
     return `${this.ready}-${PRIORITY_MAX - priority}`;
   }
 
-  /** The directory for delayed messages. These directories sort by due time, earliest first. */
-  laterLane({ dueMs, priority, deliveries }: Lane): string {
-    return `${this.messages}/later-${String(Math.ceil(dueMs)).padStart(16, "0")}-${priority}-${deliveries}`;
+  /**
+   * The directory for delayed messages. These directories sort by due time, earliest first. Each interruption
+   * is a leading zero of the deliveries, because receivers of 0.7.0 would skip a name with a further field.
+   */
+  laterLane({ dueMs, priority, deliveries, interruptions }: Lane): string {
+    const due = String(Math.ceil(dueMs)).padStart(16, "0");
+    return `${this.messages}/later-${due}-${priority}-${"0".repeat(interruptions)}${deliveries}`;
   }
 
   /** Returns the dead-letter path for a message. */
@@ -125,7 +132,7 @@ export function deliveriesOf(message: string): string {
   return `${message}/deliveries`;
 }
 
-/** Returns the path of the key whose version counts those of the deliveries that use up no attempt. */
+/** Returns the path of the key whose version counts those of the deliveries that a shutdown interrupted. */
 export function interruptionsOf(message: string): string {
   return `${message}/interruptions`;
 }

@@ -14,7 +14,10 @@ export interface Ownership {
   readonly shared?: boolean | undefined;
 }
 
-/** Ownership of several mutexes, as `lockAll` returns it. As a fence, it requires that all of them are held. */
+/**
+ * Ownership of several mutexes. As a fence, it requires that all of them are held, and must be the object from
+ * `lockAll` or `withLock`, not a copy.
+ */
 export interface JointOwnership {
   /** The locks. */
   readonly locks: readonly Ownership[];

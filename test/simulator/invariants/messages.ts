@@ -91,12 +91,9 @@ export class Messages {
     const before = this.#deliveries.get(text) ?? [];
     this.#deliveries.set(text, [...before, { delivery, token }]);
     if (delivery > 1) this.#redelivered += 1;
-    // Clients may report deliveries out of order, so order them by their tokens. An orderly shutdown uses up
-    // no attempt, so a later delivery may have the same number, but never 1.
-    const follows = (earlier: number, later: number): boolean => later >= Math.max(2, earlier);
-    const isTold = before.every((other) =>
-      other.token < token ? follows(other.delivery, delivery) : follows(delivery, other.delivery),
-    );
+    // Clients may report deliveries out of order, so check that the delivery count increases with the token
+    // instead.
+    const isTold = before.every((other) => other.token < token === other.delivery < delivery);
     if (isTold) return;
     violated("QUEUE", `${client} was not told that ${text} was delivered before`, {
       delivery,

@@ -22,7 +22,7 @@ export const messageMutations: readonly Mutation[] = [
     wrong: "a message that was delivered before comes as if for the first time",
     violates: ["QUEUE"],
     theme: "sharedWork",
-    edits: [{ file: receive, find: "(counted.previous?.version ?? 0)", replace: "0" }],
+    edits: [{ file: receive, find: "(deliveries?.version ?? 0)", replace: "0" }],
   },
   {
     name: "done-told-before-it-is",

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, expect, it, type MockInstance, vi } from "vitest";
 import { op } from "../../../sdk/src/kv/op.js";
 import { listRequest, txnRequest } from "../../../sdk/src/kv/request.js";
-import { entryPath, frontOfQueue, placeInQueue } from "../../../sdk/src/recipes/ownership/queue.js";
+import { sequentialPath } from "../../../sdk/src/kv/sequential-path.js";
+import { frontOfQueue, placeInQueue } from "../../../sdk/src/recipes/ownership/queue.js";
 import { toList, toTxn } from "../../../server/src/api/native/requests.js";
 import { type CommandBody, type Result, StateMachine } from "../../../server/src/state-machine/index.js";
 import { OrderedCursor } from "../../../server/src/state-machine/keys/ordered-keys.js";
@@ -39,7 +40,7 @@ it("the cost of a waiter's queue check does not grow with the number of keys bel
     expect(machine.read(toList(listRequest(path, options)))).toMatchObject({ kind: "range" });
     return { revision: machine.revision, nodes: [], more: false };
   });
-  const entry = { key: "/app", path: entryPath("/app", 1), token: 1 };
+  const entry = { key: "/app", path: sequentialPath("/app", 1), token: 1 };
   await placeInQueue({ list }, entry, new AbortController().signal);
   expect(list).toHaveBeenCalledOnce();
   expect(steps.mock.calls.length).toBeLessThan(100);

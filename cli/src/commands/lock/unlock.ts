@@ -1,5 +1,5 @@
 import { type Contender, innerQueueWarning, readContenders } from "@quorate/common/recipes/lock-contenders";
-import { detachedRemainingMs, holderRelease } from "@quorate/common/recipes/lock-holders";
+import { detachedRemainingMs, holderRelease, revokeIfEmpty } from "@quorate/common/recipes/lock-holders";
 import type { Quorate } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
@@ -97,14 +97,14 @@ async function release(
 ): Promise<boolean> {
   const { compare, op } = await import("@quorate/sdk");
   const { entry } = holder;
-  const isDetached = (await detachedRemainingMs(entry, () => client.leaseStatus(entry.lease))) !== undefined;
+  const readLease = () => client.leaseStatus(entry.lease);
+  const isDetached = (await detachedRemainingMs(entry, readLease)) !== undefined;
   if (isDetached && note !== undefined) {
     throw new CommandFailure(
       exitCode.failed,
       `${key}: the lock is detached, so no process receives requests: wait for its TTL, or omit --request to remove it`,
     );
   }
-  if (isDetached) return client.releaseLock({ key, token: holder.token });
   const { compare: own, change } = holderRelease(entry, note);
   const operation =
     change.kind === "delete"
@@ -112,5 +112,6 @@ async function release(
       : op.put(change.path, change.note, { lease: change.lease });
   const compares = [compare.createRevision(own.path).equals(own.createRevision)];
   const { succeeded } = await client.txn({ compares, then: [operation] });
+  if (succeeded && isDetached) await revokeIfEmpty(readLease, () => client.revokeLease(entry.lease));
   return succeeded;
 }

@@ -14,7 +14,7 @@ export const queueConsume = defineCommand({
   name: "queue consume",
   summary: "Run a command for each message, until Ctrl-C",
   details:
-    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries it is moved to the dead-letter queue (see `queue redrive`). It is stopped like the command of `quorate lock`, so that it ends before another receiver gets its message. If it is stopped, also by Ctrl-C, the message is not done, whatever the exit code.",
+    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries it is moved to the dead-letter queue (see `queue redrive`). It is stopped like the command of `quorate lock`, so that it ends before another receiver gets its message. If it is stopped, also by Ctrl-C, the message is not done, whatever the exit code. Up to ten deliveries that Ctrl-C or SIGTERM interrupts do not count.",
   positionals: {
     key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
   },

@@ -1,16 +1,17 @@
-import { detachedRemainingMs, revokeIfEmpty } from "#common/recipes/lock-holders";
+import { revokeIfEmpty } from "#common/recipes/lock-holders";
+import { unless } from "#common/recipes/unless";
 import { isFinal } from "../../errors/classification.js";
 import { Fenced, InvalidArgument, LeaseNotFound } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import type { DeleteOptions, GetOptions, Ownership, PutOptions } from "../../kv/options.js";
 import type { DeleteOutcome, PutOutcome } from "../../kv/outcome.js";
+import { sequentialPath } from "../../kv/sequential-path.js";
 import type { Leases } from "../../lease/leases.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { RestartPause } from "../../process/retry.js";
 import { timeLeft } from "../../process/time-left.js";
 import { Held } from "../ownership/held.js";
 import type { DetachedLockOptions } from "../ownership/options.js";
-import { entryPath } from "../ownership/queue.js";
 import type { Lock } from "./lock.js";
 
 /**
@@ -92,7 +93,7 @@ export async function renewLock(
 ): Promise<number> {
   const left = timeLeft(options);
   // The lease outlives an entry that an operator has deleted, so its renewal alone proves nothing.
-  const entry = await client.get(entryPath(key, token), { ...options, ...left(), keysOnly: true });
+  const entry = await client.get(sequentialPath(key, token), { ...options, ...left(), keysOnly: true });
   const message = `renewLock ${key}: the lock is no longer held under token ${token}: it expired or was released`;
   if (entry?.createRevision !== token || entry.lease !== lease) throw new Fenced(message);
   try {
@@ -125,12 +126,12 @@ async function releaseByToken(client: LeaseClient, fence: Ownership, given: Call
   const { key, token } = fence;
   const left = timeLeft(given);
   const options = (): CallOptions => ({ ...given, ...left() });
-  const entry = await client.get(entryPath(key, token), { ...options(), keysOnly: true });
+  const entry = await client.get(sequentialPath(key, token), { ...options(), keysOnly: true });
   if (entry?.createRevision !== token || entry.lease === 0) return false;
   const readLease = () => client.leaseStatus(entry.lease, options());
-  const status = await readLease();
-  if (status === undefined) return false;
-  if ((await detachedRemainingMs(entry, async () => status)) === undefined) {
+  // Detaching rewrites the entry. Only its lease tells it from the entry of a leader that has changed its
+  // value. A caller that may not read the lease is trusted, since it may delete the entry in any case.
+  if (entry.version === 1 || (await readLease().catch(unless("PERMISSION_DENIED")))?.session === true) {
     throw new InvalidArgument(
       `releaseLock ${key}: token ${token} is not that of a detached lock; ask its holder with requestRelease, or remove it with \`quorate unlock\``,
     );

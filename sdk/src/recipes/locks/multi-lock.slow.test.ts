@@ -1,5 +1,5 @@
 import { ErrorCode } from "@quorate/proto";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../../test-support/scripted-node.js";
@@ -114,6 +114,68 @@ describe("several locks", () => {
     expect(queued()).toEqual([]);
   });
 
+  it("keeps its turn for the first key", async () => {
+    const taken = await other.lock("/l/a");
+    const order: string[] = [];
+    const calls = Object.entries({ all: client.lockAll(["/l/a", "/l/b"]), one: client.lock("/l/a") });
+    const ends = calls.map(async ([name, call]) => {
+      await using _ = await call;
+      order.push(name);
+    });
+    await eventually(() => queued().filter((path) => path.startsWith("/l/a/")).length === 3);
+    await taken.release();
+    await Promise.all(ends);
+    expect(order).toEqual(["all", "one"]);
+  });
+
+  it.each([0, 1, 50, 99])("enters each queue once if key %i of 100 is busy", async (busy) => {
+    const keys = keysOf(100);
+    const taken = await other.lock(keys[busy]);
+    const { promise: isWaiting, resolve: onWait } = Promise.withResolvers<void>();
+    const waiting = client.lockAll(keys, { onWait });
+    await isWaiting;
+    expect(queued()).toHaveLength(busy + 2);
+    await taken.release();
+    const { locks } = await waiting;
+    // Each revision is an entry of the result, or the release of `taken`.
+    const revisions = (await client.list("/l")).revision - taken.token;
+    expect(revisions).toBe(new Set(locks.map(({ token }) => token)).size + 1);
+  });
+
+  it("releases the later keys if another client gets the first just before it", async () => {
+    // An entry without a lease passes for data until the queue is read.
+    const taken = await other.lock("/l/a");
+    await other.put(taken.path, "");
+    const waiting = client.lockAll(["/l/a", "/l/b"]);
+    await eventually(() => queued().filter((path) => path.startsWith("/l/a/")).length === 2);
+    await (await other.lock("/l/b")).release();
+    await taken.release();
+    await (await waiting).release();
+    expect(queued()).toEqual([]);
+  });
+
+  it("acquires keys whose values do not fit in one request", async () => {
+    await using all = await client.lockAll(keysOf(20), { value: "x".repeat(100_000) });
+    expect(all.locks).toHaveLength(20);
+  });
+
+  it.each(["/l/b\ud800", `/l/${"b".repeat(9_000)}`])(
+    "leaves no entry if a later key is invalid (%#)",
+    async (key) => {
+      await expect(client.lockAll(["/l/a", key])).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+      await eventually(() => queued().length === 0);
+    },
+  );
+
+  it("leaves no entry if it is aborted while its requests are under way", async () => {
+    const stop = new AbortController();
+    const acquiring = client.lockAll(keysOf(50), { signal: stop.signal });
+    setImmediate(() => stop.abort());
+    await expect(acquiring).rejects.toMatchObject({ code: "CANCELLED" });
+    await client.get("/l");
+    await eventually(() => queued().length === 0);
+  });
+
   it("fences every kind of write with all of 100 locks", async () => {
     const fence = await client.lockAll(keysOf(100));
     expect((await client.put("/s", "", { fence, sequential: true })).path).toMatch(/^\/s\/\d{16}$/);
@@ -125,20 +187,42 @@ describe("several locks", () => {
     await expect(client.grantLease(5_000, { fence })).rejects.toThrow("takes only one lock");
   });
 
-  it("the cluster rejects a write if only the last of its locks is lost", async () => {
-    const locks = await Promise.all(keysOf(3).map((key) => client.lock(key)));
-    const fence = JSON.parse(JSON.stringify({ locks }));
-    await locks[2].release();
-    const writes = [
-      client.put("/a", "", { fence }),
-      client.delete("/l", { fence, recursive: true }),
-      client.txn({ compares: [compare.exists("/none")], otherwise: [op.put("/a", "")], fence }),
-      client.txn({ then: [op.get("/a")], fence }),
-      client.transact((tx) => tx.put("/a", ""), { fence }),
-      client.queue("/mail").send("", { fence }),
-    ].map((write) => write.catch((error) => error.code));
-    expect(await Promise.all(writes)).toEqual(Array(6).fill("FENCED"));
-    expect(queued().sort()).toEqual([locks[0].path, locks[1].path]);
+  // The node is a real server, so this also pins the wording by which the SDK recognizes the rejection.
+  it.each(
+    Object.entries({
+      put: (fence) => client.put("/a", "", { fence }),
+      "failing put": (fence) => client.put("/a", "", { fence, ifModRevision: 1 }),
+      delete: (fence) => client.delete("/l", { fence, recursive: true }),
+      otherwise: (fence) =>
+        client.txn({ compares: [compare.exists("/no")], otherwise: [op.put("/a", "")], fence }),
+      "failing txn": (fence) => client.txn({ compares: [compare.exists("/no")], fence }),
+      read: (fence) => client.txn({ then: [op.get("/a")], fence }),
+      transact: (fence) => client.transact((tx) => tx.put("/a", ""), { fence }),
+      send: (fence) => client.queue("/mail").send("", { fence }),
+    }),
+  )("the cluster rejects a %s if only the last of its locks is lost", async (_name, write) => {
+    const fence = await client.lockAll(keysOf(3));
+    // The client must not learn of the loss, or it would release the other locks.
+    vi.spyOn(fence.locks[0], "release").mockResolvedValue();
+    await other.delete(fence.locks[2].path);
+    await expect(write(fence)).rejects.toMatchObject({
+      code: "FENCED",
+      message: expect.stringContaining("one of the locks that fence this write"),
+    });
+    expect(queued().filter((path) => !path.startsWith("/l/"))).toEqual([]);
+  });
+
+  it("refuses a list of locks that lockAll did not return, which may name a waiter", async () => {
+    const fence = { locks: [await client.lock("/l/a"), await client.lock("/l/b")] };
+    await expect(client.put("/a", "", { fence })).rejects.toThrow(/^put: .*result of lockAll/);
+  });
+
+  it("says that the locks count against the limit of a transaction", async () => {
+    const then = keysOf(65).map((key) => op.put(`/data${key}`, ""));
+    await expect(client.withLock(keysOf(65), () => client.txn({ then }))).rejects.toMatchObject({
+      code: "TOO_LARGE",
+      message: expect.stringMatching(/^txn: .*128 operations.*65 locks/),
+    });
   });
 
   it("withLock runs its function under several keys, and releases them", async () => {

@@ -1,18 +1,19 @@
 import { abortWith, onceAborted } from "../../process/abort-listeners.js";
+import { unlessAborted } from "../../process/timeout.js";
 import { Contender } from "../ownership/contender.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { exclusiveRules } from "../ownership/queue-rules.js";
 import type { WaitAccount } from "../ownership/wait-account.js";
+import { acquireLaterIfFree } from "./free-locks.js";
 
-// Acquires several mutexes. It tries all of the missing keys at once, keeps those that sort before the first
-// busy one, and waits for that one. Each try is a transaction of its own, and the session sends them together,
-// so free keys cost one round trip however many they are.
+// Acquires several mutexes by waiting for each in key order. The later keys are also requested together with
+// the first, on the condition that they are free, so that free keys cost one round trip however many they are.
 //
 // Invariants:
 // 1. Each key is acquired by an ordinary contender. So it excludes other holders, rejects other kinds of lock,
 //    and removes its entry if it fails, as for a single lock.
-// 2. A call waits for a key only while it keeps no key that sorts later, so calls cannot deadlock.
-// 3. Each contender that acquires its key is either returned or released.
+// 2. The call joins the queue of the first key at once, and keeps its place in every queue in which it waits.
+// 3. A call waits for a key only while it keeps no key that sorts later, so calls cannot deadlock.
+// 4. Each contender that acquires its key is either returned or released.
 
 /** What the contenders of one call share. */
 export interface JointRequest {
@@ -21,8 +22,6 @@ export interface JointRequest {
   readonly account: WaitAccount;
   readonly onWait: (() => void) | undefined;
 }
-
-const tryingRules = { ...exclusiveRules, blocking: false };
 
 /** Resolves with a contender for each key, in key order. Starts over if it loses one while it waits. */
 export async function acquireInOrder(
@@ -39,14 +38,19 @@ export async function acquireInOrder(
       held.push(contender);
       onceAborted(contender.signal, () => waiting.abort(contender.signal.reason));
     };
+    const later = acquireLaterIfFree(request.client, sorted, request.value, waiting.signal);
+    let hasWaited = false;
+    const releaseLater = (): void => void later.then((contenders) => contenders.forEach(release));
+    const onWait = (): void => {
+      // Another client can get the first key between the two requests.
+      if (held.length === 0) releaseLater();
+      hasWaited = true;
+      request.onWait?.();
+    };
     try {
-      while (held.length < sorted.length) {
-        const missing = sorted.slice(held.length);
-        // A single key gains nothing from a try.
-        if (missing.length > 1) (await acquireFree(request, missing, waiting.signal)).forEach(keep);
-        waiting.signal.throwIfAborted();
-        const busy = sorted[held.length];
-        if (busy !== undefined) keep(await waitFor(request, busy, waiting.signal));
+      for (let key = sorted[0]; key !== undefined; key = sorted[held.length]) {
+        keep(await waitFor({ ...request, onWait }, key, waiting.signal));
+        if (held.length === 1 && !hasWaited) (await unlessAborted(later, waiting.signal)).forEach(keep);
       }
       waiting.signal.throwIfAborted();
       return held;
@@ -54,32 +58,12 @@ export async function acquireInOrder(
       // The releases below also abort `waiting`.
       const wasLost = waiting.signal.aborted && !signal.aborted;
       held.forEach(release);
+      releaseLater();
       if (!wasLost) throw error;
     } finally {
       forget();
     }
   }
-}
-
-/**
- * Acquires the keys up to the first that fails, without waiting for another client. Never rejects: the wait
- * for that key meets the same error, unless it was temporary.
- */
-async function acquireFree(
-  { client, value, account }: JointRequest,
-  keys: readonly string[],
-  signal: AbortSignal,
-): Promise<Contender[]> {
-  const tries = await Promise.allSettled(
-    keys.map((key, at) => {
-      const listeners = at === 0 ? { onQueued: account.request(key, [key]) } : undefined;
-      return Contender.acquire(client, key, value, { signal }, { rules: tryingRules, listeners });
-    }),
-  );
-  const acquired = tries.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
-  const failedAt = tries.findIndex(({ status }) => status === "rejected");
-  if (failedAt >= 0) acquired.splice(failedAt).forEach(release);
-  return acquired;
 }
 
 function waitFor(
@@ -93,5 +77,5 @@ function waitFor(
 
 /** A release that times out continues in the background. */
 function release(contender: Contender): void {
-  contender.release().catch(() => undefined);
+  void contender.finish();
 }

@@ -70,10 +70,11 @@ export async function runOnce<Owned extends Held | MultiLock, Result>(
 /** Treats the contenders of several locks as one. */
 function jointHolder({ locks }: MultiLock): Pick<Contender, "supervise" | "finish"> {
   const contenders = locks.map((lock) => Held.contenderOf(lock));
-  const [first] = contenders;
   return {
-    // The loss of one lock releases the others.
-    supervise: async (work, holdMaxMs) => (first === undefined ? work() : first.supervise(work, holdMaxMs)),
+    supervise: async (work, holdMaxMs) => {
+      const running = work();
+      return Promise.race(contenders.map((contender) => contender.supervise(() => running, holdMaxMs)));
+    },
     finish: async () => {
       const losses = await Promise.all(contenders.map((contender) => contender.finish()));
       return losses.find((loss) => loss !== undefined);

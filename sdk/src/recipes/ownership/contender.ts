@@ -4,7 +4,7 @@ import { Deadline } from "../../process/deadline.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { leaveQueue, untilLeft } from "./departure.js";
-import type { EntryPreconditions } from "./enter-queue.js";
+import type { Entered, EntryPreconditions } from "./enter-queue.js";
 import { HoldExceeded } from "./hold-limit.js";
 import { beginHold, type HoldEnd, type HoldKind } from "./hold-observer.js";
 import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
@@ -21,6 +21,8 @@ export interface Contention {
   readonly rules?: QueueRules;
   readonly kind?: KindRule;
   readonly preconditions?: EntryPreconditions;
+  /** The entry, if the caller has put it already. The contender removes it if it fails. */
+  readonly entered?: Entered;
   /** How metrics describe the ownership. Default "lock". */
   readonly hold?: HoldKind | undefined;
   /** `onWait` is the application's, and comes with its options. */
@@ -92,7 +94,14 @@ export class Contender implements Ownership {
     key: string,
     value: string | Uint8Array,
     options: AcquireOptions & WaitListener & HoldLimit,
-    { rules = exclusiveRules, kind = mutexKind(key), preconditions, listeners, hold }: Contention = {},
+    {
+      rules = exclusiveRules,
+      kind = mutexKind(key),
+      preconditions,
+      entered,
+      listeners,
+      hold,
+    }: Contention = {},
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
     const account = new WaitAccount(client, options.timeoutMs);
@@ -100,7 +109,7 @@ export class Contender implements Ownership {
     // A caller that listens for the entry also has the timeout, and explains it.
     const onQueued = listeners?.onQueued ?? account.request(lock, [key, ...rules.others]);
     const contend = async (stop: AbortController): Promise<Contender> => {
-      const request = { key, value, rules, kind, preconditions };
+      const request = { key, value, rules, kind, preconditions, entered };
       const admitted = await waitInQueue(client, request, { ...listeners, onQueued, onWait }, stop);
       return new Contender(client, admitted, rules.shared, options.holdMaxMs, hold);
     };

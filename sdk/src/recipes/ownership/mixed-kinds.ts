@@ -3,10 +3,11 @@ import { bounds } from "../../bounds.js";
 import { Compacted, InvalidArgument } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import type { Listing } from "../../kv/outcome.js";
+import { sequentialPath } from "../../kv/sequential-path.js";
 import type { TxnOp } from "../../kv/txn.js";
 import { retryTemporary } from "../../process/retry.js";
 import { waitForDeletion } from "./deletion-wait.js";
-import { entryPath, isItem, isQueued, readSince } from "./queue.js";
+import { isItem, isQueued, readSince } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 import { type KindRule, Taken } from "./queue-rules.js";
 
@@ -125,7 +126,7 @@ function lookUp(
   // Nobody acquires a lock behind an ordinary sequential key.
   if (entry !== undefined) return isItem(entry) ? undefined : entry;
   const last = nodes.at(-1)?.path;
-  return more && last !== undefined && last < entryPath(queue, token) ? "later" : undefined;
+  return more && last !== undefined && last < sequentialPath(queue, token) ? "later" : undefined;
 }
 
 /** Reads the first entry of a kind at the revision `token`. It skips the data that sorts before the queue. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { sequentialPath } from "../../kv/sequential-path.js";
 import { awaitsGrant, decide, isUncontended, planChecks } from "./ownership-decision.js";
-import { entryPath } from "./queue.js";
 import { exclusiveRules } from "./queue-rules.js";
 
 const KEY = "/l/own";
@@ -17,10 +17,14 @@ const etcdClients = { kind: "etcdClients", key: KEY };
 /** The response to a put, whose listing shows the entries with these tokens. */
 function entered(tokens: number[], isBehindEtcd = false) {
   const nodes = tokens.map((createRevision) => {
-    const path = entryPath(KEY, createRevision);
+    const path = sequentialPath(KEY, createRevision);
     return { path, entry: { path, createRevision, lease: 1, version: 1 } };
   });
-  return { entry: { key: KEY, path: entryPath(KEY, TOKEN), token: TOKEN }, front: { nodes }, isBehindEtcd };
+  return {
+    entry: { key: KEY, path: sequentialPath(KEY, TOKEN), token: TOKEN },
+    front: { nodes },
+    isBehindEtcd,
+  };
 }
 
 /** The checks of a contender, as an array. */

@@ -1,4 +1,5 @@
 import type { Listing } from "../../kv/outcome.js";
+import { sequentialPath } from "../../kv/sequential-path.js";
 import { retryTemporary } from "../../process/retry.js";
 import { within } from "../../process/timeout.js";
 import { waitForDeletion } from "./deletion-wait.js";
@@ -7,14 +8,7 @@ import { etcdContenders } from "./etcd-contenders.js";
 import { pauseForKeepAlive } from "./lapsed-session.js";
 import { goneError } from "./own-entry.js";
 import { decide, isUncontended, planChecks, type QueueCheck } from "./ownership-decision.js";
-import {
-  entryPath,
-  placeInQueue,
-  type QueueEntry,
-  type QueuePlace,
-  readSince,
-  retryPagedRead,
-} from "./queue.js";
+import { placeInQueue, type QueueEntry, type QueuePlace, readSince, retryPagedRead } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 import { type QueueRules, Taken } from "./queue-rules.js";
 
@@ -99,7 +93,7 @@ function readPlace(
 ): Promise<QueuePlace> {
   const { token } = entry;
   // In another queue, this is the place that an entry with the same token would have.
-  const position: QueueEntry = { key, path: entryPath(key, token), token };
+  const position: QueueEntry = { key, path: sequentialPath(key, token), token };
   if (kind === "etcdClients") return placeAmongEtcdClients(client, position, since, signal);
   return retryTemporary(() => placeInQueue(client, position, signal, since, front), signal);
 }

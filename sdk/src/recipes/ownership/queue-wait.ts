@@ -45,7 +45,7 @@ export async function waitInQueue(
 ): Promise<Admitted> {
   const { rules, kind } = request;
   const { signal } = stop;
-  const entered = await enterQueue(client, request, signal);
+  const entered = request.entered ?? (await enterQueue(client, request, signal));
   const { entry } = entered;
   onQueued?.(entry);
 
@@ -74,7 +74,7 @@ export async function waitInQueue(
     if (!(error instanceof Fenced)) keepDespiteAbort(error);
     await waitForRemoval(client, removal, signal);
     await enterAgain(client, error, signal);
-    return waitInQueue(client, request, { onQueued, onWait, onLeave }, stop, wait);
+    return waitInQueue(client, { ...request, entered: undefined }, { onQueued, onWait, onLeave }, stop, wait);
   }
 }
 

@@ -55,9 +55,6 @@ const ENTERING_NODES = 2;
 /** The factor by which each backward scan widens. */
 const LOOK_BACK_GROWTH = 16;
 
-/** Path of the queue entry with a token. */
-export const entryPath = sequentialPath;
-
 /** Whether `entry` is a native API client's entry in the queue for `key`. */
 export function isQueued(key: string, entry: Entry | undefined): entry is Entry {
   return entry !== undefined && isSequentialEntry(key, entry);
@@ -133,11 +130,11 @@ export async function placeInQueue(
   const options = { ...readSince(since), signal };
   // List recursively, as in `frontOfQueue`, so that the server does not count children.
   const first = { ...options, limit: FRONT_NODES, recursive: true };
-  const front = await scanQueue(client, entry, entryPath(entry.key, 0), first, known);
+  const front = await scanQueue(client, entry, sequentialPath(entry.key, 0), first, known);
   if (front.complete) return front;
   for (let revisions = FRONT_NODES; ; revisions *= LOOK_BACK_GROWTH) {
     const from = Math.max(0, entry.token - revisions);
-    const place = await scanQueue(client, entry, entryPath(entry.key, from), options);
+    const place = await scanQueue(client, entry, sequentialPath(entry.key, from), options);
     // All entries that were ahead of it may have been deleted since.
     if (place.predecessor !== undefined || from === 0) return place;
   }
@@ -164,7 +161,7 @@ export async function entriesAhead(
 ): Promise<EntriesAhead> {
   for (let revisions = count + 1; ; revisions *= Math.sqrt(LOOK_BACK_GROWTH)) {
     const from = Math.max(0, entry.token - revisions);
-    const scan = await scanQueue(client, entry, entryPath(entry.key, from), options);
+    const scan = await scanQueue(client, entry, sequentialPath(entry.key, from), options);
     if (scan.ahead.length >= count || from === 0) return { ...scan, ahead: scan.ahead.slice(-count) };
   }
 }

@@ -2,34 +2,54 @@ import { claimOf, deliveriesOf, interruptionsOf, type MessageLocation } from "#c
 import { compare } from "../../kv/compare.js";
 import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
+import { sequentialPath } from "../../kv/sequential-path.js";
 import { leaveQueue } from "../ownership/departure.js";
-import { entryPath } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
+
+/**
+ * How many deliveries of one message may end in a shutdown without counting against `attemptsMax`. Without a
+ * limit, a message whose work hangs until it is aborted would block its queue for ever.
+ */
+const FREE_INTERRUPTIONS_MAX = 10;
 
 /** A message, and the key (claim) that locks it for one receiver. */
 export interface Claim {
   readonly place: MessageLocation;
   readonly entry: Entry;
   readonly token: number;
-  /** The deliveries that count against `attemptsMax`, including this one. */
-  readonly attempts: number;
-  /** Whether another receiver may have processed the message. */
-  readonly isRedelivery: boolean;
+  /** The number of deliveries, including this one. */
+  readonly attempt: number;
+  /** How many of the earlier deliveries a shutdown interrupted. */
+  readonly interruptions: number;
+  /** Whether the previous delivery is one of them. */
+  readonly followsInterruption: boolean;
 }
 
 /**
- * Why a receiver returns a message without an outcome. Only `abandoned` uses up an attempt. `interrupted` is
- * an orderly shutdown, and `unseen` a claim that completed too late for its receiver to see the message.
+ * Returns the number of deliveries, including this one, that count against `attemptsMax`.
+ *
+ * Invariant: a message is delivered at most `attemptsMax + FREE_INTERRUPTIONS_MAX` times. A limit of 1 asks
+ * that no work is repeated, so it has no exception.
+ */
+export function countedAttempts({ attempt, interruptions }: Claim, attemptsMax: number): number {
+  return attemptsMax === 1 ? attempt : attempt - Math.min(interruptions, FREE_INTERRUPTIONS_MAX);
+}
+
+/**
+ * Why a receiver returns a message without an outcome. `interrupted` is an orderly shutdown, and `unseen` a
+ * claim that completed too late for its receiver to see the message.
  */
 type Ending = "abandoned" | "interrupted" | "unseen";
 
 /** Returns a message to the queue, and resolves once another receiver can get it. Never rejects. */
 export async function giveBack(client: QueueClient, claim: Claim, ending: Ending): Promise<void> {
-  const { place, token, isRedelivery } = claim;
+  const { place, token, attempt } = claim;
   const key = claimOf(place.path);
-  const own = { key, path: entryPath(key, token), token };
+  const own = { key, path: sequentialPath(key, token), token };
   if (ending === "abandoned") return leaveQueue(client, own);
-  if (ending === "unseen" && !isRedelivery) return leaveQueue(client, own, [deliveriesOf(place.path)]);
+  // A counter cannot be lowered, only deleted, so any other unseen claim counts as interrupted.
+  const isFirst = attempt === place.deliveries + 1;
+  if (ending === "unseen" && isFirst) return leaveQueue(client, own, [deliveriesOf(place.path)]);
   const compares = [compare.createRevision(own.path).equals(token)];
   const then = [op.delete(own.path, { recursive: true }), op.put(interruptionsOf(place.path), "")];
   try {

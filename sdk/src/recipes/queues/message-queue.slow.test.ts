@@ -260,8 +260,9 @@ describe("a message queue", () => {
     await (await open(node)).queue(path).send("deadly");
     for (let i = 0; i < 2; i += 1) {
       const client = await open(node);
-      await client.queue(path, { attemptsMax: 2 }).receive();
-      await client.close();
+      const { key } = await client.queue(path, { attemptsMax: 2 }).receive();
+      // All that the cluster sees of a death is that the claim ends.
+      await client.delete(key, { recursive: true });
     }
     const mail = (await open(node)).queue(path, { attemptsMax: 2 });
     const stop = new AbortController();
@@ -332,11 +333,10 @@ describe("a message queue", () => {
     for (const thrown of ["half \ud83d", unspeakable, "x".repeat(2_000_000), "last"]) {
       await mail.send("1");
       const stop = new AbortController();
-      const work = async (): Promise<never> => {
-        stop.abort();
-        throw thrown;
-      };
-      await mail.consume(work, { signal: stop.signal });
+      await mail.consume(() => Promise.reject(thrown), {
+        signal: stop.signal,
+        onFailure: () => stop.abort(),
+      });
     }
     const reasons = keys(node).filter((key) => key.endsWith("/reason"));
     expect(reasons).toHaveLength(4);
@@ -431,30 +431,110 @@ describe("a message queue", () => {
   });
 });
 
-it.each(["signal", "close"])("a shutdown by %s uses up no attempt, but marks a redelivery", async (how) => {
-  const node = await startNode();
-  const mail = (await open(node)).queue(path, { attemptsMax: 2 });
-  await mail.send("long job");
-  const attempts: number[] = [];
-  for (let shutdowns = 1; shutdowns <= 3; shutdowns += 1) {
-    const [client, stop] = [await open(node), new AbortController()];
-    const work = async (signal: AbortSignal, { attempt }: Message): Promise<void> => {
-      attempts.push(attempt);
-      await once(signal, "abort");
-      signal.throwIfAborted();
+describe("a shutdown", () => {
+  const hang = async (signal: AbortSignal): Promise<void> => {
+    if (!signal.aborted) await once(signal, "abort");
+    signal.throwIfAborted();
+  };
+
+  /** Each starts to work on a message, interrupts that, and resolves with the message's `attempt`. */
+  const interrupt = {
+    async signal(_client, queue, work = hang) {
+      const [stop, attempts] = [new AbortController(), []];
+      const start = (signal, { attempt }) => {
+        attempts.push(attempt);
+        stop.abort();
+        return work(signal);
+      };
+      await queue.consume(start, { signal: stop.signal });
+      return attempts[0];
+    },
+    ownError: (client, queue) => interrupt.signal(client, queue, () => Promise.reject(new Error("stopping"))),
+    async closeAfterReceive(client, queue) {
+      const { attempt } = await queue.receive();
+      await client.close();
+      return attempt;
+    },
+    async close(client, queue) {
+      const started = Promise.withResolvers<number>();
+      const start = (signal, { attempt }) => {
+        started.resolve(attempt);
+        return hang(signal);
+      };
+      const consuming = queue.consume(start).catch(() => undefined);
+      await started.promise;
+      await Promise.all([client.close(), consuming]);
+      return started.promise;
+    },
+  };
+
+  async function queueWithMessage(attemptsMax: number) {
+    const node = await startNode();
+    const client = await open(node);
+    const mail = client.queue(path, { attemptsMax });
+    await mail.send("long job");
+    const interruptBy = async (how: string) => {
+      const other = await open(node);
+      return interrupt[how](other, other.queue(path, { attemptsMax }));
     };
-    const consuming = client.queue(path, { attemptsMax: 2 }).consume(work, { signal: stop.signal });
-    const ended = consuming.catch(() => undefined);
-    await eventually(() => attempts.length === shutdowns);
-    if (how === "signal") stop.abort();
-    else await client.close();
-    await ended;
+    /** Shows that the message is not delivered again, and returns the reason in its dead letter. */
+    const reasonOfDeath = async () => {
+      await mail.send("next");
+      expect((await mail.receive()).text()).toBe("next");
+      return (await client.list(`${path}/dead`, { recursive: true })).nodes.at(-1)?.entry?.text();
+    };
+    return { client, mail, interruptBy, reasonOfDeath };
   }
-  expect(attempts).toEqual([1, 2, 2]);
-  await (await mail.receive()).retry();
-  expect(await mail.count()).toMatchObject({ dead: 0 });
-  await (await mail.receive()).retry();
-  expect(await mail.count()).toMatchObject({ dead: 1 });
+
+  it.each(Object.keys(interrupt))(
+    "by %s raises `attempt`, but does not count against the limit",
+    async (how) => {
+      const { mail, interruptBy } = await queueWithMessage(2);
+      for (const attempt of [1, 2, 3]) expect(await interruptBy(how)).toBe(attempt);
+      await (await mail.receive()).retry();
+      expect(await interruptBy(how)).toBe(5);
+      expect(await mail.count()).toMatchObject({ dead: 0 });
+      await (await mail.receive()).retry();
+      expect(await mail.count()).toMatchObject({ dead: 1 });
+    },
+  );
+
+  it("is free only ten times for one message, also across a retry", async () => {
+    const { mail, interruptBy, reasonOfDeath } = await queueWithMessage(3);
+    for (let count = 0; count < 6; count += 1) await interruptBy("signal");
+    await (await mail.receive()).retry();
+    for (let attempt = 8; attempt <= 13; attempt += 1) expect(await interruptBy("signal")).toBe(attempt);
+    expect(await reasonOfDeath()).toBe("the consumer was shut down");
+  });
+
+  it.each(["signal", "close"])("by %s never repeats work with attemptsMax 1", async (how) => {
+    const { interruptBy, reasonOfDeath } = await queueWithMessage(1);
+    await interruptBy(how);
+    expect(await reasonOfDeath()).toBe("the consumer was shut down");
+  });
+
+  it("does not lengthen the delay after a failure", async () => {
+    const { client, mail, interruptBy } = await queueWithMessage(2);
+    for (let count = 0; count < 6; count += 1) await interruptBy("signal");
+    const stop = new AbortController();
+    const fail = () => Promise.reject(new Error("failed"));
+    const consuming = mail.consume(fail, { signal: stop.signal, retryDelayMs: 600_000 });
+    await eventually(async () => (await mail.count()).delayed === 1);
+    stop.abort();
+    await consuming;
+    const [lane] = (await client.list(`${path}/messages`)).nodes;
+    expect(Number(/later-(\d+)/.exec(lane.path)?.[1]) - Date.now()).toBeLessThan(1_200_000);
+  });
+
+  it("does not include the loss of an enclosing lock", async () => {
+    const { client, mail, reasonOfDeath } = await queueWithMessage(2);
+    for (let count = 0; count < 2; count += 1) {
+      const consume = (signal, lock) =>
+        mail.consume((stop) => client.delete(lock.path, { fence: null }).then(() => hang(stop)), { signal });
+      await expect(client.withLock("/worker", consume)).rejects.toMatchObject({ code: "FENCED" });
+    }
+    expect(await reasonOfDeath()).toBe("no receiver reported an outcome");
+  });
 });
 
 it("names the limit of one message for each queue and priority in a transaction", async () => {

@@ -5,7 +5,12 @@ import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { isFinal, isTemporary } from "../../errors/classification.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
 import { inCall } from "../../errors/in-call.js";
-import { OutcomeUnknown, type QuorateError, QuotaExceeded } from "../../errors/quorate-error.js";
+import {
+  OutcomeUnknown,
+  OwnershipLost,
+  type QuorateError,
+  QuotaExceeded,
+} from "../../errors/quorate-error.js";
 import { thrownText } from "../../errors/thrown-text.js";
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
@@ -29,7 +34,7 @@ import type { QueueClient, WorkSource } from "../ownership/queue-client.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
 import { whileWaiting } from "../ownership/waiting.js";
 import { queueCalls } from "./arguments.js";
-import { giveBack } from "./claim.js";
+import { type Claim, countedAttempts, giveBack } from "./claim.js";
 import { Message } from "./message.js";
 import type { ConsumeOptions, MessageOptions, QueueCount, QueueOptions, SendOptions } from "./options.js";
 import { Claimant } from "./receive.js";
@@ -116,7 +121,12 @@ export class MessageQueue extends Handle {
     const lane =
       delayMs === 0
         ? this.#paths.readyLane(priority)
-        : this.#paths.laterLane({ dueMs: (await this.#clock.now()) + delayMs, priority, deliveries: 0 });
+        : this.#paths.laterLane({
+            dueMs: (await this.#clock.now()) + delayMs,
+            priority,
+            deliveries: 0,
+            interruptions: 0,
+          });
     const { path } = await this.#client.put(lane, value, { ...mutation, ...left(), sequential: true });
     return { path };
   }
@@ -141,7 +151,12 @@ export class MessageQueue extends Handle {
   /** Waits for a message. `timeoutMs` limits the wait, which is unlimited by default. */
   async receive(...args: [options?: AcquireOptions]): Promise<Message> {
     const [options] = queueCalls.receive(...args);
-    return this.#receive("queue.receive", options, () => false);
+    const { closed } = this.#sessions;
+    const { message } = await this.#receive("queue.receive", options, () => closed.aborted);
+    // The end of the session would also return the message, but would not record the shutdown.
+    const forget = onceAborted(closed, () => void message[Symbol.asyncDispose]().catch(() => undefined));
+    onceAborted(message.signal, forget);
+    return message;
   }
 
   /** `action` is the name of the public call, for error messages. For `isShuttingDown`, see `Delivery`. */
@@ -149,7 +164,7 @@ export class MessageQueue extends Handle {
     action: string,
     { signal, timeoutMs = Number.POSITIVE_INFINITY }: AcquireOptions,
     isShuttingDown: () => boolean,
-  ): Promise<Message> {
+  ): Promise<Received> {
     const deadline = new Deadline(timeoutMs);
     try {
       const client = await this.#sessions.onSession(action, { signal, timeoutMs });
@@ -158,9 +173,12 @@ export class MessageQueue extends Handle {
         const claiming = whileWaiting(client, this.#paths.root, waiting, (stop) =>
           this.#next(client, stop.signal, isShuttingDown),
         );
-        const { message, attempts } = await inCall(action, claiming);
-        if (attempts <= this.#attemptsMax) return message;
-        const reason = "no receiver reported an outcome";
+        const { message, claim } = await inCall(action, claiming);
+        const counted = countedAttempts(claim, this.#attemptsMax);
+        if (counted <= this.#attemptsMax) return { message, counted };
+        const reason = claim.followsInterruption
+          ? "the consumer was shut down"
+          : "no receiver reported an outcome";
         await message.retry({ reason, ...waiting }).finally(() => message[Symbol.asyncDispose]());
       }
     } finally {
@@ -171,8 +189,8 @@ export class MessageQueue extends Handle {
   /**
    * Runs `work` on one message at a time. If `work` returns, the message is acknowledged, even if its signal
    * was aborted; so unfinished work must throw, for example with `signal.throwIfAborted()`. If `work` throws,
-   * the message is redelivered later. Work that ends with the abort of `signal`, or with the client's `close`,
-   * uses up none of the message's attempts. Resolves after `countMax` messages, or when `signal` is aborted
+   * the message is redelivered later. If it throws after `signal` was aborted or the client was closed, that is
+   * a shutdown; see `attemptsMax`. Resolves after `countMax` messages, or when `signal` is aborted
    * and the current work has returned. If no node responds at that point, the last outcome is reported in the
    * background. Rejects if the client is closed, or if permission is denied or storage is full before the
    * first message is received (receiving writes two keys). If that happens later, the call waits and emits a
@@ -181,13 +199,16 @@ export class MessageQueue extends Handle {
   async consume(...args: [work: OwnedWork<Message, unknown>, options?: ConsumeOptions]): Promise<void> {
     const [, { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY, ...failing }] =
       queueCalls.consume(...args);
-    const { departures, work } = this.#sessions;
+    const { closed, departures, work } = this.#sessions;
     const stop = new AbortController();
     const forgetSignal = abortWith(stop, signal === undefined ? [] : [signal]);
     // After such a loss, the writes of `work` would fail for one message after another.
     const forgetLocks = work.onEnclosingLoss((reason) => stop.abort(reason));
     const warning = new RejectionWarning(`queue.consume ${this.#paths.root}: cannot receive messages`);
-    const shared = { stopped: stop.signal, failing, departures, warning };
+    // A lost lock is no shutdown: the message's work may have caused it, for example by hanging.
+    const isShuttingDown = (): boolean =>
+      stop.signal.aborted ? !(stop.signal.reason instanceof OwnershipLost) : closed.aborted;
+    const shared = { stopped: stop.signal, isShuttingDown, failing, departures, warning };
     const consuming = { ...shared, work: work.protect(args[0]), hasBegun: false, left: countMax };
     const consumers = Array.from({ length: concurrency }, () => this.#consume(consuming));
     const ends = await Promise.allSettled(consumers);
@@ -254,14 +275,14 @@ export class MessageQueue extends Handle {
     client: QueueClient,
     signal: AbortSignal,
     isShuttingDown: () => boolean,
-  ): Promise<{ readonly message: Message; readonly attempts: number }> {
+  ): Promise<{ readonly message: Message; readonly claim: Claim }> {
     const claimant = this.#claimants.get(client) ?? new Claimant(client, this.#paths, this.#clock);
     this.#claimants.set(client, claimant);
     for (;;) {
       const claim = await claimant.next(signal);
       if (!client.lapsed && !signal.aborted) {
         const delivery = { claim, attemptsMax: this.#attemptsMax, isShuttingDown };
-        return { message: new Message(client, this.#paths, delivery, this.#clock), attempts: claim.attempts };
+        return { message: new Message(client, this.#paths, delivery, this.#clock), claim };
       }
       // The session may have expired, so deliver no message until a keepalive succeeds.
       void giveBack(client, claim, "unseen");
@@ -271,17 +292,16 @@ export class MessageQueue extends Handle {
   }
 
   async #consume(consuming: Consuming): Promise<void> {
-    const { stopped } = consuming;
-    const isShuttingDown = (): boolean => stopped.aborted || this.#sessions.closed.aborted;
+    const { stopped, isShuttingDown } = consuming;
     while (!stopped.aborted && consuming.left > 0) {
       // Decrement before receiving, so that concurrent consumers do not exceed `countMax`.
       consuming.left -= 1;
       let isDone = false;
       try {
         const receiving = this.#receive("queue.consume", { signal: stopped }, isShuttingDown);
-        const message = await consuming.warning.of(receiving);
+        const received = await consuming.warning.of(receiving);
         consuming.hasBegun = true;
-        isDone = await processMessage(message, consuming);
+        isDone = await processMessage(received, consuming);
       } catch (error) {
         if (stopped.aborted) return;
         if (isFinal(error, !consuming.hasBegun)) throw error;
@@ -322,7 +342,8 @@ export class MessageQueue extends Handle {
   async #measure(): Promise<void> {
     // Half the default timeout, so that a sender with the default timeout still gets the underlying error.
     const timeoutMs = Math.max(1, this.#sessions.requestTimeoutMs / 2);
-    const { keys } = await this.#client.stat(this.#paths.messages, { timeoutMs }).catch(async (error) => {
+    const stat = this.#client.stat(this.#paths.messages, { timeoutMs });
+    const { keys } = await inCall("reading the queue's length", stat).catch(async (error) => {
       this.#lastError = error;
       // Pause inside the shared measurement, so that later senders cannot overtake those that are already
       // waiting.
@@ -339,10 +360,17 @@ export class MessageQueue extends Handle {
   }
 }
 
+/** A message for a receiver, and the number of its deliveries that count against `attemptsMax`. */
+interface Received {
+  readonly message: Message;
+  readonly counted: number;
+}
+
 /** State shared by the concurrent consumers of one `consume` call. */
 interface Consuming {
   readonly work: OwnedWork<Message, unknown>;
   readonly stopped: AbortSignal;
+  readonly isShuttingDown: () => boolean;
   /** How to handle a message whose work threw. */
   readonly failing: Pick<ConsumeOptions, "retryDelayMs" | "onFailure">;
   readonly departures: Departures;
@@ -354,8 +382,8 @@ interface Consuming {
 }
 
 /** Processes a message and reports the outcome. Resolves with whether the message was acknowledged. */
-async function processMessage(message: Message, consuming: Consuming): Promise<boolean> {
-  const { work, stopped, failing } = consuming;
+async function processMessage({ message, counted }: Received, consuming: Consuming): Promise<boolean> {
+  const { work, stopped, isShuttingDown, failing } = consuming;
   const { retryDelayMs = 1_000, onFailure } = failing;
   // Use no timeout, because the message would be redelivered if its outcome were not reported.
   const timeoutMs = Number.POSITIVE_INFINITY;
@@ -371,8 +399,11 @@ async function processMessage(message: Message, consuming: Consuming): Promise<b
       // The work was aborted and did not fail, so the message is redelivered immediately.
       if (stop.signal.aborted && isCancellation(error, stop.signal)) return false;
       const { path, value, attempt } = message;
+      // Work may report an abort with an error of its own. Check first, since `onFailure` may stop the consumer.
+      const isInterrupted = isShuttingDown();
       onFailure?.({ error, path, value, attempt });
-      const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (attempt - 1));
+      if (isInterrupted) return false;
+      const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (counted - 1));
       report = retryTemporary(
         () => message.retry({ delayMs, reason: thrownText(error), timeoutMs }),
         message.signal,

@@ -11,7 +11,7 @@ import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { noteRelease } from "../ownership/running-work.js";
 import { messageCalls } from "./arguments.js";
-import { type Claim, giveBack } from "./claim.js";
+import { type Claim, countedAttempts, giveBack } from "./claim.js";
 import type { RetryOptions } from "./options.js";
 
 /** A claim that is handed to a receiver. */
@@ -86,12 +86,11 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   }
 
   /**
-   * The number of this attempt: 1 for the first delivery, and higher if another receiver may already have
-   * processed the message. A delivery that ended in an orderly shutdown does not raise it above 2.
+   * The delivery count: 1 for the first delivery, and higher if another receiver may already have processed
+   * the message.
    */
   get attempt(): number {
-    const { attempts, isRedelivery } = this.#claim;
-    return Math.max(attempts, isRedelivery ? 2 : 1);
+    return this.#claim.attempt;
   }
 
   get value(): Uint8Array {
@@ -147,16 +146,17 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
 
   #retry({ delayMs = 0, reason = "", ...call }: RetryOptions): Promise<void> {
     noteRelease(this);
-    const { priority, path } = this;
-    const { attempts } = this.#claim;
-    if (attempts >= this.#attemptsMax) {
+    const { attempt, priority, path } = this;
+    const counted = countedAttempts(this.#claim, this.#attemptsMax);
+    if (counted >= this.#attemptsMax) {
       const letter = this.#paths.deadLetter(path);
       return this.#settle([op.put(letter, this.value), op.put(`${letter}/reason`, reason)], call);
     }
     const now = this.#clock.now();
     this.#retried = now;
     return now.then((nowMs) => {
-      const lane = this.#paths.laterLane({ dueMs: nowMs + delayMs, priority, deliveries: attempts });
+      const history = { deliveries: attempt, interruptions: attempt - counted };
+      const lane = this.#paths.laterLane({ dueMs: nowMs + delayMs, priority, ...history });
       return this.#settle([op.put(lane, this.value, { sequential: true })], call);
     });
   }

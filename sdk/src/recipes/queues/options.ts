@@ -3,7 +3,10 @@ import type { CallOptions } from "../../process/call-options.js";
 
 /** Options of `queue`. */
 export interface QueueOptions {
-  /** The maximum number of deliveries before a message becomes a dead letter. Default 10. */
+  /**
+   * The maximum number of deliveries before a message becomes a dead letter. Up to ten deliveries that a
+   * shutdown of the consumer interrupted do not count. With 1, they do, so no work is repeated. Default 10.
+   */
   readonly attemptsMax?: number | undefined;
   /** The approximate number of messages above which `send` rejects with QuotaExceeded. Default 100,000. */
   readonly lengthMax?: number | undefined;

@@ -255,9 +255,15 @@ async function claimPlace(
   const [read, put, counted, interrupted] = outcome.results;
   if (!outcome.succeeded || read?.kind !== "get" || read.entry === undefined) return undefined;
   if (put?.kind !== "put" || counted?.kind !== "put" || interrupted?.kind !== "get") return undefined;
-  const earlier = place.deliveries + (counted.previous?.version ?? 0);
-  const attempts = earlier - (interrupted.entry?.version ?? 0) + 1;
-  return { place, entry: read.entry, token: outcome.revision, attempts, isRedelivery: earlier > 0 };
+  const [deliveries, interruptions] = [counted.previous, interrupted.entry];
+  return {
+    place,
+    entry: read.entry,
+    token: outcome.revision,
+    attempt: place.deliveries + (deliveries?.version ?? 0) + 1,
+    interruptions: place.interruptions + (interruptions?.version ?? 0),
+    followsInterruption: (interruptions?.modRevision ?? 0) > (deliveries?.modRevision ?? 0),
+  };
 }
 
 /** Resolves when a message may have become available, or the clock needs to be checked again. */

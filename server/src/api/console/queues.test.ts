@@ -10,7 +10,7 @@ const finder = (paths) => finderOf(paths.map((path) => entryAt(path)));
 
 it("counts a queue with more lanes than a page, and a queue below it", async () => {
   const mail = new QueuePaths("/mail");
-  const later = (dueMs) => named(mail.laterLane({ dueMs, priority: 0, deliveries: 0 }), 1);
+  const later = (dueMs) => named(mail.laterLane({ dueMs, priority: 0, deliveries: 0, interruptions: 0 }), 1);
   const paths = [
     ...Array.from({ length: 1_200 }, (_, at) => later(Date.now() + 3_600_000 + at)),
     ...[later(1), named(mail.readyLane(0), 2), named(mail.readyLane(0), 3)],
