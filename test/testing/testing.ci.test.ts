@@ -245,7 +245,10 @@ it("advance expires the session of a client that is cut off, and leaves other cl
 });
 
 it("a fence gate says that a new cluster has restarted its tokens", () => {
-  expect(() => fenceGate.check({ key: "/lock", token: 2 }, [])).toThrow(/newer than the table quorate_fence/);
+  const check = () => fenceGate.check({ key: "/lock", token: 2 }, []);
+  expect(check).toThrow(/new cluster starts its tokens again/);
+  // In production, a reader who emptied the table would remove the protection.
+  expect(check).not.toThrow(/empty|delete/i);
 });
 
 it("lockAll sends its requests for 100 free keys without waiting for a response", async () => {
@@ -257,4 +260,41 @@ it("lockAll sends its requests for 100 free keys without waiting for a response"
   const { locks } = await quorate.lockAll(keys, { timeoutMs: 20_000 });
   cluster.delayMs = 0;
   expect(locks).toHaveLength(100);
+});
+
+it("advance spares a session and a lease whose grants are under way", async () => {
+  const [cluster, quorate] = await start();
+  const leases = async () => (await Array.fromAsync(quorate.leases())).length;
+  for (const grant of [() => connect(cluster.endpoints), () => quorate.lease(60_000)]) {
+    const before = await leases();
+    cluster.delayMs = 100;
+    let isGranted = false;
+    const granting = grant().finally(() => {
+      isGranted = true;
+    });
+    while (!isGranted) await cluster.advance(120_000);
+    cluster.delayMs = 0;
+    await using _ = await granting;
+    expect(await leases()).toBe(before + 1);
+  }
+});
+
+it("the error of an unreachable cluster names the application's call, and only once", async () => {
+  const [cluster, quorate] = await start();
+  const [lease, options] = [await quorate.lease(600_000), { timeoutMs: 300 }];
+  const brief = await connect(cluster.endpoints, { sessionTtlMs: 600_000, requestTimeoutMs: 1_000 });
+  open.push(brief);
+  cluster.reachable = false;
+  const calls = {
+    lease: quorate.lease(60_000, options),
+    "lease.revoke": lease.revoke(options),
+    walk: quorate.walk("/a", options).next(),
+    "queue.send": brief.queue("/mail").send(""),
+  };
+  const errors = await Promise.all(Object.values(calls).map((call) => call.catch((error) => error)));
+  cluster.reachable = true;
+  for (const [at, name] of Object.keys(calls).entries()) {
+    expect(errors[at].message.startsWith(name), errors[at].message).toBe(true);
+    expect(errors[at].message).not.toMatch(/ (lease|revoke|list|stat): /);
+  }
 });

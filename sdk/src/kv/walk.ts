@@ -1,5 +1,6 @@
 import { wholeStore } from "../arguments/whole-store.js";
 import { bounds } from "../bounds.js";
+import { inCall } from "../errors/in-call.js";
 import { Compacted, PermissionDenied } from "../errors/quorate-error.js";
 import { Handle } from "../process/handle.js";
 import { interruptible } from "../process/interruptible-generator.js";
@@ -117,7 +118,7 @@ class SubtreeWalk extends Handle implements Walk {
 
   async #at<T>(place: string, read: () => Promise<T>): Promise<T> {
     try {
-      return await read();
+      return await inCall("walk", read());
     } catch (cause) {
       if (!(cause instanceof Compacted) || this.#revision === undefined) throw cause;
       throw new Compacted(

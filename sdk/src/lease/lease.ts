@@ -1,4 +1,5 @@
 import type { OperationRunner } from "../calls/operation.js";
+import { inCall } from "../errors/in-call.js";
 import {
   Closed,
   HistoryChanged,
@@ -78,7 +79,7 @@ export class Lease extends Handle implements AsyncDisposable {
     onEnd: (lease: Lease) => void,
   ): Promise<Lease> {
     const sentAtMs = performance.now();
-    const granted = await grantLease(runner, ttlMs, options);
+    const granted = await inCall("lease", grantLease(runner, ttlMs, options));
     return new Lease(runner, renewer, granted.id, granted.ttlMs, sentAtMs, onEnd);
   }
 
@@ -104,7 +105,7 @@ export class Lease extends Handle implements AsyncDisposable {
   async revoke(...args: [options?: MutationOptions]): Promise<void> {
     const [options] = leaseCalls.revoke(...args);
     try {
-      await revokeLease(this.#runner, this.id, options);
+      await inCall("lease.revoke", revokeLease(this.#runner, this.id, options));
     } catch (error) {
       if (!(error instanceof LeaseNotFound)) {
         if (!revokeHadNoEffect(error)) this.end(new LeaseNotFound(`lease ${this.id} may have been revoked`));

@@ -2,26 +2,30 @@ import type { OperationRunner } from "../calls/operation.js";
 import { Closed } from "../errors/quorate-error.js";
 import type { MutationOptions } from "../kv/options.js";
 import { Lease } from "./lease.js";
+import { type GrantTarget, whileGranting } from "./pending-grants.js";
 import type { Renewer } from "./renewer.js";
 
 /** The leases that a client renews until they end or it is closed. */
 export class RenewedLeases {
   readonly #runner: OperationRunner;
   readonly #renewer: Renewer;
+  readonly #target: GrantTarget;
   readonly #closed: AbortSignal;
   readonly #leases = new Set<Lease>();
 
   /** `closed` is the client's signal, which is aborted before `close` is called. */
-  constructor(runner: OperationRunner, renewer: Renewer, closed: AbortSignal) {
+  constructor(runner: OperationRunner, renewer: Renewer, target: GrantTarget, closed: AbortSignal) {
     this.#runner = runner;
     this.#renewer = renewer;
+    this.#target = target;
     this.#closed = closed;
   }
 
   async grant(ttlMs: number, options: MutationOptions): Promise<Lease> {
-    const lease = await Lease.grant(this.#runner, this.#renewer, ttlMs, options, (ended) =>
+    const granting = Lease.grant(this.#runner, this.#renewer, ttlMs, options, (ended) =>
       this.#leases.delete(ended),
     );
+    const lease = await whileGranting(this.#target, granting);
     if (this.#closed.aborted) lease.end(new Closed("the client is closed"));
     else this.#leases.add(lease);
     return lease;

@@ -8,6 +8,7 @@ import {
 } from "@quorate/sdk";
 import { makeFolder } from "./folder.js";
 import { Parts, readyPath } from "./parts.js";
+import { renewedLeases } from "./renewed-leases.js";
 import { loadServer, type ServerBundle } from "./server-bundle.js";
 
 /** Options of `startCluster`. */
@@ -133,19 +134,20 @@ export class TestCluster implements AsyncDisposable {
 
   /**
    * Lets `ms` pass at once for leases, sessions and keys with a TTL, and resolves when those that are due
-   * have expired. The sessions and `lease`s that clients in this process are renewing stay alive, unless
-   * `reachable` is false; to end a session, call `expireSession`.
+   * have expired. The sessions and `lease`s that clients in this process renew or are requesting stay alive,
+   * unless `reachable` is false; to end a session, call `expireSession`.
    */
   async advance(ms: number): Promise<void> {
     checkMs("cluster.advance", ms);
     const { servers } = this.#parts;
-    // See `lease-keeper.ts` in the SDK.
-    const keepers: Iterable<{ readonly leaseId: number }> =
-      Reflect.get(globalThis, Symbol.for("quorate.renewed-leases")) ?? [];
-    const renewed = new Set(this.reachable ? Array.from(keepers, ({ leaseId }) => leaseId) : []);
-    // This read completes only once there is a leader.
-    do await this.#operator.get(readyPath);
-    while (!servers.some((server) => server.advanceLeases(ms, renewed)));
+    let hasAdvanced = false;
+    while (!hasAdvanced) {
+      // This read completes only once there is a leader.
+      await this.#operator.get(readyPath);
+      const renewed = this.reachable ? renewedLeases(this.endpoints) : new Set();
+      if (renewed === undefined) await sleep(POLL_INTERVAL_MS);
+      else hasAdvanced = servers.some((server) => server.advanceLeases(ms, renewed));
+    }
     do await sleep(POLL_INTERVAL_MS);
     while (servers.some((server) => server.hasOverdueLeases));
     // An expiry goes through the log, and this linearizable read waits until it is applied.
