@@ -126,6 +126,31 @@ describe("key history", () => {
     expect(await textOf("/tenants/d")).toBeUndefined();
   });
 
+  it("import reports a TTL that it removes without --changed too", async () => {
+    await client.put("/detached", "old", { ttlMs: 3_600_000 });
+    const input = '{"key":"/detached","value":"new"}';
+    expect((await quorate(["import"], { input })).stderr).toContain("removes the TTL or lease of 1 key");
+    expect(await quorate(["import"], { input })).toMatchObject({ code: 0, stderr: "" });
+    // The old values are more than one response holds.
+    const paths = Array.from({ length: 6 }, (_, at) => `/detached/${at}`);
+    for (const path of paths) await client.put(path, new Uint8Array(1_000_000), { ttlMs: 3_600_000 });
+    const small = paths.map((key) => JSON.stringify({ key, value: "x" })).join("\n");
+    expect((await quorate(["import"], { input: small })).stderr).toContain("the TTL or lease of 6 keys");
+  });
+
+  it("the advice for a large move keeps the messages of a queue, and an import without them fails", async () => {
+    await Promise.all(Array.from({ length: 70 }, () => client.queue("/big/q").send("x")));
+    const advice = /`quorate (export .*) \| quorate (import [^`]*)`/;
+    const [, exporting, importing] = advice.exec((await quorate(["mv", "/big", "/big2"])).stderr);
+    const input = await output(exporting.split(" "));
+    expect(await quorate(["import", "--from", "/big", "--to", "/big2"], { input })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("--recipes /big2"),
+    });
+    await output(importing.split(" "), { input });
+    expect((await client.queue("/big2/q").count()).ready).toBe(70);
+  });
+
   it("import writes an export under another path, and reports a TTL that it removes", async () => {
     for (const key of ["/blue", "/blue/db"]) await client.put(key, key);
     await client.put("/green/db", "old", { ttlMs: 3_600_000 });
@@ -273,12 +298,14 @@ describe("a subtree", () => {
     expect(await output(["cp", "/cp", "/copy"])).toMatch(/^copied 3 keys at revision \d+\n$/);
     expect((await quorate(["cp", "/cp", "/copy"])).stderr).toContain("there are 3 keys at /copy already");
     await output(["cp", "/cp", "/copy", "--overwrite"]);
-    await client.quota.set("/cp", { keysMax: 5 });
+    for (const path of ["/cp", "/cp/a", "/cp2"]) await client.quota.set(path, { keysMax: 5 });
     const moved = await quorate(["mv", "/cp", "/moved"]);
     expect(moved).toMatchObject({
       code: 0,
       stderr: expect.stringContaining("the quota of /cp stays there"),
     });
+    expect(moved.stderr).toContain("the quota of /cp/a stays there: use `quorate quota set` for /moved/a");
+    expect(moved.stderr).not.toContain("/cp2");
     expect(await textOf("/moved/a/b")).toBe("/cp/a/b");
     expect((await client.stat("/moved")).keys).toBe(3);
     expect((await client.stat("/cp")).keys).toBe(0);

@@ -98,3 +98,22 @@ it("publishes a configuration for a user who may watch it but not read it", asyn
   const published = await cli(["config", "set", "/c", "db", "1"], { endpoints, env });
   expect(published).toMatchObject({ code: 0 });
 });
+
+it("imports for a user who may only write, and names the quotas of a move for one who may not list them", async () => {
+  await root.auth.setRole("movers", {
+    rules: [
+      { path: "/drop", recursive: true, rights: ["write"] },
+      { path: "/team", recursive: true, rights: ["read", "write", "delete"] },
+    ],
+  });
+  await root.auth.setUser("ann", ["movers"]);
+  const ann = { endpoints, env: { QUORATE_TOKEN: (await root.auth.createToken("ann")).secret } };
+  const input = '{"key":"/drop/a","value":"1"}';
+  expect(await cli(["import"], { ...ann, input })).toMatchObject({ code: 0, stderr: "" });
+  await root.put("/team/old/logs/1", "x");
+  await root.quota.set("/team/old/logs", { keysMax: 5 });
+  expect(await cli(["mv", "/team/old", "/team/new"], ann)).toMatchObject({
+    code: 0,
+    stderr: "quorate: the quota of /team/old/logs stays there: use `quorate quota set` for /team/new/logs\n",
+  });
+});

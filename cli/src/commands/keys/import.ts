@@ -1,6 +1,7 @@
 import { open } from "node:fs/promises";
 import { endsLease, reasonToLeave } from "@quorate/common/backup/import-plan";
 import { classifyKeys } from "@quorate/common/backup/saved-state";
+import { shellWord } from "@quorate/common/shell-word";
 import type { Quorate } from "@quorate/sdk";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { withoutSlash } from "../../arguments/option.js";
@@ -15,7 +16,7 @@ import { splitIntoBatches } from "./batches.js";
 import type { ExportedKey } from "./exported-key.js";
 import { type PlacedKey, parseExportedKeys, SPLIT_ADVICE } from "./exported-keys.js";
 import { pathWithSlash, subtreeOf } from "./foreign-names.js";
-import { type ImportRules, importBatch, writeLine } from "./import-batch.js";
+import { type ImportRules, importBatch, presentEntries, writeLine } from "./import-batch.js";
 import { LeftAlone } from "./left-alone.js";
 import { Pruning } from "./prune.js";
 import { relocateKeys, relocationOf } from "./relocation.js";
@@ -26,7 +27,7 @@ export const importCommand = defineCommand({
   name: "import",
   summary: "Import keys from the output of `quorate export`",
   details:
-    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if such a number or time may be a setting.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if such a number or time may be a setting, or if a copy with --to lacks the state of recipes.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
@@ -73,7 +74,7 @@ export const importCommand = defineCommand({
     ["quorate import app.yaml --changed --dry-run", "Preview the changes"],
     ["quorate import app.jsonl --prune /app", "Also delete the keys that were added since the export"],
     [
-      "quorate export /app/blue | quorate import --from /app/blue --to /app/green",
+      "quorate export /app/blue | quorate import --from /app/blue --to /app/green --recipes /app/green",
       "Copy a subtree of any size",
     ],
     [
@@ -134,10 +135,18 @@ export const importCommand = defineCommand({
       const pruned = deleted === undefined ? "" : `, and ${dryRun ? "delete" : "deleted"} ${deleted}`;
       return `${verb} ${count(created + overwritten, "key")} of ${taken}, ${created} of them new${pruned}\n`;
     });
-    if (dryRun || left.undecidedKeys === 0) return;
+    if (dryRun) return;
+    // The originals of a copy are often deleted next, and their messages with them.
+    if (relocation !== undefined && left.keysFor("recipe") > 0) {
+      throw new CommandFailure(
+        exitCode.failed,
+        `import: the copy lacks ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. To copy them too, repeat the import with --changed --recipes ${shellWord(relocation.to)}`,
+      );
+    }
+    if (left.keysFor("progress") === 0) return;
     throw new CommandFailure(
       exitCode.failed,
-      `import: left ${count(left.undecidedKeys, "key")} that may hold either a setting or the progress of a recipe. All other keys are imported. For each setting, repeat the import with --changed --recipes KEY`,
+      `import: left ${count(left.keysFor("progress"), "key")} that may hold either a setting or the progress of a recipe. All other keys are imported. For each setting, repeat the import with --changed --recipes KEY`,
     );
   },
 });
@@ -150,7 +159,7 @@ interface Tally {
   /** The numbers of writes. They are told apart reliably only with --changed. */
   created: number;
   overwritten: number;
-  /** The number of writes that make a key with a TTL or a lease permanent. It is known only with --changed. */
+  /** The number of writes that make a key with a TTL or a lease permanent. */
   detached: number;
   /** The number of keys that had flags in Consul. */
   flagged: number;
@@ -178,13 +187,18 @@ async function importKeys(
   { terminal, output }: CommandContext,
 ): Promise<void> {
   const onProgress = keyProgress(terminal, rules.changed ? "compared" : "imported");
+  // With --changed, the steps have the present entries already.
+  let readsLeases = !rules.changed;
   for await (const batch of splitIntoBatches(keys)) {
+    const entries = readsLeases ? await presentEntries(client, batch) : undefined;
+    readsLeases = entries !== undefined;
     for (const step of await importBatch(client, batch, rules)) {
       if (step.kind === "leave") left.add(step.reason, step.key);
       else tally.keys += 1;
       if (step.kind !== "write") continue;
       tally[step.present === undefined ? "created" : "overwritten"] += 1;
-      if (endsLease(step)) tally.detached += 1;
+      if (endsLease({ ...step, present: step.present ?? entries?.get(step.exported.key) }))
+        tally.detached += 1;
       if (rules.dryRun && !output.structured) terminal.out(writeLine(step));
     }
     await terminal.ready();

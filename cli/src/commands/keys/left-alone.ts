@@ -24,9 +24,9 @@ export class LeftAlone {
     return this.#keys;
   }
 
-  /** The number of keys that may be settings, which the user wanted back. */
-  get undecidedKeys(): number {
-    return this.#byReason.get("progress")?.keys ?? 0;
+  /** The number of keys that were left for one reason. */
+  keysFor(reason: Reason): number {
+    return this.#byReason.get(reason)?.keys ?? 0;
   }
 
   add(reason: Reason, key: string): void {

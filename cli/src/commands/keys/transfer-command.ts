@@ -2,6 +2,7 @@ import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { count } from "../../output/quantity.js";
+import { quotaNotes } from "./quota-notes.js";
 import { transfer } from "./transfer.js";
 
 /** The differences between copying and moving. */
@@ -44,13 +45,10 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
         context,
         { session: "brief", uploads: true },
         async (client) => {
-          const quota = move ? await client.quota.get(from) : undefined;
-          const result = await transfer(client, { from, to, move, overwrite, fenced });
-          if (quota !== undefined)
-            context.terminal.error(
-              `quorate: the quota of ${from} stays there: use \`quorate quota set\` for ${to}`,
-            );
-          return result;
+          const { paths, revision } = await transfer(client, { from, to, move, overwrite, fenced });
+          if (move)
+            for (const line of await quotaNotes(client, { from, to }, paths)) context.terminal.error(line);
+          return { keys: paths.length, revision };
         },
       );
       context.output.document(

@@ -1,3 +1,4 @@
+import { shellWord } from "@quorate/common/shell-word";
 import type { Entry, MutationOptions, Quorate } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -19,20 +20,20 @@ export interface Transfer extends Relocation {
 /**
  * Copies or moves a subtree atomically. Fails if the source changes concurrently.
  *
- * @returns the number of keys, and the revision of the transaction.
+ * @returns the keys of the source, and the revision of the transaction.
  * @throws CommandFailure when the source is empty, the destination exists, or the subtree is too large for
  * one transaction.
  */
 export async function transfer(
   client: Quorate,
   { from, to, move, overwrite, fenced }: Transfer,
-): Promise<{ readonly keys: number; readonly revision: number }> {
+): Promise<{ readonly paths: readonly string[]; readonly revision: number }> {
   const [source, destination] = [below(from), below(to)];
   if (from === wholeStore || destination.subarray(0, source.length).equals(source)) {
     throw new CommandFailure(exitCode.usage, `cannot ${move ? "move" : "copy"} ${from} into itself (${to})`);
   }
   const { compare, op } = await import("@quorate/sdk");
-  const entries = await entriesAt(client, from);
+  const entries = await entriesAt(client, { from, to });
   const { succeeded, revision } = await client.txn(
     {
       compares: [
@@ -48,7 +49,7 @@ export async function transfer(
     },
     fenced,
   );
-  if (succeeded) return { keys: entries.length, revision };
+  if (succeeded) return { paths: entries.map(({ path }) => path), revision };
   const { keys } = await client.stat(to);
   throw new CommandFailure(
     exitCode.failed,
@@ -58,7 +59,7 @@ export async function transfer(
   );
 }
 
-async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
+async function entriesAt(client: Quorate, { from, to }: Relocation): Promise<Entry[]> {
   const entries: Entry[] = [];
   let bytes = 0;
   // Each key uses two of the transaction's compares and operations, and up to three more are needed overall.
@@ -68,9 +69,11 @@ async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
     bytes += entry.value.byteLength + entry.path.length;
     if (entries.length <= entriesMax && bytes <= TXN_BYTES_MAX) continue;
     const { keys, bytes: held } = await client.stat(from);
+    const [source, target] = [shellWord(from), shellWord(to)];
+    const copy = `quorate export ${source} | quorate import --from ${source} --to ${target} --recipes ${target}`;
     throw new CommandFailure(
       exitCode.failed,
-      `${from} holds ${count(keys, "key")} with ${count(held, "byte")}, which exceeds the limits of one transaction (${count(entriesMax, "key")}, ${TXN_BYTES_MAX} bytes): transfer smaller subtrees one at a time, or pipe \`quorate export\` into \`quorate import --from PATH --to PATH\``,
+      `${from} holds ${count(keys, "key")} with ${count(held, "byte")}, which exceeds the limits of one transaction (${count(entriesMax, "key")}, ${TXN_BYTES_MAX} bytes): transfer smaller subtrees one at a time, or stop the applications that use the keys, and copy them with \`${copy}\``,
     );
   }
   if (entries.length === 0) throw notFound(from, "no such key");
