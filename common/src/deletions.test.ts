@@ -18,7 +18,9 @@ function found(...revisions) {
 }
 
 it("finds the latest deletion, and the largest before it", () => {
-  expect(found(deleted(5, 10), deleted(6, 400), deleted(7, 20), deleted(8, 300))).toMatchObject({
+  expect(
+    found(...[10, 400, 20, 300].map((keys, at) => deleted(5 + at, keys, { written: 4 + at }))),
+  ).toMatchObject({
     latest: { revision: 8, lastRevision: 8, keys: 300, timeMs: 8_000 },
     earlier: { revision: 6, keys: 400 },
   });
@@ -34,10 +36,51 @@ it("counts keys that were deleted one by one as one deletion", () => {
 });
 
 it.each([
+  [
+    "subdirectories",
+    [
+      ["/a/x/", 50],
+      ["/a/y/", 40],
+      ["/a/z/", 2],
+    ],
+  ],
+  [
+    "keys and subdirectories",
+    [
+      ["/a/", 1],
+      ["/a/y/", 40],
+      ["/a/", 1],
+    ],
+  ],
+  [
+    "batches of one directory",
+    [
+      ["/a/", 128],
+      ["/a/", 128],
+      ["/a/", 7],
+    ],
+  ],
+])("counts a loop over %s as one deletion", (_, parts) => {
+  const keys = parts.map(([path, count], at) => deleted(10 + at, count, { path }));
+  expect(found(...keys).latest).toMatchObject({ revision: 10, lastRevision: 12, keys: keys.flat().length });
+});
+
+it("a finished message is no deletion, but a deleted queue is", () => {
+  const path = "/a/messages/ready-9/";
+  const [message] = deleted(10, 1, { path });
+  const finished = [message, { ...message, path: `${message.path}/deliveries` }];
+  expect(found(finished).latest).toBeUndefined();
+  expect(found(finished, deleted(11, 2, { path })).latest).toMatchObject({ revision: 11, keys: 2 });
+});
+
+it.each([
   ["was written after it began", deleted(12, 1, { written: 11 })],
   ["was deleted minutes later", deleted(12, 1, { timeMs: 200_000 })],
-  ["is a message", deleted(12, 1, { path: "/a/messages/ready-9/" })],
-  ["was deleted with others", deleted(12, 2)],
+  [
+    "was deleted with one that was written after it began",
+    [...deleted(12, 1, { path: "/b/" }), ...deleted(12, 1, { path: "/b/c/", written: 11 })],
+  ],
+  ["was deleted with the rest of the directory", deleted(12, 5)],
 ])("a deletion does not include a key that %s", (_, later) =>
   expect(found(deleted(10, 1), later).latest).toMatchObject({ revision: 12, keys: later.length }),
 );
@@ -49,7 +92,7 @@ it("counts a key whose TTL had time left, but no key that may have ended with it
     timeMs: 60_000,
     previous: { modRevision: 1, lease: 7, timeMs: 1, ttlMs },
   });
-  expect(found(deleted(5, 3), [leased(3_600_000)]).latest?.revision).toBe(9);
+  expect(found(deleted(5, 3), [leased(3_600_000)]).latest?.lastRevision).toBe(9);
   for (const ttlMs of [60_000, undefined])
-    expect(found(deleted(5, 3), [leased(ttlMs)]).latest?.revision).toBe(5);
+    expect(found(deleted(5, 3), [leased(ttlMs)]).latest?.lastRevision).toBe(5);
 });

@@ -1,8 +1,10 @@
 // Finds the deletions below a path that a user may want to undo.
+
 import { type ExportedMetadata, remainingField } from "./backup/exported-key.js";
+import { commonPath, isInside } from "./key-paths.js";
 import { isQueueKey } from "./recipes/message-queues.js";
 
-/** The longest pause between keys that a script deletes one by one, in milliseconds. */
+/** The longest pause between the deletes of one script, in milliseconds. */
 const PAUSE_MS_MAX = 60_000;
 /** A key with less time left than this, in milliseconds, has expired. Its lease runs on another clock. */
 const EXPIRED_MS = 1_000;
@@ -23,7 +25,7 @@ export interface DeletedKey {
     | undefined;
 }
 
-/** Keys that were deleted together, or one by one. The revision before `revision` has all of them. */
+/** Keys that were deleted together, or in quick succession. The revision before `revision` has all of them. */
 export interface Deletion {
   readonly revision: number;
   readonly lastRevision: number;
@@ -41,45 +43,58 @@ export interface FoundDeletions {
   readonly earlier: Deletion | undefined;
 }
 
+/** The keys that one revision deleted. */
+interface Step {
+  readonly first: DeletedKey;
+  keys: number;
+  /** The deepest path that contains them all. */
+  root: string;
+  /** The revision at which the last of them was written; infinite if the history does not say. */
+  written: number;
+}
+
 /** Groups deleted keys into deletions. Its memory does not grow with the history. */
 export class DeletionFinder {
   #found: FoundDeletions = { latest: undefined, earlier: undefined };
-  /** Whether each revision of the latest deletion deleted one key, so that another may continue it. */
-  #isOneByOne = false;
-  /** The revision that is being read, with its first key and its number of keys. */
-  #pending: { readonly key: DeletedKey; keys: number } | undefined;
+  /** The revision that is being read. */
+  #step: Step | undefined;
 
   /** Adds the next key, in the order of revisions. Keys that may have ended with their lease do not count. */
   add(key: DeletedKey): void {
     if (endsByItself(key)) return;
-    if (this.#pending?.key.revision !== key.revision) this.#endRevision();
-    this.#pending ??= { key, keys: 0 };
-    this.#pending.keys += 1;
+    if (this.#step?.first.revision !== key.revision) this.#endStep();
+    this.#step ??= { first: key, keys: 0, root: key.path, written: 0 };
+    const step = this.#step;
+    step.keys += 1;
+    step.root = commonPath(step.root, key.path);
+    step.written = Math.max(step.written, key.previous?.modRevision ?? Number.POSITIVE_INFINITY);
   }
 
   /** Returns the result, after the last key was added. */
   finish(): FoundDeletions {
-    this.#endRevision();
+    this.#endStep();
     return this.#found;
   }
 
-  #endRevision(): void {
-    if (this.#pending === undefined) return;
-    const { key, keys } = this.#pending;
-    const { path, revision, timeMs } = key;
+  #endStep(): void {
+    const step = this.#step;
+    this.#step = undefined;
+    // The keys of a single message are deleted when a consumer has finished with it.
+    if (step === undefined || isQueueKey(step.root)) return;
+    const { keys } = step;
+    const { path, revision, timeMs } = step.first;
     const { latest, earlier } = this.#found;
-    // Consumers delete messages one by one too, and restoring those would repeat their work.
-    const isSingle = keys === 1 && !isQueueKey(path);
-    if (latest !== undefined && isSingle && this.#isOneByOne && continues(key, latest)) {
-      this.#found = { latest: { ...latest, lastRevision: revision, timeMs, keys: latest.keys + 1 }, earlier };
+    if (latest !== undefined && continues(step, latest)) {
+      this.#found = {
+        latest: { ...latest, lastRevision: revision, timeMs, keys: latest.keys + keys },
+        earlier,
+      };
     } else {
       this.#found = {
         latest: { revision, lastRevision: revision, timeMs, keys, first: path },
         earlier: (latest?.keys ?? 0) >= (earlier?.keys ?? 0) ? latest : earlier,
       };
     }
-    this.#isOneByOne = isSingle;
-    this.#pending = undefined;
   }
 }
 
@@ -88,9 +103,12 @@ function endsByItself({ previous, timeMs }: DeletedKey): boolean {
   return (remainingField(previous, timeMs ?? 0).remainingMs ?? 0) < EXPIRED_MS;
 }
 
-/** Whether a key went soon after a deletion, and already had its last value when that began. */
-function continues({ revision, timeMs, previous }: DeletedKey, deletion: Deletion): boolean {
-  if (previous === undefined || previous.modRevision >= deletion.revision) return false;
+/** Whether keys went soon after a deletion, and already had their last values when that began. */
+function continues({ first: { revision, timeMs }, keys, root, written }: Step, deletion: Deletion): boolean {
+  if (written >= deletion.revision) return false;
+  // Whoever deletes a directory after a small part of it has made two decisions. Undoing the second must not
+  // bring back, for example, a key that was revoked on purpose.
+  if (keys > deletion.keys && isInside(deletion.first, root)) return false;
   if (timeMs === undefined || deletion.timeMs === undefined) return revision === deletion.lastRevision + 1;
   return timeMs - deletion.timeMs <= PAUSE_MS_MAX;
 }

@@ -14,3 +14,10 @@ export function directoryOf(path: string): string {
 export function nameOf(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
+
+/** The deepest path that has both paths inside it. */
+export function commonPath(one: string, other: string): string {
+  let path = one;
+  while (!isInside(other, path)) path = directoryOf(path);
+  return path;
+}

@@ -278,6 +278,18 @@ describe.runIf(program !== undefined)("editing keys", () => {
     const page = await open("/wide");
     await button(page, "Copy…").click();
     await page.getByLabel("New path").fill("/wide 2");
-    await page.getByText("quorate export /wide | quorate import --from /wide --to '/wide 2'").waitFor();
+    await page
+      .getByText("quorate export /wide | quorate import --from /wide --to '/wide 2' --recipes '/wide 2'")
+      .waitFor();
+  });
+
+  it("New key does not mistake a key that expires for the one that it creates", async () => {
+    await site.quorate.put("/maintenance", "on", { ttlMs: 3_600_000 });
+    const page = await open("");
+    await button(page, "New key").click();
+    await page.getByLabel("Path").fill("/maintenance");
+    await page.getByRole("dialog").getByLabel("Value").fill("on");
+    await button(page, "Create").click();
+    await page.getByText("/maintenance already exists").waitFor();
   });
 });

@@ -227,6 +227,49 @@ describe.runIf(program !== undefined)("the keys page", () => {
     await page.getByRole("link", { name: "/hay/pin-3" }).waitFor();
   });
 
+  it("a slow search is repeated rarely for others' writes, and at once for the user's own", async () => {
+    const page = await site.browser.open(`${site.address()}#/keys`);
+    await page.clock.install();
+    let searches = 0;
+    await page.route("**/api/search", async (route) => {
+      searches += 1;
+      await page.clock.fastForward(2_000);
+      await route.continue();
+    });
+    await page.getByRole("searchbox").fill("thimble");
+    await page.keyboard.press("Enter");
+    await page.getByText(/0 keys found, [\d,]+ searched$/).waitFor();
+    for (let step = 0; step < 12; step += 1) {
+      const { revision } = await site.quorate.put("/unrelated", "x");
+      await page.clock.fastForward(3_000);
+      await page.getByPlaceholder(`now, ${revision.toLocaleString("en-US")}`).waitFor();
+    }
+    // The first repetition is free. Each further one has to wait for 75 s.
+    const elapsedMs = await page.evaluate(() => performance.now());
+    expect(searches).toBeLessThanOrEqual(2 + Math.floor(elapsedMs / 75_000));
+    await page.getByRole("button", { name: "New key" }).click();
+    await page.getByLabel("Path").fill("/thimble");
+    await page.getByRole("button", { name: "Create", exact: true }).click();
+    await page.locator(".found").getByRole("link", { name: "/thimble" }).waitFor();
+  });
+
+  it("the tree stays open when another node answers", async () => {
+    await site.quorate.put("/stays/open", "x");
+    const page = await site.browser.open(`${site.address()}#/keys/stays/open`);
+    await page.getByRole("treeitem", { name: "open", exact: true }).waitFor();
+    await page.goto(`${site.address()}#/keys`);
+    let answers = 0;
+    await page.route("**/api/me", async (route) => {
+      const me = await (await route.fetch()).json();
+      answers += 1;
+      await route.fulfill({ json: { ...me, node: "another" } });
+    });
+    // The page asks again only after it has shown the first answer.
+    await eventually(async () => answers > 1, "two polls");
+    expect(await page.getByRole("treeitem", { name: "open", exact: true }).count()).toBe(1);
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+  });
+
   it("the tree shows a key whose name begins like hundreds of others", async () => {
     await Promise.all(Array.from({ length: 1_300 }, (_, at) => site.quorate.put(`/flat/item-${at}`, "x")));
     const page = await site.browser.open(`${site.address()}#/keys`);

@@ -145,6 +145,30 @@ describe.runIf(program !== undefined)("history in the console", () => {
     expect((await site.quorate.get("/script/29"))?.ttlMs).toBeGreaterThan(3_000_000);
   });
 
+  it("restores subdirectories that a script deleted one after another", async () => {
+    const sizes = { a: 50, b: 40, c: 2 };
+    for (const [name, keys] of Object.entries(sizes)) await fill(`/svc/${name}`, keys, "x");
+    for (const name of Object.keys(sizes)) await site.quorate.delete(`/svc/${name}`, { recursive: true });
+    const page = await open("/svc");
+    await button(page, "Restore keys…").click();
+    await button(page, "Restore 92 keys").click();
+    await notice(page, "Restored 92 keys.");
+  });
+
+  it("offers no restore for a drained queue, and restores no message of a deleted one", async () => {
+    const queue = site.quorate.queue("/pay");
+    await queue.send("charge");
+    await (await queue.receive()).done();
+    const page = await open("/pay");
+    await page.getByText("This key has no history").waitFor();
+    expect(await page.getByRole("button", { name: /^Restore/ }).count()).toBe(0);
+    for (const body of ["one", "two"]) await queue.send(body);
+    await site.quorate.delete("/pay", { recursive: true });
+    await button(page, "Restore keys…").click();
+    await page.getByText(/quorate export \/pay --revision \d+ \| quorate import --recipes \/pay/).waitFor();
+    expect(await button(page, "Restore 0 keys").isDisabled()).toBe(true);
+  });
+
   it("leads from a deletion in Changes to its restore, and pages in both directions", async () => {
     for (let at = 0; at < 55; at += 1) await site.quorate.put("/team/busy", String(at));
     await fill("/team/gone", 2, "x");

@@ -72,8 +72,10 @@ export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
       {more ? (
         <p>
           These keys do not fit in one transaction. Copy them with{" "}
-          <code>{`quorate export ${source} | quorate import --from ${source} --to ${target}`}</code>
-          {isRename && ", and then delete the originals"}.
+          <code>{`quorate export ${source} | quorate import --from ${source} --to ${target} --recipes ${target}`}</code>
+          . It names any keys that it leaves out, such as locks.
+          {isRename && " Stop the applications that use the keys first, and delete the originals afterwards."}
+          {quotas.length > 0 && " Quotas stay at their paths."}
         </p>
       ) : (
         <p>

@@ -91,7 +91,8 @@ export function DeleteKeys({ path, configuration, deleted, close }: DeleteKeysPr
             <code>{visibleName(path)}</code> and everything below it: <strong>{counted(keys, "key")}</strong>,{" "}
             {bytes(numberOf(value.stat.bytes))}, as of revision {count(revision)}. They are deleted
             atomically, and can be restored until their history is compacted. Locks and the keys of sessions
-            cannot, nor can a key once its TTL or lease has ended.
+            cannot, nor can a key once its TTL or lease has ended. Messages can be restored only on the
+            command line.
           </p>
           <ul class="paths">
             {value.named.map((node) => (

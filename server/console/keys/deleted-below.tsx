@@ -1,6 +1,6 @@
 import type { Deletion, FoundDeletions } from "@quorate/common/deletions";
 import { count, counted, moment } from "../parts/quantity.js";
-import type { Restoration } from "./import-keys.js";
+import type { Restoration } from "./import-plan.js";
 
 interface DeletedBelowProps extends Partial<FoundDeletions> {
   readonly path: string;
@@ -17,7 +17,7 @@ export function DeletedBelow({ path, latest, earlier, mayWrite, restore }: Delet
       <p class="actions" role="status">
         {counted(keys, "key")} below this path {keys === 1 ? "was" : "were"} deleted at {whenOf(latest)}.
         {mayWrite && (
-          <button type="button" onClick={() => restore({ path, revision: revision - 1, isUndo: true })}>
+          <button type="button" onClick={() => restore({ path, revision: revision - 1 })}>
             Restore {keys === 1 ? "key" : "keys"}…
           </button>
         )}

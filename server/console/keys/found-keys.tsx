@@ -4,14 +4,14 @@ import { KeyLink } from "../parts/key-link.js";
 import { count, counted } from "../parts/quantity.js";
 import { type Matches, type Query, searchKeys } from "./key-search.js";
 import { useLatestWork } from "./use-latest-work.js";
-import { useLive } from "./use-live.js";
+import { useLiveScan } from "./use-live.js";
 
 /** Shows the results of a search as they arrive, and keeps them current. */
 export function FoundKeys(query: Omit<Query, "round">) {
   const [round, setRound] = useState(0);
   const [partial, setPartial] = useState<Matches>({ found: [], searched: 0, isAll: false });
   const begin = useLatestWork();
-  const { value, problem, reload } = useLive(async () => {
+  const { value, problem, reload } = useLiveScan(async () => {
     const signal = begin();
     const matches = await searchKeys({ ...query, round }, (next) => {
       signal.throwIfAborted();

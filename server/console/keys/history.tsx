@@ -5,10 +5,10 @@ import { keyAddress } from "../frame/route.js";
 import { Alert } from "../parts/alert.js";
 import { Confirm } from "../parts/dialog.js";
 import { announce } from "../parts/notice.js";
+import { Pager, usePages } from "../parts/pager.js";
 import { count, moment } from "../parts/quantity.js";
 import { visibleName } from "../parts/visible-name.js";
 import { Waiting } from "../parts/waiting.js";
-import { Pager, usePages } from "./pager.js";
 import { save } from "./save.js";
 import { useLive } from "./use-live.js";
 import { ValueDifference } from "./value-difference.js";
@@ -27,11 +27,11 @@ export function History({ path, revision, mayWrite, changed }: HistoryProps) {
   const pages = usePages(revision);
   const loaded = useLive(async () => {
     const [versions, { entry }] = await Promise.all([
-      versionsUpTo(path, pages.to),
+      versionsUpTo(path, pages.cursor),
       call<{ entry?: Entry }>("KV/get", { path }),
     ]);
     return { ...versions, present: entry };
-  }, [path, pages.to]);
+  }, [path, pages.cursor]);
   const { events, present, older, isCompacted = false } = loaded.value ?? {};
   const [picked, setPicked] = useState<string | undefined>();
   const [against, setAgainst] = useState("");
@@ -76,7 +76,12 @@ export function History({ path, revision, mayWrite, changed }: HistoryProps) {
       <div>
         {revision !== 0 && <p class="hint">Versions up to revision {count(revision)}:</p>}
         <Versions events={events} at={at} pick={setPicked} />
-        <Pager of="versions" pages={pages} older={older} isCompacted={isCompacted} />
+        <Pager
+          titles={["Newer versions", "Older versions"]}
+          pages={pages}
+          next={older}
+          ending={isCompacted ? "Older versions have been compacted." : undefined}
+        />
         <Alert problem={loaded.problem} />
       </div>
       <div>

@@ -9,21 +9,20 @@ import { announce } from "../parts/notice.js";
 import { count, counted } from "../parts/quantity.js";
 import { exported } from "./export-keys.js";
 import { exportedKeys } from "./exported-key.js";
-import { type OnProgress, type Plan, planImport, withKeptLeases, write } from "./import-plan.js";
+import {
+  type OnProgress,
+  type Plan,
+  planImport,
+  type Restoration,
+  withKeptLeases,
+  write,
+} from "./import-plan.js";
 import { ImportPreview, named } from "./import-preview.js";
 import { useLatestWork } from "./use-latest-work.js";
 import { versionNumbering } from "./version-paths.js";
 
 /** The maximum file size in bytes. */
 const FILE_BYTES_MAX = 67_108_864;
-
-/** Keys to write back: those at and below a path, as they were at a revision. */
-export interface Restoration {
-  readonly path: string;
-  readonly revision: number;
-  /** Whether the keys were deleted right after that revision. Otherwise they may have changed in any way. */
-  readonly isUndo: boolean;
-}
 
 interface ImportKeysProps {
   /** If set, restores these keys instead of importing a file. */
@@ -59,8 +58,7 @@ export function ImportKeys({ restoration, made, close }: ImportKeysProps) {
     setProblem(undefined);
     try {
       const keys = await read(report("read", signal));
-      // The messages that a deletion removed were still pending, so restoring them repeats nothing.
-      const plan = await planImport(keys, restoration?.isUndo === true, report("compared", signal));
+      const plan = await planImport(keys, report("compared", signal));
       signal.throwIfAborted();
       setCompared({ keys, plan });
     } catch (thrown) {
@@ -137,7 +135,7 @@ export function ImportKeys({ restoration, made, close }: ImportKeysProps) {
           <Advice text={problem} />
         </p>
       )}
-      {plan !== undefined && <ImportPreview plan={plan} />}
+      {plan !== undefined && <ImportPreview plan={plan} restoration={restoration} />}
       {leased.length > 0 && (
         <label class="check">
           <input

@@ -34,6 +34,12 @@ export interface DueKey extends Write<Present> {
   readonly configuration: string;
 }
 
+/** Keys to write back: those at and below a path, as they were at a revision. */
+export interface Restoration {
+  readonly path: string;
+  readonly revision: number;
+}
+
 /** What an import would do. */
 export interface Plan {
   /** The keys that are new or different. */
@@ -49,15 +55,10 @@ export type OnProgress = (keys: number) => void;
 
 /**
  * Compares keys with the cluster, by the rules of `quorate import --changed`. Stored versions of existing
- * configurations are skipped, because publishing maintains them. With `includesState`, messages and
- * assignments of partitions are written too.
+ * configurations are skipped, because publishing maintains them.
  */
-export async function planImport(
-  keys: readonly ExportedKey[],
-  includesState: boolean,
-  onProgress: OnProgress,
-): Promise<Plan> {
-  const rules = { changed: true, leased: false, includesState: () => includesState };
+export async function planImport(keys: readonly ExportedKey[], onProgress: OnProgress): Promise<Plan> {
+  const rules = { changed: true, leased: false, includesState: () => false };
   const left: Record<LeaveReason, string[]> = { lease: [], recipe: [], progress: [] };
   const wanted: ExportedKey[] = [];
   for await (const classified of classifyKeys(keys)) {

@@ -1,6 +1,7 @@
+import { shellWord } from "@quorate/common/shell-word";
 import { count, counted } from "../parts/quantity.js";
 import { visibleName } from "../parts/visible-name.js";
-import type { Plan } from "./import-plan.js";
+import type { Plan, Restoration } from "./import-plan.js";
 
 /** The number of keys that a list names. */
 const NAMED = 12;
@@ -11,8 +12,14 @@ export function named(paths: readonly string[]): string {
   return `${paths.slice(0, NAMED).map(visibleName).join(", ")}${more}`;
 }
 
+interface ImportPreviewProps {
+  readonly plan: Plan;
+  /** Where the keys come from, unless from a file. */
+  readonly restoration: Restoration | undefined;
+}
+
 /** Shows which keys an import would write, and which it would leave alone. */
-export function ImportPreview({ plan: { due, same, left } }: { readonly plan: Plan }) {
+export function ImportPreview({ plan: { due, same, left }, restoration }: ImportPreviewProps) {
   const added = due.filter(({ present }) => present === undefined).length;
   const expiring = due.filter(({ fields }) => fields.ttlMs !== undefined).length;
   const held = [...left.progress, ...left.recipe];
@@ -34,7 +41,7 @@ export function ImportPreview({ plan: { due, same, left } }: { readonly plan: Pl
       {held.length > 0 && (
         <p class="banner risky">
           Left alone, so that no ID or work is repeated: {named(held)}. To write them, use{" "}
-          <code>quorate import --recipes</code>.
+          <code>{commandWithRecipes(restoration)}</code>.
         </p>
       )}
       <ul class="paths">
@@ -45,4 +52,10 @@ export function ImportPreview({ plan: { due, same, left } }: { readonly plan: Pl
       </ul>
     </>
   );
+}
+
+function commandWithRecipes(restoration: Restoration | undefined): string {
+  if (restoration === undefined) return "quorate import --recipes PATH";
+  const path = shellWord(restoration.path);
+  return `quorate export ${path} --revision ${restoration.revision} | quorate import --recipes ${path}`;
 }

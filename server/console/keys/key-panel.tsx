@@ -23,12 +23,13 @@ import { draftOf } from "./drafts.js";
 import { Editor } from "./editor.js";
 import { ExportKeys } from "./export-keys.js";
 import { History } from "./history.js";
-import { ImportKeys, type Restoration } from "./import-keys.js";
+import { ImportKeys } from "./import-keys.js";
+import type { Restoration } from "./import-plan.js";
 import { BELOW_MAX, KeysBelow } from "./keys-below.js";
 import { Sizes } from "./sizes.js";
 import { SubtreeChanges } from "./subtree-changes.js";
 import { RemainingTtl, SetTtl } from "./ttl.js";
-import { useLive } from "./use-live.js";
+import { useLive, useLiveScan } from "./use-live.js";
 import { bytesOf, textOf } from "./value.js";
 import { ValueView } from "./value-view.js";
 
@@ -79,7 +80,7 @@ export function KeyPanel({ path, revision, changed, tab, choose }: KeyPanelProps
           )}
           {!isEditing && exists && <ExportKeys paths={[path]} revision={revision} title="Export" />}
           {isPast && exists && value?.rights.write === true && (
-            <button type="button" onClick={() => setRestored({ path, revision, isUndo: false })}>
+            <button type="button" onClick={() => setRestored({ path, revision })}>
               Restore…
             </button>
           )}
@@ -159,7 +160,7 @@ function About(props: AboutProps) {
   const isPast = revision !== 0;
   const isMissing = entry === undefined && !isDirectory;
   const mayBeDeleted = isMissing && !isPast && path.startsWith("/");
-  const { value: deletions, problem } = useLive(
+  const { value: deletions, problem } = useLiveScan(
     async () => (mayBeDeleted ? await call<Partial<FoundDeletions>>("deletion", { path }) : {}),
     [path, mayBeDeleted],
   );

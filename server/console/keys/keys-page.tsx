@@ -20,7 +20,7 @@ import { SubtreeChanges } from "./subtree-changes.js";
 import { TimeTravelBanner, TimeTravelField } from "./time-travel.js";
 import { idOf, type Row, Tree } from "./tree.js";
 import { TreeView } from "./tree-view.js";
-import { StoreVersion } from "./use-live.js";
+import { type ChangeCounts, StoreChanges } from "./use-live.js";
 
 /** Milliseconds between polls for changes. */
 const LIVE_MS = 2_000;
@@ -47,7 +47,7 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
   const [isMaking, setMaking] = useState(false);
   const [isImporting, setImporting] = useState(false);
   const [problem, setProblem] = useState<string | undefined>();
-  const [version, setVersion] = useState(0);
+  const [changes, setChanges] = useState({ seen: 0, made: 0 });
   const [tab, setTab] = useState<KeyTab>("value");
   const drafts = useDrafts().filter((each) => each !== path);
   const [, draw] = useState(0);
@@ -72,7 +72,8 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
       }
     };
     return new Tree(administrator ? [...places, wholeStore] : places, list, () => draw((drawn) => drawn + 1));
-  }, [places, administrator, revision]);
+    // `me` is polled, so equal places arrive as a new array whenever anything else in it changes.
+  }, [JSON.stringify(places), administrator, revision]);
   useEffect(() => {
     if (path.startsWith("/")) void tree.reveal(path);
   }, [tree, path]);
@@ -91,18 +92,22 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
     const isListed = tree.rows.some((row) => idOf(row) === wholeStore);
     if (administrator && !isListed) void tree.open(wholeStore);
   }, [tree, places, administrator, status]);
-  const changed = useCallback(() => {
-    setVersion((before) => before + 1);
-    void tree.refresh(seen.current);
-  }, [tree]);
+  const refresh = useCallback(
+    (cause: keyof ChangeCounts) => {
+      setChanges((before) => ({ ...before, [cause]: before[cause] + 1 }));
+      void tree.refresh(seen.current);
+    },
+    [tree],
+  );
+  const changed = (): void => refresh("made");
   const known = useRef<string | undefined>(undefined);
   // Losing or regaining the leader changes no key, but decides whether reads are stale.
   const latest = status && `${status.revision ?? 0} ${status.leaderId ?? 0} ${status.unheard === true}`;
   useEffect(() => {
     if (latest === undefined || !isLive) return;
-    if (known.current !== undefined && known.current !== latest) changed();
+    if (known.current !== undefined && known.current !== latest) refresh("seen");
     known.current = latest;
-  }, [latest, isLive, changed]);
+  }, [latest, isLive, refresh]);
 
   const search = (event: SubmitEvent): void => {
     event.preventDefault();
@@ -222,7 +227,7 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
       )}
     </div>
   );
-  return <StoreVersion.Provider value={version}>{page}</StoreVersion.Provider>;
+  return <StoreChanges.Provider value={changes}>{page}</StoreChanges.Provider>;
 }
 
 /** The selected directory, or else the directory of the selected key. */

@@ -53,15 +53,16 @@ export async function publish(path: string, changes: readonly ConfigEdit[], note
 /**
  * Writes a value if the key has not changed since `seen` was read. If `seen` is undefined, the key must not
  * exist. The key keeps its lease. If it is a configuration document, a new version is published with the
- * note. A key that already has the value counts as saved, so that a save can be repeated if its response is
- * lost.
+ * note. A key that already has the value and the lease counts as saved, so that a save can be repeated if
+ * its response is lost.
  *
  * @param value in base64.
  */
 export async function save(path: string, value: string, seen: Entry | undefined, note = ""): Promise<Saved> {
   const modRevision = seen?.modRevision ?? "0";
+  const leaseId = seen?.leaseId ?? "0";
   const rejectedBy = (current: Entry | undefined): Saved =>
-    current !== undefined && (current.value ?? "") === value
+    current !== undefined && (current.value ?? "") === value && (current.leaseId ?? "0") === leaseId
       ? { isSaved: true }
       : { isSaved: false, current };
   const [configuration = ""] = await configurationsOf([path]);
@@ -73,7 +74,7 @@ export async function save(path: string, value: string, seen: Entry | undefined,
   }
   const { succeeded, results } = await call<TxnResponse>("KV/txn", {
     compares: [{ path, relation: "RELATION_EQUAL", modRevision }],
-    then: [{ put: { path, value, leaseId: seen?.leaseId ?? "0" } }],
+    then: [{ put: { path, value, leaseId } }],
     otherwise: [{ get: { path } }],
   });
   return succeeded === true ? { isSaved: true } : rejectedBy(results?.[0]?.get?.entry);

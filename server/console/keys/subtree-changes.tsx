@@ -3,13 +3,13 @@ import type { Entry } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { keyAddress } from "../frame/route.js";
 import { Alert } from "../parts/alert.js";
+import { Pager, usePages } from "../parts/pager.js";
 import { count, counted, moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
 import { Waiting } from "../parts/waiting.js";
-import { Pager, usePages } from "./pager.js";
 import { timeIn } from "./time-travel.js";
-import { useLive } from "./use-live.js";
+import { useLiveScan } from "./use-live.js";
 import { ValueDifference } from "./value-difference.js";
 
 interface ChangedKey {
@@ -39,8 +39,8 @@ interface Changes {
 export function SubtreeChanges({ path, revision }: { readonly path: string; readonly revision: number }) {
   const [since, setSince] = useState("");
   const pages = usePages(revision);
-  const { to } = pages;
-  const changes = useLive(
+  const to = pages.cursor;
+  const changes = useLiveScan(
     async () => await call<Changes>("changes", { path, to, sinceMs: since === "" ? 0 : timeIn(since) }),
     [path, since, to],
   );
@@ -83,8 +83,8 @@ export function SubtreeChanges({ path, revision }: { readonly path: string; read
               {each.deletedAt !== undefined && each.revision > 1 && (
                 <>
                   {". "}
-                  <a href={keyAddress(each.deletedAt, each.revision - 1)}>
-                    {each.deletedAt === "" ? "View" : "View or restore"} the deleted keys
+                  <a href={keyAddress(each.deletedAt === "/" ? "" : each.deletedAt, each.revision - 1)}>
+                    {each.deletedAt === "/" ? "View" : "View or restore"} the deleted keys
                   </a>
                 </>
               )}
@@ -98,7 +98,12 @@ export function SubtreeChanges({ path, revision }: { readonly path: string; read
           </li>
         ))}
       </ol>
-      <Pager of="changes" pages={pages} older={value?.older} isCompacted={value?.isCompacted === true} />
+      <Pager
+        titles={["Newer changes", "Older changes"]}
+        pages={pages}
+        next={value?.older}
+        ending={value?.isCompacted ? "Older changes have been compacted." : undefined}
+      />
     </section>
   );
 }

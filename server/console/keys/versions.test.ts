@@ -4,16 +4,16 @@ import { versionsUpTo } from "./versions.js";
 afterEach(() => vi.unstubAllGlobals());
 
 /** Pages through a key that has a version at every `step`-th revision, and returns the version numbers. */
-async function listed({ versions, step, compacted = 0, asOf = 0 }) {
+async function listed({ versions, step, start = 0, compacted = 0, asOf = 0 }) {
   const entries = Array.from({ length: versions }, (_, at) => ({
     version: `${at + 1}`,
-    modRevision: `${(at + 1) * step}`,
+    modRevision: `${start + (at + 1) * step}`,
   }));
   const between = (from, to) => entries.filter(({ modRevision }) => modRevision >= from && modRevision <= to);
   vi.stubGlobal("fetch", async (url, { body }) => {
     const { revision, fromRevision, toRevision, limit } = JSON.parse(body);
     if (url.endsWith("status"))
-      return Response.json({ revision: versions * step + 5, compactedRevision: compacted });
+      return Response.json({ revision: start + versions * step + 5, compactedRevision: compacted });
     if (url.endsWith("get")) return Response.json({ entry: between(0, revision).at(-1) });
     const events = between(Math.max(fromRevision, compacted), toRevision).map((entry) => ({ entry }));
     return Response.json({ events: events.slice(0, limit), more: events.length > limit });
@@ -21,6 +21,8 @@ async function listed({ versions, step, compacted = 0, asOf = 0 }) {
   const numbers = new Set();
   for (let to = asOf; ;) {
     const { events, older, isCompacted } = await versionsUpTo("/k", to);
+    // A page that was offered has something new.
+    expect(events.some(({ entry }) => !numbers.has(Number(entry.version)))).toBe(true);
     for (const { entry } of events) numbers.add(Number(entry.version));
     if (older === undefined) return { numbers: [...numbers], isCompacted };
     to = older;
@@ -36,6 +38,9 @@ it.each([1, 7, 500])(
       expect(await listed({ versions, step })).toEqual({ numbers: down(versions, 1), isCompacted: false });
   },
 );
+
+it("offers no older page after version 1 of a key that is younger than the store", async () =>
+  expect((await listed({ versions: 30, step: 1, start: 5_000 })).numbers).toEqual(down(30, 1)));
 
 it("as of a revision, the list begins with the version of that time", async () =>
   expect((await listed({ versions: 260, step: 2, asOf: 13 })).numbers).toEqual(down(6, 1)));

@@ -33,8 +33,10 @@ export async function versionsUpTo(path: string, revision: number): Promise<Vers
   for (let back = LOOK_BACK; ; back *= 16) {
     const from = Math.max(compacted, to - back);
     const { events, isCut } = await lastEvents(path, from, to);
-    if (isCut || (from > compacted && events.length >= WANTED)) {
-      return { events, older: numberOf(events.at(-1)?.entry.modRevision), isCompacted: false };
+    const oldest = events.at(-1)?.entry;
+    // Only a wider search tells whether the key had an earlier life before its version 1.
+    if (isCut || (from > compacted && events.length >= WANTED && oldest?.version !== "1")) {
+      return { events, older: numberOf(oldest?.modRevision), isCompacted: false };
     }
     if (from === compacted) return await withOldest(path, events, compacted);
   }

@@ -1,52 +1,54 @@
 import { useState } from "preact/hooks";
 
-/** A position in a list that is paged from the newest revision to the oldest. */
-export interface Pages {
-  /** The newest revision of the current page; 0 for the present. */
-  readonly to: number;
-  /** Goes to the page that ends at this revision. */
-  readonly older: (to: number) => void;
+/** A position in a list whose pages each give the cursor of the next. */
+export interface Pages<Cursor> {
+  /** The cursor of the current page. */
+  readonly cursor: Cursor;
+  readonly forward: (cursor: Cursor) => void;
   /** Returns to the previous page; undefined on the first. */
-  readonly newer: (() => void) | undefined;
+  readonly back: (() => void) | undefined;
   readonly reset: () => void;
 }
 
-/** Keeps the pages that the user has gone through. The first ends at the revision `newest`. */
-export function usePages(newest: number): Pages {
-  const [ends, setEnds] = useState<readonly number[]>([]);
+/** Keeps the pages that the user has gone through. */
+export function usePages<Cursor>(first: Cursor): Pages<Cursor> {
+  const [cursors, setCursors] = useState<readonly Cursor[]>([]);
   return {
-    to: ends.at(-1) ?? newest,
-    older: (to) => setEnds([...ends, to]),
-    newer: ends.length === 0 ? undefined : () => setEnds(ends.slice(0, -1)),
-    reset: () => setEnds([]),
+    cursor: cursors.at(-1) ?? first,
+    forward: (cursor) => setCursors([...cursors, cursor]),
+    back: cursors.length === 0 ? undefined : () => setCursors(cursors.slice(0, -1)),
+    reset: () => setCursors([]),
   };
 }
 
-interface PagerProps {
-  /** What the list holds, in the plural. */
-  readonly of: string;
-  readonly pages: Pages;
-  /** The newest revision of the next page, if there is one. */
-  readonly older: number | undefined;
-  /** Whether compaction has removed what came before the last page. */
-  readonly isCompacted: boolean;
+interface PagerProps<Cursor> {
+  readonly titles: readonly [back: string, forward: string];
+  readonly pages: Pages<Cursor>;
+  /** The cursor of the next page, if there is one. */
+  readonly next: Cursor | undefined;
+  /** What to say on the last page. */
+  readonly ending?: string | undefined;
 }
 
-/** The buttons for newer and older pages. */
-export function Pager({ of, pages, older, isCompacted }: PagerProps) {
+/** The buttons for the previous and the next page, unless the list has only one. */
+export function Pager<Cursor>({ titles: [back, forward], pages, next, ending }: PagerProps<Cursor>) {
   return (
     <p class="actions">
-      {pages.newer !== undefined && (
-        <button type="button" onClick={pages.newer}>
-          Newer {of}
-        </button>
+      {(pages.back !== undefined || next !== undefined) && (
+        <>
+          <button type="button" disabled={pages.back === undefined} onClick={pages.back}>
+            {back}
+          </button>
+          <button
+            type="button"
+            disabled={next === undefined}
+            onClick={() => next !== undefined && pages.forward(next)}
+          >
+            {forward}
+          </button>
+        </>
       )}
-      {older !== undefined && (
-        <button type="button" onClick={() => pages.older(older)}>
-          Older {of}
-        </button>
-      )}
-      {older === undefined && isCompacted && <span class="hint">Older {of} have been compacted.</span>}
+      {next === undefined && ending !== undefined && <span class="hint">{ending}</span>}
     </p>
   );
 }

@@ -9,7 +9,12 @@ const DENIED_POLL_MS = 60_000;
  * The minimum pause between polls, as a multiple of the last response time, so that expensive requests are
  * sent less often.
  */
-export const PAUSE = 4;
+const PAUSE = 4;
+
+/** The minimum pause before a load is repeated, in milliseconds. `failure` is what it threw, if anything. */
+export function pauseAfter(tookMs: number, failure: unknown): number {
+  return isDenied(failure) ? DENIED_POLL_MS : PAUSE * tookMs;
+}
 
 /** The state of asynchronously loaded data. */
 export interface Loaded<Value> {
@@ -40,16 +45,17 @@ export function useLoaded<Value>(
       let nextMs = everyMs;
       if (!document.hidden || everyMs === undefined) {
         const startMs = performance.now();
+        let failure: unknown;
         const next = await currentLoad.current().then(
           (value) => ({ value }),
           (thrown: unknown) => {
             if (isTransient(thrown)) nextMs ??= RETRY_MS;
-            else if (nextMs !== undefined && isDenied(thrown)) nextMs = DENIED_POLL_MS;
+            failure = thrown;
             return { problem: messageOf(thrown) };
           },
         );
         if (isOver) return;
-        if (nextMs !== undefined) nextMs = Math.max(nextMs, PAUSE * (performance.now() - startMs));
+        if (nextMs !== undefined) nextMs = Math.max(nextMs, pauseAfter(performance.now() - startMs, failure));
         setState((before) => ({
           ...(before.loadedName === name && "problem" in next ? before : {}),
           ...next,

@@ -1,5 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { directoryOf, isInside } from "@quorate/common/key-paths";
+import { commonPath } from "@quorate/common/key-paths";
 import type { Operations } from "../../operations/operations.js";
 import { directoryKeyOf, pathOf } from "../../operations/path.js";
 import { revisionAtTime } from "../../operations/revision-times.js";
@@ -86,11 +86,4 @@ export async function subtreeChanges(
     isCompacted: compacted > since.revision,
     ...(older >= oldest ? { older } : {}),
   };
-}
-
-/** The deepest path that has both paths at or below it; "" for the root. */
-function commonPath(one: string, other: string): string {
-  let path = one;
-  while (!isInside(other, path)) path = directoryOf(path);
-  return path === "/" ? "" : path;
 }
