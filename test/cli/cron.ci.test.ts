@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually, sleep } from "../eventually.js";
 import { CliProcess, cli } from "./cli-run.js";
@@ -159,6 +159,17 @@ it("a job keeps running when its quota is full, and is recorded again once there
   await eventually(() => runs() > before + 1, "further runs");
   expect((await quorate("quota", "set", "/full", "--bytes", "1MiB")).code).toBe(0);
   await eventually(async () => (await listed("/full/job"))?.lastSuccess !== undefined, "the record");
+});
+
+it("a request for a run is refused, and does not hold up the schedule, if the quota has no room for the record", async () => {
+  await using client = await requestedJob("/tight/job", () => undefined);
+  await client.quota.set("/tight", { bytesMax: (await client.stat("/tight")).bytes + 100 });
+  const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  expect(await quorate("cron", "run", "/tight/job")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("quota has no room"),
+  });
+  warnings.mockRestore();
 });
 
 it("the exit code of a command is the reason of its failed run", async () => {

@@ -75,12 +75,19 @@ async function runNow(client: Quorate, key: string, { waitMs, signal, terminal }
     });
   if (job.lastRun?.outcome === "running") terminal.error("quorate: waiting for the current run to end");
   await using changes = client.watch(key, { recursive: true, fromRevision: revision + 1, signal });
-  // If this delete fails, so does the watch.
-  const withdraw = setTimeout(
-    () => void client.delete(request, { ifModRevision: revision }).catch(() => {}),
-    waitMs,
-  );
+  let isLate = false;
+  const withdraw = setTimeout(() => {
+    isLate = true;
+    // If this delete fails, so does the watch.
+    client.delete(request, { ifModRevision: revision }).catch(() => undefined);
+  }, waitMs);
   const run = await startedRun(changes, key).finally(() => clearTimeout(withdraw));
+  if (run === undefined && !isLate) {
+    throw failure(
+      key,
+      "the request was deleted without a run. The holder does that if a quota has no room for the job's record: see `quorate quota ls`",
+    );
+  }
   if (run === undefined) {
     throw failure(
       key,

@@ -69,16 +69,10 @@ export async function everyCron(client: JobClient, definition: JobDefinition): P
   const { key, signal, onFailure } = definition;
   const warning = new RejectionWarning(`everyCron ${key}: cannot run the job`);
   const success: JobSuccess = { key, endedAtMs: undefined };
-  let heldAt: Date | undefined;
-  const acquire = (session: SessionClient, waiting: AcquireOptions): Promise<Lock> => {
-    heldAt = undefined;
-    const onWait = (): void => {
-      heldAt = new Date(Date.now());
-    };
-    return warning.of(Lock.acquire(session, key, { ...waiting, onWait }, "job"));
-  };
+  const acquire = (session: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
+    warning.of(Lock.acquire(session, key, waiting, "job"));
   const hold = (stop: AbortSignal, lock: Lock): Promise<void> =>
-    new HeldJob({ ...client, ...definition, lock, stop, warning, heldAt, success }).followSchedule();
+    new HeldJob({ ...client, ...definition, lock, stop, warning, success }).followSchedule();
   jobSuccesses.add(success);
   try {
     await runWhileOwned(client.sessions, "everyCron", acquire, hold, { signal, onFailure });

@@ -38,8 +38,6 @@ export interface JobKeysParts {
   /** Aborted when the job is stopped, or its lock may be lost. It ends the retries. */
   readonly stop: AbortSignal;
   readonly warning: RejectionWarning;
-  /** When this process found the lock held by another; undefined if it did not have to wait. */
-  readonly heldAt: Date | undefined;
 }
 
 /**
@@ -60,13 +58,13 @@ export class JobKeys {
 
   /** Reads the keys, and stores this process's schedule unless they have it. */
   static async takeOver(parts: JobKeysParts): Promise<Takeover & { readonly keys: JobKeys }> {
-    const { schedule, lock, heldAt } = parts;
+    const { schedule, lock } = parts;
     const [time, text] = await Promise.all([read(parts, lock.key), read(parts, jobRecordPath(lock.key))]);
     const throughMs = Date.parse(time?.text() ?? "");
     const through = Number.isNaN(throughMs) ? undefined : new Date(throughMs);
     const stored = parseJobRecord(text?.text() ?? "");
     const now = new Date(Date.now());
-    const takeover = planTakeover({ through, record: stored, heldAt }, schedule, now);
+    const takeover = planTakeover({ through, record: stored }, schedule, now);
     const isSame = stored !== undefined && hasSchedule(stored, schedule);
     const record = {
       ...(stored && withoutUnfinishedRun(stored)),
@@ -100,18 +98,22 @@ export class JobKeys {
 
   /**
    * Records that a requested run starts, and deletes the request at the same revision. Resolves with false if
-   * the request was withdrawn first.
+   * the request was withdrawn first, or is refused because a quota has no room for the record.
    */
   async beginRequested(run: JobRun, request: Entry): Promise<boolean> {
-    const { lock } = this.#parts;
+    const { lock, stop } = this.#parts;
     const record = withRun(this.#record, run);
     const [path, text] = [jobRecordPath(lock.key), jobRecordText(record)];
-    const outcome = await this.#write({
-      compares: [compare.modRevision(request.path).equals(request.modRevision)],
+    const compares = [compare.modRevision(request.path).equals(request.modRevision)];
+    const outcome = await this.#writeIfItFits({
+      compares,
       then: [op.put(lock.key, record.through), op.put(path, text), op.delete(request.path)],
       fence: lock,
     });
-    if (outcome === undefined) return false;
+    if (outcome === undefined) {
+      if (!stop.aborted) await this.#write({ compares, then: [op.delete(request.path)], fence: lock });
+      return false;
+    }
     // An earlier attempt of this write may be what deleted the request.
     const written = outcome.succeeded ? undefined : await read(this.#parts, path);
     if (!outcome.succeeded && written?.text() !== text) return false;

@@ -71,11 +71,6 @@ describe.each([
     expect(plan(stored, "0 3 * * *", at("2T14:00"))).toEqual({ through: ran });
   });
 
-  it("owes no time that passed while another process held the lock", () => {
-    const waited = { ...stored, heldAt: at("1T16:00") };
-    expect(plan(waited, "0 3,15 * * *", at("1T16:05"))).toEqual({ through: at("1T15:59") });
-  });
-
   it("catches up for a job that has never run", () => {
     const created = at("1T12:34:56.789");
     expect(plan({ ...stored, through: created }, "0 3 * * *", at("2T14:00"))).toEqual({ through: created });

@@ -1,8 +1,6 @@
 import type { JobRecord } from "#common/recipes/job-record";
 import { CronSchedule } from "./cron-schedule.js";
 
-/** How long the lock of a process that has died may remain, in milliseconds. It is several default TTLs. */
-const DEAD_HOLDER_MS_MAX = 60_000;
 /** How many past times are compared. Two schedules that differ that often have next to nothing in common. */
 const COMPARED_TIMES_MAX = 100;
 
@@ -11,8 +9,6 @@ export interface StoredJob {
   /** The time in the job's key; undefined for a new job. */
   readonly through: Date | undefined;
   readonly record: JobRecord | undefined;
-  /** When this process found the lock held by another; undefined if it did not have to wait. */
-  readonly heldAt?: Date | undefined;
 }
 
 /** Where the new holder of a job's lock continues. */
@@ -28,20 +24,14 @@ export interface Takeover {
  * old and new versions of an application may alternate.
  *
  * Invariant: a past time is due only if the schedule that was then in force has it, and so does this one.
- * Without a record, the earlier schedule is taken to be this one unless something shows that it was not.
+ * Without a record, the earlier schedule is taken to be this one if the time in the key fits it.
  */
-export function planTakeover(
-  { through, record, heldAt }: StoredJob,
-  schedule: CronSchedule,
-  now: Date,
-): Takeover {
+export function planTakeover({ through, record }: StoredJob, schedule: CronSchedule, now: Date): Takeover {
   if (through === undefined) return { through: now };
-  const fromNow = { through: later(through, now) };
+  const fromNow = { through: through > now ? through : now };
   if (record?.through !== through.toISOString()) {
     // The time is that of the last run or, if it has a fraction, of the job's creation.
-    if (through.getUTCMilliseconds() === 0 && !schedule.includes(through)) return fromNow;
-    // A time that a living holder let pass was not in its schedule.
-    return { through: heldAt ? later(through, new Date(heldAt.getTime() - DEAD_HOLDER_MS_MAX)) : through };
+    return through.getUTCMilliseconds() !== 0 || schedule.includes(through) ? { through } : fromNow;
   }
   if (hasSchedule(record, schedule)) return { through };
   const missed = latestOfBoth(record, schedule, through, now);
@@ -76,8 +66,4 @@ function scheduleOf({ pattern, timezone }: JobRecord): CronSchedule | undefined 
   } catch {
     return undefined;
   }
-}
-
-function later(a: Date, b: Date): Date {
-  return a > b ? a : b;
 }
