@@ -6,7 +6,8 @@ import { exclusiveRules, mutexKind } from "../ownership/queue-rules.js";
 
 // Acquires the later keys of `lockAll` together, if nobody contends for them or for the keys before them.
 //
-// Contenders' entries have leases, so the transactions require that no key at or below those locks has one.
+// The transactions require that there is no key at or below those locks. That fails at the first key found,
+// whereas any condition that admitted an application's data would have every node read all of it.
 // That only spares busy locks the entries that would be taken back. It does not decide who owns a lock: each
 // entry is handed to an ordinary contender, which checks the listings of its queue.
 
@@ -47,7 +48,7 @@ async function acquireBatch(
   value: string | Uint8Array,
   signal: AbortSignal,
 ): Promise<(Contender | undefined)[]> {
-  const compares = [...earlier, ...keys].map((key) => compare.lease(key, { recursive: true }).equals(0));
+  const compares = [...earlier, ...keys].map((key) => compare.version(key, { recursive: true }).equals(0));
   const then = keys.flatMap((key) => entryOperations({ key, value, rules, kind: mutexKind(key) }));
   // As for a single entry, there is no deadline, because an abandoned put could leave entries behind.
   const options = { timeoutMs: Number.POSITIVE_INFINITY, withdraw: signal };
