@@ -142,15 +142,20 @@ export class AuditLog {
     if (size + bytes >= this.#bounds.fileBytesMax) await this.#rotate();
   }
 
-  /** Deletes the oldest rotated files until `bytes` more fit. Throws if that is not enough. */
+  /** Deletes the oldest rotated files so that `bytes` more fit. Throws, and deletes none, if they cannot. */
   async #makeRoom(bytes: number): Promise<void> {
     const { filesKept, spareBytes } = this.#bounds;
-    if (spareBytes === undefined) return;
-    for (let number = filesKept; spareBytes() < bytes; number -= 1) {
+    let missingBytes = spareBytes === undefined ? 0 : bytes - spareBytes();
+    const oldest: string[] = [];
+    for (let number = filesKept; missingBytes > 0; number -= 1) {
       if (number === 0)
         throw new Error("the disk is nearly full, and the node needs the rest (--disk-space-min-bytes)");
       const file = `${this.#file}.${number}`;
-      if ((await sizeOf(file)) === 0) continue;
+      const size = await sizeOf(file);
+      if (size > 0) oldest.push(file);
+      missingBytes -= size;
+    }
+    for (const file of oldest) {
       await unlink(file);
       this.#logger.warn({ file }, "deleted the oldest audit records, because the disk is nearly full");
     }
