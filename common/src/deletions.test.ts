@@ -47,9 +47,9 @@ it.each([
   [
     "keys and subdirectories",
     [
-      ["/a/", 1],
       ["/a/y/", 40],
       ["/a/", 1],
+      ["/a/z/", 3],
     ],
   ],
   [
@@ -81,6 +81,7 @@ it.each([
     [...deleted(12, 1, { path: "/b/" }), ...deleted(12, 1, { path: "/b/c/", written: 11 })],
   ],
   ["was deleted with the rest of the directory", deleted(12, 5)],
+  ["was deleted with the rest, which is all in one subdirectory", deleted(12, 5, { path: "/a/conf/" })],
 ])("a deletion does not include a key that %s", (_, later) =>
   expect(found(deleted(10, 1), later).latest).toMatchObject({ revision: 12, keys: later.length }),
 );

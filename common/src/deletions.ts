@@ -1,7 +1,7 @@
 // Finds the deletions below a path that a user may want to undo.
 
 import { type ExportedMetadata, remainingField } from "./backup/exported-key.js";
-import { commonPath, isInside } from "./key-paths.js";
+import { commonPath } from "./key-paths.js";
 import { isQueueKey } from "./recipes/message-queues.js";
 
 /** The longest pause between the deletes of one script, in milliseconds. */
@@ -104,11 +104,11 @@ function endsByItself({ previous, timeMs }: DeletedKey): boolean {
 }
 
 /** Whether keys went soon after a deletion, and already had their last values when that began. */
-function continues({ first: { revision, timeMs }, keys, root, written }: Step, deletion: Deletion): boolean {
+function continues({ first: { revision, timeMs }, keys, written }: Step, deletion: Deletion): boolean {
   if (written >= deletion.revision) return false;
   // Whoever deletes a directory after a small part of it has made two decisions. Undoing the second must not
   // bring back, for example, a key that was revoked on purpose.
-  if (keys > deletion.keys && isInside(deletion.first, root)) return false;
+  if (keys > deletion.keys) return false;
   if (timeMs === undefined || deletion.timeMs === undefined) return revision === deletion.lastRevision + 1;
   return timeMs - deletion.timeMs <= PAUSE_MS_MAX;
 }
