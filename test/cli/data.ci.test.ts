@@ -126,18 +126,6 @@ describe("key history", () => {
     expect(await textOf("/tenants/d")).toBeUndefined();
   });
 
-  it("import reports a TTL that it removes without --changed too", async () => {
-    await client.put("/detached", "old", { ttlMs: 3_600_000 });
-    const input = '{"key":"/detached","value":"new"}';
-    expect((await quorate(["import"], { input })).stderr).toContain("removes the TTL or lease of 1 key");
-    expect(await quorate(["import"], { input })).toMatchObject({ code: 0, stderr: "" });
-    // The old values are more than one response holds.
-    const paths = Array.from({ length: 6 }, (_, at) => `/detached/${at}`);
-    for (const path of paths) await client.put(path, new Uint8Array(1_000_000), { ttlMs: 3_600_000 });
-    const small = paths.map((key) => JSON.stringify({ key, value: "x" })).join("\n");
-    expect((await quorate(["import"], { input: small })).stderr).toContain("the TTL or lease of 6 keys");
-  });
-
   it("the advice for a large move keeps the messages of a queue, and an import without them fails", async () => {
     await Promise.all(Array.from({ length: 70 }, () => client.queue("/big/q").send("x")));
     const advice = /`quorate (export .*) \| quorate (import [^`]*)`/;

@@ -46,23 +46,6 @@ export async function importBatch(
   );
 }
 
-/** Reads the present entries of a batch in one call. Returns undefined if the user may only write the keys. */
-export async function presentEntries(
-  client: Quorate,
-  batch: readonly ExportedKey[],
-): Promise<ReadonlyMap<string, Entry | undefined> | undefined> {
-  const { op } = await import("@quorate/sdk");
-  try {
-    const { results } = await client.txn({ then: batch.map(({ key }) => op.get(key)) });
-    return new Map(
-      batch.map(({ key }, at) => [key, results[at]?.kind === "get" ? results[at].entry : undefined]),
-    );
-  } catch (error) {
-    if (hasCode(error, "PERMISSION_DENIED")) return undefined;
-    throw error;
-  }
-}
-
 /** Returns false if nothing was written because the plan is out of date. */
 async function apply(
   client: Quorate,

@@ -16,7 +16,7 @@ import { splitIntoBatches } from "./batches.js";
 import type { ExportedKey } from "./exported-key.js";
 import { type PlacedKey, parseExportedKeys, SPLIT_ADVICE } from "./exported-keys.js";
 import { pathWithSlash, subtreeOf } from "./foreign-names.js";
-import { type ImportRules, importBatch, presentEntries, writeLine } from "./import-batch.js";
+import { type ImportRules, importBatch, writeLine } from "./import-batch.js";
 import { LeftAlone } from "./left-alone.js";
 import { Pruning } from "./prune.js";
 import { relocateKeys, relocationOf } from "./relocation.js";
@@ -159,7 +159,7 @@ interface Tally {
   /** The numbers of writes. They are told apart reliably only with --changed. */
   created: number;
   overwritten: number;
-  /** The number of writes that make a key with a TTL or a lease permanent. */
+  /** The number of writes that make a key with a TTL or a lease permanent. It is known only with --changed. */
   detached: number;
   /** The number of keys that had flags in Consul. */
   flagged: number;
@@ -187,18 +187,13 @@ async function importKeys(
   { terminal, output }: CommandContext,
 ): Promise<void> {
   const onProgress = keyProgress(terminal, rules.changed ? "compared" : "imported");
-  // With --changed, the steps have the present entries already.
-  let readsLeases = !rules.changed;
   for await (const batch of splitIntoBatches(keys)) {
-    const entries = readsLeases ? await presentEntries(client, batch) : undefined;
-    readsLeases = entries !== undefined;
     for (const step of await importBatch(client, batch, rules)) {
       if (step.kind === "leave") left.add(step.reason, step.key);
       else tally.keys += 1;
       if (step.kind !== "write") continue;
       tally[step.present === undefined ? "created" : "overwritten"] += 1;
-      if (endsLease({ ...step, present: step.present ?? entries?.get(step.exported.key) }))
-        tally.detached += 1;
+      if (endsLease(step)) tally.detached += 1;
       if (rules.dryRun && !output.structured) terminal.out(writeLine(step));
     }
     await terminal.ready();
