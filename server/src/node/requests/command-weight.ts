@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import type { Command, CommandBody, KeyRange, Range } from "../../state-machine/index.js";
+import type { Command, CommandBody, KeyRange, Range, Txn } from "../../state-machine/index.js";
 
 /**
  * A command with an optional precomputed {@link weight} (approximate size), including the stored values that
@@ -15,14 +15,7 @@ export function weight(body: CommandBody | Range): number {
     case "put":
       return body.key.length + body.value.length + 32;
     case "txn":
-      return [...body.then, ...body.otherwise].reduce(
-        (sum, operation) => sum + weight(operation),
-        body.compares.reduce(
-          (sum, compare) =>
-            sum + rangeWeight(compare) + (compare.target.kind === "value" ? compare.target.value.length : 0),
-          64,
-        ),
-      );
+      return txnWeight(body);
     case "import":
       return body.changes.reduce(
         (sum, { key, entry }) => sum + 64 + key.length + (entry?.value.length ?? 0),
@@ -34,6 +27,22 @@ export function weight(body: CommandBody | Range): number {
     default:
       return 64;
   }
+}
+
+/** Does not recurse, because a request is weighed before its depth is checked. */
+function txnWeight(outermost: Txn): number {
+  let sum = 0;
+  const pending = [outermost];
+  for (let txn = pending.pop(); txn !== undefined; txn = pending.pop()) {
+    sum += 64;
+    for (const compare of txn.compares)
+      sum += rangeWeight(compare) + (compare.target.kind === "value" ? compare.target.value.length : 0);
+    for (const operation of [...txn.then, ...txn.otherwise]) {
+      if (operation.kind === "txn") pending.push(operation);
+      else sum += weight(operation);
+    }
+  }
+  return sum;
 }
 
 function rangeWeight({ key, end }: KeyRange): number {

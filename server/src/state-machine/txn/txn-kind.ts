@@ -34,8 +34,16 @@ function valueReadsOfCompare({ target, end, subtree, relation }: Compare): numbe
   return Number(relation === "less" || relation === "greater");
 }
 
-function has({ then, otherwise }: Txn, matches: (operation: TxnOperation) => boolean): boolean {
-  const within = (operation: TxnOperation): boolean =>
-    operation.kind === "txn" ? has(operation, matches) : matches(operation);
-  return then.some(within) || otherwise.some(within);
+/** Does not recurse, because a request is classified before its depth is checked. */
+function has(outermost: Txn, matches: (operation: TxnOperation) => boolean): boolean {
+  const pending = [outermost];
+  const within = (operation: TxnOperation): boolean => {
+    if (operation.kind !== "txn") return matches(operation);
+    pending.push(operation);
+    return false;
+  };
+  for (let txn = pending.pop(); txn !== undefined; txn = pending.pop()) {
+    if (txn.then.some(within) || txn.otherwise.some(within)) return true;
+  }
+  return false;
 }
