@@ -254,12 +254,18 @@ it("a fence gate says that a new cluster has restarted its tokens", () => {
 it("lockAll sends its requests for 100 free keys without waiting for a response", async () => {
   const [cluster, quorate] = await start();
   const keys = Array.from({ length: 100 }, (_, n) => `/items/${n}`);
-  await Promise.all(keys.map((key) => quorate.put(key, "data")));
   // One round trip for each key would take 50 s.
   cluster.delayMs = 250;
   const { locks } = await quorate.lockAll(keys, { timeoutMs: 20_000 });
   cluster.delayMs = 0;
   expect(locks).toHaveLength(100);
+});
+
+it("lockAll acquires keys that have a value, or data below them", async () => {
+  const [, quorate] = await start();
+  for (const path of ["/items/a", "/items/b/data"]) await quorate.put(path, "data");
+  const keys = ["/items/a", "/items/b", "/items/c"];
+  expect((await quorate.lockAll(keys)).locks.map(({ key }) => key)).toEqual(keys);
 });
 
 it("advance spares a session and a lease whose grants are under way", async () => {
