@@ -66,6 +66,8 @@ async function elections(client: Etcd3): Promise<void> {
   const election = client.election("npm/election", 5);
   const first = await election.campaign("first").wait();
   const second = election.campaign("second");
+  // `wait` misses an election that has already happened, which can be before `resign` resolves.
+  const elected = second.wait();
   const observer = await election.observe();
   assert.equal(observer.leader(), "first");
   const changed = once(observer, "change");
@@ -73,7 +75,7 @@ async function elections(client: Etcd3): Promise<void> {
   assert.equal((await changed)[0], "first, renamed");
   const next = once(observer, "change");
   await first.resign();
-  await second.wait();
+  await elected;
   assert.equal((await next)[0], "second");
   await observer.cancel();
   await second.resign();
