@@ -20,7 +20,7 @@ export interface Case {
 
 const write = { unit: "in flight", revisions: 1 } as const;
 const read = { unit: "in flight", revisions: 0 } as const;
-const lock = { unit: "contenders", revisions: 1, warmUp: 3_000 } as const;
+const lock = { unit: "contenders", revisions: 1 } as const;
 const fleet = { unit: "connections", sizes: [1_000] } as const;
 
 /** All cases, in run order. Each system's driver implements them. */
