@@ -1,9 +1,10 @@
-// Usage: npm run bench -- [checker | count | leak | start | storage | turns | document] [options].
+// Usage: npm run bench -- [checker | count | features | leak | start | storage | turns | document] [options].
 // Every subcommand accepts --help.
 import { benchChecker } from "./checker/checker.js";
 import { compare } from "./comparison/compare.js";
 import { documentResults } from "./comparison/document.js";
 import { benchCount } from "./count/count.js";
+import { benchFeatures } from "./features/features.js";
 import { benchLeak } from "./leak.js";
 import { leaveNothing } from "./leave-nothing.js";
 import { benchStart } from "./start.js";
@@ -13,6 +14,7 @@ import { benchTurns } from "./turns/turns.js";
 const benchmarks = new Map<string, (args: string[]) => void | Promise<void>>([
   ["checker", benchChecker],
   ["count", benchCount],
+  ["features", benchFeatures],
   ["leak", benchLeak],
   ["start", benchStart],
   ["storage", benchStorage],

@@ -46,7 +46,7 @@ ZooKeeper's jars are taken from the directory in ZOOKEEPER_JARS, or else from /u
 The report ends with the project's targets, and whether this run met them.
 What --output wrote goes into docs/performance.md: npm run bench -- document FILE
 
-Others, each with --help: checker, count, leak, start, storage, turns`;
+Others, each with --help: checker, count, features, leak, start, storage, turns`;
 
 /** The options of a comparison. */
 export interface Options {

@@ -10,7 +10,7 @@ export function goClient(scenario: string): Way {
   return {
     client: "etcd's Go client",
     command: ({ leader, byEtcd, size, dir, access }) => [
-      compiledGo("etcd-load", dir),
+      compiledGo("etcd-load", dir, "etcd-slices"),
       byEtcd ?? leader,
       scenario,
       String(size),
@@ -19,14 +19,13 @@ export function goClient(scenario: string): Way {
   };
 }
 
-/** Compiles a Go program of `test/bench/load` into `dir`, and returns its path. */
-export function compiledGo(name: string, dir: string): string {
+/** Compiles a Go program of `test/bench/load` and its `shared` files into `dir`, and returns its path. */
+export function compiledGo(name: string, dir: string, ...shared: string[]): string {
   const program = join(dir, name);
   if (existsSync(program)) return program;
   if (!hasGoClient())
     throw new Error("etcd's Go client is missing: apt-get install golang-go golang-etcd-server-dev");
-  execFileSync("go", ["build", "-o", program, join(root, `test/bench/load/${name}.go`)], {
-    env: goEnvironment(),
-  });
+  const sources = [name, ...shared].map((file) => join(root, `test/bench/load/${file}.go`));
+  execFileSync("go", ["build", "-o", program, ...sources], { env: goEnvironment() });
   return program;
 }

@@ -3,15 +3,12 @@
 package main
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"os"
 	"strconv"
-	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -19,29 +16,10 @@ import (
 	"go.etcd.io/etcd/clientv3/concurrency"
 )
 
-// Matches the SDK's default, so that both clients send keepalives at the same rate.
-const sessionTTLSeconds = 10
-
 var (
-	ctx      = context.Background()
-	value    = strings.Repeat("v", 256)
 	lockName = fmt.Sprint("/bench/lock/", os.Getpid())
 	sessions []*concurrency.Session
 )
-
-// A work function calls record for each acknowledged operation.
-type work func(record func())
-
-func check(err error) {
-	if err != nil {
-		panic(err)
-	}
-}
-
-func must[T any](result T, err error) T {
-	check(err)
-	return result
-}
 
 func keyAt(index int) string {
 	return fmt.Sprintf("/bench/list/%04d", index)
@@ -77,13 +55,6 @@ func distinctLocks(hold time.Duration) work {
 		time.Sleep(hold)
 		check(mutex.Unlock(ctx))
 	})
-}
-
-func timed(operation func()) work {
-	return func(record func()) {
-		operation()
-		record()
-	}
 }
 
 // handOver measures the time from one client's release of the lock until the next client acquires it.
@@ -151,30 +122,6 @@ func scenario(name string, size int) (_ work, workers int) {
 		return fanOut(client, size), 1
 	}
 	panic("there is no scenario " + name)
-}
-
-func runSlice(load work, workers, count int, limit, pause time.Duration) map[string]any {
-	var micros []int64
-	var guard sync.Mutex
-	var running sync.WaitGroup
-	start := time.Now()
-	running.Add(workers)
-	for i := 0; i < workers; i++ {
-		go func() {
-			defer running.Done()
-			for done := 0; done < count && time.Since(start) < limit; time.Sleep(pause) {
-				began := time.Now()
-				load(func() {
-					guard.Lock()
-					defer guard.Unlock()
-					micros = append(micros, time.Since(began).Microseconds())
-					done = len(micros)
-				})
-			}
-		}()
-	}
-	running.Wait()
-	return map[string]any{"elapsedMicros": time.Since(start).Microseconds(), "micros": micros}
 }
 
 func main() {

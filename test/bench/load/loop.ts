@@ -39,7 +39,12 @@ export async function serveSlices(work: Work, workers: number): Promise<void> {
   }
 }
 
-async function runSlice(work: Work, workers: number, { count, ms, pauseMs }: Slice): Promise<SliceResult> {
+/** Runs `workers` loops of `work` for one slice. */
+export async function runSlice(
+  work: Work,
+  workers: number,
+  { count, ms, pauseMs }: Slice,
+): Promise<SliceResult> {
   const micros: number[] = [];
   const microsSince = (beganMs: number): number => Math.round((performance.now() - beganMs) * 1_000);
   const record = (beganMs: number): void => void micros.push(microsSince(beganMs));
@@ -65,5 +70,13 @@ export async function forEach<Item>(
   const worker = async (): Promise<void> => {
     for (const item of left) await operation(item);
   };
-  await Promise.all(Array.from({ length: inFlight }, worker));
+  await times(inFlight, worker);
+}
+
+/** Runs `count` operations at the same time. */
+export function times<Result>(
+  count: number,
+  operation: (index: number) => Promise<Result>,
+): Promise<Result[]> {
+  return Promise.all(Array.from({ length: count }, (_, i) => operation(i)));
 }

@@ -10,8 +10,9 @@ export class LineProcess implements Disposable {
   readonly #child: ChildProcess;
   readonly #lines: AsyncIterator<string>;
 
-  constructor(command: readonly string[]) {
-    this.#child = spawnFollower(command, { stdio: ["pipe", "pipe", "inherit"], timeout: LIFE_MS_MAX });
+  /** The process is ended after `lifeMs`, or never if that is 0. */
+  constructor(command: readonly string[], lifeMs = LIFE_MS_MAX) {
+    this.#child = spawnFollower(command, { stdio: ["pipe", "pipe", "inherit"], timeout: lifeMs });
     if (this.#child.stdout === null) throw new Error("the load has no output");
     this.#lines = createInterface(this.#child.stdout)[Symbol.asyncIterator]();
     // Ignore write errors: `line` reports it if the process has exited.
