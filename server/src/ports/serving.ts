@@ -32,9 +32,14 @@ export async function listenHttp(server: HttpServer, { host, port }: HostAndPort
 }
 
 function cannotListen(address: string, flag: string, cause: unknown): ConfigurationError {
-  const text = String(cause);
-  const why = text.includes("EADDRINUSE") ? "the port is in use" : text;
-  return new NotThereYet(`cannot listen on ${address} (${flag}): ${why}`, { cause });
+  return new NotThereYet(`cannot listen on ${address} (${flag}): ${listenProblem(String(cause))}`, { cause });
+}
+
+function listenProblem(error: string): string {
+  if (error.includes("EADDRINUSE")) return "the port is in use. Check whether this node is already running";
+  if (error.includes("EADDRNOTAVAIL"))
+    return "this machine does not have that address (EADDRNOTAVAIL). Correct it, or bring the network up";
+  return error;
 }
 
 /** Waits for in-flight calls to finish, with a timeout in case a client keeps its connection open. */

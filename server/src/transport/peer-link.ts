@@ -432,7 +432,9 @@ export class PeerLink {
     this.#framed = open(broken, inFrames, ({ onAccepted, onEnded }) =>
       byGrpc({
         onAccepted: () => {
-          this.#logger.info("cannot reach this peer with the frame protocol: falling back to gRPC");
+          this.#logger.info(
+            "cannot reach this peer with the frame protocol: falling back to gRPC, which is slower. Let any proxy between the nodes pass plain TCP, or set --peer-frames off",
+          );
           onAccepted();
         },
         onEnded,

@@ -31,7 +31,7 @@ function founderIdentity(options: ServerOptions): Identity {
   const memberId = memberIdOf(clusterId, name);
   if (!founders.some(({ id }) => id === memberId)) {
     throw new ConfigurationError(
-      `--name ${name} is not in --initial-cluster (${initialCluster.map((member) => member.name).join(", ")})`,
+      `--name ${name} is not in --initial-cluster (${initialCluster.map((member) => member.name).join(", ")}): correct one of the two options`,
     );
   }
   return {

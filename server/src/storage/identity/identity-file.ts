@@ -107,7 +107,7 @@ export class IdentityFile {
     const format = isRecord(found) ? found.format : undefined;
     if (typeof format !== "number" || format < DATA_FORMAT_MIN || format > DATA_FORMAT) {
       throw new UnusableDataDirectory(
-        `${this.#directory} has data format ${String(format)}, but this version of Quorate reads formats ${DATA_FORMAT_MIN} to ${DATA_FORMAT}`,
+        `${this.#directory} has data format ${String(format)}, but this version of Quorate reads formats ${DATA_FORMAT_MIN} to ${DATA_FORMAT}: use the version that wrote it`,
       );
     }
     if (!isIdentity(found)) {
