@@ -9,7 +9,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const sections = {
   "@quorate/cli": ["The command line"],
   "@quorate/sdk": ["A tour", "Limits"],
-  "@quorate/server": ["Three nodes", "Limits"],
+  "@quorate/server": ["Start the cluster", "Limits"],
   "@quorate/testing": ["Testing your application"],
   "@quorate/jepsen-style": ["Running real servers under faults", "The check command"],
 };
@@ -19,7 +19,7 @@ const [introduction = "", ...parts] = [
   "README.md",
   "docs/sdk.md",
   "docs/recipes/tools.md",
-  "docs/deployment.md",
+  "docs/production.md",
   "docs/kubernetes.md",
   "jepsen-style/MANUAL.md",
   "docs/checker.md",
@@ -36,6 +36,7 @@ const text = [`# ${name}\n\n${description}\n\nQuorate is a ${about.slice(2)}\n\n
   .join("")
   .replaceAll('from "quorate/testing"', 'from "@quorate/testing"')
   .replace(/(?<=from ")quorate(?=["/])/g, "@quorate/sdk")
+  .replace(/\[([^\]]+)\]\(#[^)]+\)/g, "$1")
   .replace(/\[([^\]]+)\]\((?!https?:)([^)]+)\)/g, (_, words, path) =>
     words === path ? `\`${path}\` in the repository` : `${words} (\`${path}\` in the repository)`,
   );

@@ -5,6 +5,7 @@ groups:
     rules:
       - alert: QuorateUnreachable
         # A cluster is known by its job's name, by its pods' container, or by its metrics of the last week. Pending pods are no targets.
+        # After you remove a cluster or rename its job, silence this alert for a week.
         expr: >-
           (
             group by (job, namespace) (

@@ -5,7 +5,7 @@ import { AccidentScene, accidents, rules } from "./file-accidents.js";
 describe.each(accidents)("files that are %s under all members", (accident) => {
   const withOutcome = (...outcomes: string[]) => rules.filter((rule) => outcomes.includes(rule[accident]));
 
-  it("follow the runbook's table", async () => {
+  it("follow the documented table", async () => {
     await using scene = await AccidentScene.start();
     for (const chosen of [
       withOutcome("repaired", "harmless"),

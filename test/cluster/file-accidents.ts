@@ -6,23 +6,20 @@ import { cli } from "../cli/cli-run.js";
 import { eventually, eventuallyPasses } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** The accidents, as the columns of the runbook's table name them. */
+/** The accidents, as the columns of the table in server/src/storage/README.md name them. */
 export const accidents = ["deleted", "truncated"] as const;
 type Accident = (typeof accidents)[number];
 
-/** A row of the runbook's table: the files, and the outcome of each accident. */
+/** A row of that table: the files, and the outcome of each accident. */
 export interface Rule extends Readonly<Record<Accident, string>> {
   readonly files: string;
 }
 
-const runbook = readFileSync(
-  new URL("../../docs/runbooks/damaged-data-directory.md", import.meta.url),
-  "utf8",
-);
+const readme = readFileSync(new URL("../../server/src/storage/README.md", import.meta.url), "utf8");
 
 /** The rule for each file of a data directory. */
 export const rules: readonly Rule[] = Array.from(
-  runbook.matchAll(/^\| (`.+?) \| (.+?) \| (.+?) \|/gm),
+  readme.matchAll(/^\| (`.+?) \| (.+?) \| (.+?) \|/gm),
   ([, files = "", deleted = "", truncated = ""]) => ({ files, deleted, truncated }),
 );
 

@@ -122,8 +122,8 @@ it.each(["helm/quorate/templates/_node-pod.tpl", "kubernetes/base/nodes.yaml", "
   (file) => expect(textOf(file)).not.toMatch(/^ *(?:command|entrypoint):/m),
 );
 
-it("the manual explains each flag", () => {
-  for (const flag of nodeFlags({})) expect(textOf("../docs/deployment.md")).toContain(`| \`${flag}\` |`);
+it("deploy/README.md explains each flag", () => {
+  for (const flag of nodeFlags({})) expect(textOf("README.md")).toContain(`| \`${flag}\` |`);
 });
 
 it("the systemd unit also starts a `quorate` that is a wrapper script", () => {

@@ -28,7 +28,7 @@ const pages = [
   "test/README.md",
   "test/simulator/README.md",
   ...documents,
-  ...filesBelow("server/src").filter(isPage),
+  ...["deploy", "server/console", "server/src"].flatMap(filesBelow).filter(isPage),
 ];
 
 function textOf(page: string): string {
@@ -76,7 +76,8 @@ it("every page and heading that a message or a deployment file names exists", ()
     .flatMap(filesBelow)
     .filter((file) => !isPage(file) && !file.endsWith(".test.ts"));
   // Matches `docs/page.md`, `docs/page.md#anchor` and `"Heading" in docs/page.md`, also across comment lines.
-  const mention = /(?:"([^"\n]+)"[\s#*]+in[\s#*]+)?((?:docs|jepsen-style)\/[\w/-]+\.md)(?:#([\w-]+))?/g;
+  const mention =
+    /(?:"([^"\n]+)"[\s#*]+in[\s#*]+)?((?:deploy|docs|jepsen-style)\/[\w/-]+\.md)(?:#([\w-]+))?/g;
   const named = [...sources, "compose.yaml", "Dockerfile"].flatMap((source) =>
     [...readFileSync(join(root, source), "utf8").matchAll(mention)].map(
       ([, title = "", file = "", heading = anchorOf(title)]) => ({ source, file, heading }),

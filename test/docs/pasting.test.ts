@@ -9,13 +9,14 @@ const runbooks = readdirSync(join(docs, "runbooks")).map((page) => `runbooks/${p
 /** The pages whose commands are pasted into production machines. */
 const pages = [
   "backup.md",
-  "deployment.md",
   "kubernetes.md",
   "operations.md",
   "production.md",
   "security.md",
   "troubleshooting.md",
   "zones.md",
+  "../deploy/README.md",
+  "../deploy/helm/quorate/README.md",
   ...runbooks,
 ];
 

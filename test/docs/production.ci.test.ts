@@ -171,6 +171,22 @@ it("commands warn an administrator who has a client certificate of its effects",
   expect((await run(`token rm ${JSON.parse(issued.stdout).tokenId}`)).stderr).toContain("quorate user rm");
 });
 
+it("the on-call role finds and breaks a stuck lock, and changes nothing else", async () => {
+  await using shop = await connectShop();
+  const lock = await shop.lock("/locks/orders/3");
+  let token = "";
+  for (const { line } of new Page("security", "docs").commands("A role for on-call"))
+    token = (await site.run("admin", line)).stdout.trim();
+  const asAnna = (words: string) => `QUORATE_TOKEN=${token} quorate ${words}`;
+  expect(await succeeds(asAnna("auth whoami"))).toContain("anna");
+  expect(await succeeds(asAnna("who"))).toContain(`PID ${process.pid}`);
+  expect(await succeeds(asAnna("history /orders/1"))).toContain("paid");
+  for (const words of ["put /orders/1 free", "del /orders/1", "user set eve", "member lead n2"])
+    expect((await site.run("admin", asAnna(words))).code, words).toBe(8);
+  await succeeds(asAnna(`unlock /locks/orders/3 --fence-token ${lock.token}`));
+  await eventually(() => lock.signal.aborted);
+});
+
 it("removing its user revokes an application's access", async () => {
   await succeeds("quorate user rm shop --endpoints 10.0.0.1:7400");
   await expect(connectShop()).rejects.toMatchObject({ code: "UNAUTHENTICATED" });

@@ -15,18 +15,17 @@ export interface Site {
 
 type Edit = readonly [printed: string, actual: string];
 
-/** Returns the code block of docs/zones.md in this language. Throws if an edit does not apply. */
-function printed(language: string, edits: readonly Edit[]): string {
-  const manual = readFileSync(join(root, "docs/zones.md"), "utf8");
-  let text = new RegExp(`\`\`\`${language}\\r?\\n([^\`]*)`).exec(manual)?.[1] ?? "";
+/** Returns a file of deploy/proxies with these edits. Throws if one does not apply. */
+function shipped(file: string, edits: readonly Edit[]): string {
+  let text = readFileSync(join(root, "deploy/proxies", file), "utf8");
   for (const [from, to] of edits) {
-    if (!text.includes(from)) throw new Error(`the manual's ${language} configuration has no "${from}"`);
+    if (!text.includes(from)) throw new Error(`${file} has no "${from}"`);
     text = text.replaceAll(from, to);
   }
   return text;
 }
 
-/** The manual's configuration with local addresses and folders, and the changes that it describes for TLS. */
+/** The shipped configuration with local addresses and folders, and the changes that it describes for TLS. */
 export function nginxConfiguration({ dir, endpoints, nodes, tls }: Site): string {
   const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
     (name) => `${name}_temp_path ${join(dir, name)};`,
@@ -44,12 +43,12 @@ export function nginxConfiguration({ dir, endpoints, nodes, tls }: Site): string
       ["grpc://", "grpcs://"],
     );
   }
-  return `daemon off; master_process off; pid ${dir}/nginx.pid; error_log stderr;\n${printed("nginx", edits)}`;
+  return `daemon off; master_process off; pid ${dir}/nginx.pid; error_log stderr;\n${shipped("nginx.conf", edits)}`;
 }
 
-/** The manual's configuration with local addresses. The nodes share a host, so each has its own HTTP port. */
+/** The shipped configuration with local addresses. The nodes share a host, so each has its own HTTP port. */
 export function haproxyConfiguration({ endpoints, nodes }: Site): string {
-  return printed("haproxy", [
+  return shipped("haproxy.cfg", [
     ["bind :7400", `bind ${endpoints[0]}`],
     [" port 7402", ""],
     ...nodes.map(

@@ -28,8 +28,8 @@ it("nodes that require client certificates accept root's once it is renewed, and
   await using machines = await Machines.start();
   await machines.type("admin", `${daysAgo(730)} quorate cert client root --dir cluster/admin`);
   await machines.type("admin", "quorate cert client ann --dir cluster/admin");
-  // The checklist's two edits.
-  const settings = new Page("production", "docs").quoted("Checklist", /^"tls-/).join(", ");
+  // The manual's two edits.
+  const settings = new Page("security", "docs").quoted("Client certificates", /^"tls-/).join(", ");
   await machines.type("admin", `sed -i 's|"tls-ca"|${settings}, &|' cluster/admin/contexts.json`);
   await machines.type("admin", "sed -i 's/^#client-tls/client-tls/' cluster/n?/quorate.yaml");
   await machines.follow(new Page("operations", "docs"), "Updating the nodes' files");

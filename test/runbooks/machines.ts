@@ -72,7 +72,7 @@ export class Machines implements AsyncDisposable {
     return Machines.#started(true, async (machines) => {
       for (const command of production.commands("Start the cluster").slice(0, 2))
         await machines.#obey(command);
-      await machines.follow(new Page("troubleshooting", "docs"), "How to read a runbook");
+      await machines.follow(new Page("README"), "Before you begin");
       for (const name of FOUNDERS) {
         appendFileSync(join(machines.machine(name).root, name, "quorate.env"), variableLines(options));
       }

@@ -56,7 +56,7 @@ it("root's token is replaced, and the one on the nodes stops working", async () 
   await using machines = await Machines.start();
   await using old = await machines.connect();
   const [{ id }] = await old.auth.listTokens();
-  const [shown] = await machines.follow(page, "Replacing root's token");
+  const [shown] = await machines.follow(new Page("security", "docs"), "Replacing root's token");
   expect(shown).toContain(id);
   await machines.type("admin", `quorate token rm ${id}`);
   await machines.type("n1", "systemctl restart quorate");

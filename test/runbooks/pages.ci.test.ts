@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { cli, root } from "../cli/cli-run.js";
 
-const pages = readdirSync(join(root, "docs/runbooks"));
+const pages = readdirSync(join(root, "docs/runbooks")).filter((page) => page !== "README.md");
 
 it("`quorate runbook` prints every page without dangling links", async () => {
   const { stdout } = await cli(["runbook", "--output", "json"]);
@@ -13,6 +13,9 @@ it("`quorate runbook` prints every page without dangling links", async () => {
     const printed = await cli(["runbook", page.replace(/\.md$/, "")]);
     expect([printed.code, printed.stdout]).toEqual([0, expect.stringMatching(/^# .*\n/)]);
     expect(printed.stdout).not.toContain("](");
+    expect(printed.stdout).toContain("export QUORATE_CONTEXTS=");
+    const named = [...printed.stdout.matchAll(/\(([\w./-]+\.md)\)/g)].map(([, path = ""]) => path);
+    expect(named.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   }
 });
 

@@ -30,7 +30,7 @@ options: {}
 # Memory for each node.
 memoryMebibytes: 2048
 # The store limit. 0 derives one that suits small values: a third of the memory above 512 MiB, and at least an eighth of the memory.
-# Values above 1 KiB stay on disk, so a store of those may exceed the memory: see "Memory" in docs/deployment.md, and raise storage.size.
+# Values above 1 KiB stay on disk, so a store of those may exceed the memory: see "Memory" in docs/production.md, and raise storage.size.
 storeMebibytes: 0
 cpu: 500m
 # Overrides the requests and limits that follow from `cpu` and `memoryMebibytes`. The heap and store limits follow limits.memory.
@@ -82,7 +82,7 @@ jobs:
 insecure: false
 
 # Secrets of type kubernetes.io/tls with tls.crt, tls.key and ca.crt, as cert-manager writes them. Without any, `helm install` generates
-# both. See docs/kubernetes.md.
+# both. See README.md.
 tls:
   clientSecret: ""
   # From a CA that signs nothing else.

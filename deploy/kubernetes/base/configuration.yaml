@@ -22,6 +22,6 @@ data:
   # For `kubectl exec quorate-0 -- quorate status`.
   QUORATE_ENDPOINTS: quorate-0.quorate-peers:7400,quorate-1.quorate-peers:7400,quorate-2.quorate-peers:7400
   # These two follow from the memory limit in nodes.yaml, for small values. A store of values above 1 KiB may be much larger: see "Memory"
-  # in docs/deployment.md.
+  # in docs/production.md.
   QUORATE_SPACE_BYTES_MAX: "536870912"
   NODE_OPTIONS: --max-old-space-size=1536

@@ -93,7 +93,7 @@ export const optionDefinitions = {
   }),
   dataDir: path({
     help: "Directory for the log and the state",
-    advice: "See [Data directory](backup.md#data-directory)",
+    advice: "See [Data directory](../server/src/storage/README.md#data-directory)",
     default: { description: "./<name>.quorate", derive: (textOf) => `./${textOf("name")}.quorate` },
   }),
   zone: structured({
@@ -228,7 +228,7 @@ export const optionDefinitions = {
   }),
   rootTokenFile: path({
     help: "File with a token for the first administrator, root; turns authentication on, and is needed only until then",
-    advice: "See [Security](security.md#the-first-administrator-from-a-file)",
+    advice: "See [The first administrator](../deploy/README.md#the-first-administrator-from-a-file)",
     default: "",
   }),
   jwtIssuer: text({
@@ -371,7 +371,7 @@ export const optionDefinitions = {
   spaceBytesMax: integer({
     help: "Storage limit in bytes of keys, values and history; puts are rejected above it",
     advice:
-      "Delete keys to free space. The leader's value applies, so use the same one on every node. The [memory](deployment.md#memory) that a store needs depends on the size of its values. See [Quotas and space](operations.md#quotas-and-space)",
+      "Delete keys to free space. The leader's value applies, so use the same one on every node. The [memory](production.md#memory) that a store needs depends on the size of its values. See [Quotas and space](operations.md#quotas-and-space)",
     unit: "bytes",
     default: 2_147_483_648,
     min: 1_048_576,
@@ -397,7 +397,7 @@ export const optionDefinitions = {
   diskSpaceMinBytes: integer({
     help: "Bytes that must stay free on the disk of the data directory",
     advice:
-      "A node with less gives up leadership, and puts are rejected while too few nodes have this much. The default equals that of `--log-bytes-kept`. See [Low disk space](operations.md#low-disk-space)",
+      "A node with less gives up leadership, and puts are rejected while too few nodes have this much. The default equals that of `--log-bytes-kept`. See [A full disk](runbooks/full-disk.md)",
     unit: "bytes",
     default: 268_435_456,
     min: 1,
@@ -421,7 +421,7 @@ export const optionDefinitions = {
   backupDir: optionalOutput({
     help: "Directory for the scheduled backups that this node takes while it is the leader",
     advice:
-      "Preferably on another machine's disk and shared by all nodes: see [Backup](backup.md#backup). Several clusters can share one directory. None by default",
+      "Preferably on another machine's disk and shared by all nodes: see [Backup](backup.md#scheduled-backups). Several clusters can share one directory. None by default",
     default: "",
   }),
   backupEveryMs: integer({

@@ -21,7 +21,7 @@ const UNARY = "/quorate.v1.KVService/";
 
 /**
  * Maximum time, on the global clock, that a session or watch may stay open after the server applies the
- * removal of its user, token or permission. docs/security.md guarantees this limit.
+ * removal of its user, token or permission. server/src/operations/auth/README.md states this limit.
  */
 const ENDS_MS = 1_000;
 

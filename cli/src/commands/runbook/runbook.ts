@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { defineCommand } from "../../command.js";
 import { tableLines } from "../../output/table.js";
 import { runbooksFolder } from "../../runbooks-folder.js";
@@ -28,7 +28,7 @@ export const runbook = defineCommand({
   name: "runbook",
   summary: "Print the step-by-step procedure for an incident",
   details:
-    "The commands are for n1 at 10.0.0.1, n2 at 10.0.0.2 and n3 at 10.0.0.3, which run the systemd service `quorate`, with their folders from `quorate init` in /etc/quorate and data in /var/lib/quorate. `admin` is the machine with the directory cluster. On a node, export QUORATE_ENDPOINTS, QUORATE_TLS_CA=/etc/quorate/client-ca.pem and an administrator's QUORATE_TOKEN. Paste one `# on` section at a time, and only if the one before succeeded. `quorate doctor` says which runbook to use.",
+    "The procedures are for a cluster from `quorate init` under systemd. `quorate doctor` says which one to use.",
   local: "prints",
   paged: true,
   positionals: { page: { describe: "Its name; without it, lists them", choices: runbookPages } },
@@ -49,18 +49,27 @@ export const runbook = defineCommand({
       );
       return;
     }
-    const text = pageText(page);
+    const text = withPreparation(pageText(page));
     output.document({ name: page, title: titleOf(text), text }, () => text);
   },
 });
+
+/** Inserts the section that all runbooks share before a page's first section. */
+function withPreparation(page: string): string {
+  const shared = pageText("README");
+  return page.replace(/^(?=## )/m, () => `${shared.slice(shared.indexOf("## "))}\n`);
+}
 
 function pageText(name: string): string {
   return (
     readFileSync(join(runbooksFolder, `${name}.md`), "utf8")
       // Rewrite Markdown links, which cannot be followed in a terminal.
       .replace(/\[([^\]]+)\]\(([a-z-]+)\.md[^)]*\)/g, "$1 (`quorate runbook $2`)")
-      .replace(/\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/g, "$1 (docs/$2)")
-      .replace(/\[([^\]]+)\]\(#[^)]*\)/g, "$1")
+      .replace(
+        /\[([^\]]+)\]\((\.\.\/[^)#]+)[^)]*\)/g,
+        (_, words: string, path: string) => `${words} (${posix.join("docs/runbooks", path)})`,
+      )
+      .replace(/\[([^\]]+)\]\((?:#[^)]*|README\.md)\)/g, "$1")
   );
 }
 

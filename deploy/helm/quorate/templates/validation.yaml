@@ -23,7 +23,7 @@
 {{- fail "tls.requireClientCertificates needs tls.clientSecret" }}
 {{- end }}
 {{- if not (or .Values.tlsSecret (and (include "quorate.clientSecret" .) (include "quorate.peerSecret" .)) (include "quorate.isInsecure" .)) }}
-{{- fail "without TLS for the nodes and their clients, anyone on the network could read and change all data. To run such a cluster, as behind a service mesh, or to upgrade one, set insecure=true. Otherwise set tls.clientSecret, tls.peerSecret and auth.existingSecret: only `helm install` generates them, and only without any tls value. See docs/kubernetes.md" }}
+{{- fail "without TLS for the nodes and their clients, anyone on the network could read and change all data. To run such a cluster, as behind a service mesh, or to upgrade one, set insecure=true. Otherwise set tls.clientSecret, tls.peerSecret and auth.existingSecret: only `helm install` generates them, and only without any tls value. See the chart's README" }}
 {{- end }}
 
 {{- if .Release.IsUpgrade }}

@@ -27,7 +27,7 @@ export interface EnrollmentGateParts {
 
 /**
  * Decides, on the leader, whether a node without data may replace the member with the same name. The
- * conditions are listed under "Automatic replacement" in docs/operations.md.
+ * conditions are listed under "Automatic replacement" in ../README.md.
  *
  * Invariant: the request itself is not trusted. The leader acts only on the response from the member's own
  * address. It adds a name only if its own options list it, and that node was restored from a snapshot too.
