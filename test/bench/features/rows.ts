@@ -57,8 +57,8 @@ export const recipes = {
   config: {
     ...recipe,
     title: "configuration: a change reaches all",
-    data: "documents",
-    ...sizes(5, 50, 100),
+    data: "settings",
+    ...sizes(100, 1_000, 100),
   },
   register: { ...discovery, title: "discovery: register all instances" },
   discover: { ...discovery, title: "discovery: first read by all", isRead: true },

@@ -16,6 +16,9 @@ import (
 	"go.etcd.io/etcd/clientv3/concurrency"
 )
 
+// Matches the SDK's default, so that both clients send keepalives at the same rate.
+const sessionTTLSeconds = 10
+
 var (
 	lockName = fmt.Sprint("/bench/lock/", os.Getpid())
 	sessions []*concurrency.Session

@@ -20,8 +20,11 @@ import (
 )
 
 const (
+	// As in recipe-program.ts, so that both clients send keepalives at the same rate.
+	sessionTTLSeconds  = 60
 	detachedTTLSeconds = 60
 	putTTLSeconds      = 36_000
+	documentCount      = 10
 	fillInFlight       = 50
 )
 
@@ -167,7 +170,7 @@ func transact(s setting) *recipeLoad {
 
 // mirror reads and decodes all keys, and then follows their changes until the context ends. It does what
 // NewWatchChannel of the package endpoints does, but like the SDK it returns only when the watch exists.
-func mirror[T any](until context.Context, s setting, session *concurrency.Session, onChange func(map[string]T)) {
+func mirror[T any](until context.Context, session *concurrency.Session, path string, keys int, onChange func(map[string]T)) {
 	values := map[string]T{}
 	decode := func(key, text []byte) {
 		var decoded T
@@ -175,13 +178,13 @@ func mirror[T any](until context.Context, s setting, session *concurrency.Sessio
 		values[string(key)] = decoded
 	}
 	client, prefix := session.Client(), clientv3.WithPrefix()
-	initial := must(client.Get(until, s.path+"/", prefix))
+	initial := must(client.Get(until, path+"/", prefix))
 	for _, entry := range initial.Kvs {
 		decode(entry.Key, entry.Value)
 	}
-	expect(len(values), s.data)
+	expect(len(values), keys)
 	from := clientv3.WithRev(initial.Header.Revision + 1)
-	changes := client.Watch(until, s.path+"/", prefix, from, clientv3.WithCreatedNotify())
+	changes := client.Watch(until, path+"/", prefix, from, clientv3.WithCreatedNotify())
 	expect((<-changes).Created, true)
 	go func() {
 		for response := range changes {
@@ -194,22 +197,28 @@ func mirror[T any](until context.Context, s setting, session *concurrency.Sessio
 }
 
 type document struct {
-	Change int    `json:"change"`
-	Text   string `json:"text"`
+	Change   int               `json:"change"`
+	Settings map[string]string `json:"settings"`
 }
 
 func config(s setting) *recipeLoad {
-	keyOf := func(index int) string { return fmt.Sprint(s.path, "/d", index) }
-	publish := func(index, change int) {
-		must(s.admin.Put(ctx, keyOf(index), string(must(json.Marshal(document{change, value})))))
+	publish := func(key string, content document) {
+		must(s.admin.Put(ctx, key, string(must(json.Marshal(content)))))
 	}
-	for i := 0; i < s.data; i++ {
-		publish(i, 0)
+	settings := map[string]string{}
+	for i := 0; i*documentCount < s.data; i++ {
+		settings[fmt.Sprint("setting", i)] = "value"
 	}
+	for i := 0; i < documentCount; i++ {
+		publish(fmt.Sprint(s.path, "/d", i), document{0, settings})
+	}
+	changing := s.path + "/changing"
+	change := func(change int) { publish(changing, document{change, map[string]string{}}) }
+	change(0)
 	follow := func(session *concurrency.Session, report func(int)) {
-		mirror(ctx, s, session, func(documents map[string]document) { report(documents[keyOf(0)].Change) })
+		mirror(ctx, session, s.path, documentCount+1, func(all map[string]document) { report(all[changing].Change) })
 	}
-	return s.broadcast(follow, func(change int) { publish(0, change) })
+	return s.broadcast(follow, change)
 }
 
 func (s setting) instanceKey(index int) string {
@@ -245,7 +254,7 @@ func discover(s setting) *recipeLoad {
 		until, stop := context.WithCancel(ctx)
 		defer stop()
 		times(len(s.sessions), func(i int) {
-			mirror(until, s, s.sessions[i], func(map[string]endpoints.Endpoint) {})
+			mirror(until, s.sessions[i], s.path, s.data, func(map[string]endpoints.Endpoint) {})
 		})
 		record()
 	}}
@@ -255,7 +264,7 @@ func instanceChange(s setting) *recipeLoad {
 	s.registerAll()
 	first := s.instanceKey(0)
 	follow := func(session *concurrency.Session, report func(int)) {
-		mirror(ctx, s, session, func(instances map[string]endpoints.Endpoint) {
+		mirror(ctx, session, s.path, s.data, func(instances map[string]endpoints.Endpoint) {
 			report(must(strconv.Atoi(instances[first].Metadata.(map[string]any)["change"].(string))))
 		})
 	}

@@ -8,9 +8,6 @@ import (
 	"time"
 )
 
-// Matches the SDK's default, so that both clients send keepalives at the same rate.
-const sessionTTLSeconds = 10
-
 var (
 	ctx   = context.Background()
 	value = strings.Repeat("v", 256)

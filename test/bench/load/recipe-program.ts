@@ -10,9 +10,13 @@ import { runSlice, times } from "./loop.js";
 import { type RecipeLoad, recipeLoads } from "./recipes.js";
 import { sdkOf, type Target } from "./scenario.js";
 
+/** All clients share one event loop, which a large row keeps busy for longer than the default timeouts. */
+const PATIENCE_MS = 60_000;
+const OPTIONS = { connectTimeoutMs: PATIENCE_MS, requestTimeoutMs: PATIENCE_MS, sessionTtlMs: PATIENCE_MS };
+
 const target: Target = JSON.parse(process.argv[2] ?? "");
 const { connect } = await sdkOf(target);
-const connected = (): Promise<Quorate> => connect(target.endpoints, { connectTimeoutMs: 60_000 });
+const connected = (): Promise<Quorate> => connect(target.endpoints, OPTIONS);
 let rows = 0;
 let path = "";
 let connections: Quorate[] = [];

@@ -27,6 +27,7 @@ export interface RecipeLoad {
 type SetUp = (setting: Setting) => RecipeLoad | Promise<RecipeLoad>;
 
 const PERMITS = 5;
+const DOCUMENTS = 10;
 const DETACHED_TTL_MS = 60_000;
 const TEXT = Buffer.from(VALUE).toString();
 
@@ -118,7 +119,7 @@ const transact: SetUp = ({ admin, clients, path }) => ({
 
 interface ConfigDocument {
   readonly change: number;
-  readonly text: string;
+  readonly settings: Readonly<Record<string, string>>;
 }
 
 /** A Standard Schema that accepts what etcd's side decodes. A missing document is valid too. */
@@ -126,20 +127,26 @@ const documentSchema = {
   "~standard": {
     version: 1,
     vendor: "bench",
-    validate: (value: unknown) => ({ value: { change: 0, text: "", ...Object(value) } }),
+    validate: (value: unknown) => ({ value: { change: 0, settings: {}, ...Object(value) } }),
     types: undefined as { input: ConfigDocument; output: ConfigDocument } | undefined,
   },
 } as const;
 
+/** The settings are spread over the documents. One further document, which has none, changes. */
 const config: SetUp = async ({ admin, clients, path, data }) => {
-  const schemas = Object.fromEntries(Array.from({ length: data }, (_, i) => [`d${i}`, documentSchema]));
+  const names = Array.from({ length: DOCUMENTS }, (_, i) => `d${i}`);
+  const schemas = Object.fromEntries(["changing", ...names].map((name) => [name, documentSchema]));
+  const settings = Object.fromEntries(
+    Array.from({ length: Math.ceil(data / DOCUMENTS) }, (_, i) => [`setting${i}`, "value"]),
+  );
   const publisher = await admin.config(path, schemas);
-  const publish = (name: string, change: number) => publisher.publish({ [name]: { change, text: TEXT } });
-  for (const name of Object.keys(schemas)) await publish(name, 0);
+  const publish = (change: number) => publisher.publish({ changing: { change, settings: {} } });
+  for (const name of names) await publisher.publish({ [name]: { change: 0, settings } });
+  await publish(0);
   return broadcast(
     await Promise.all(clients.map((client) => client.config(path, schemas))),
-    (reader, report) => reader.onChange(() => report(reader.documents.d0?.change ?? 0)),
-    (change) => publish("d0", change),
+    (reader, report) => reader.onChange(() => report(reader.documents.changing?.change ?? 0)),
+    publish,
   );
 };
 
