@@ -30,7 +30,7 @@ function apply(body: CommandBody): Result | undefined {
 }
 
 it("the cost of applying a lock operation does not grow with the number of keys below the lock", () => {
-  const entered = { then: [op.put("/app", "", { sequential: true }), frontOfQueue("/app", false)] };
+  const entered = { then: [op.put("/app", "", { sequential: true }), frontOfQueue("/app", "own")] };
   expect(apply(toTxn(txnRequest(entered, undefined, 0)))).toMatchObject({ kind: "txn", succeeded: true });
   expect(steps.mock.calls.length).toBeLessThan(100);
 });

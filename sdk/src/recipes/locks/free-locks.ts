@@ -1,6 +1,5 @@
-import { compare } from "../../kv/compare.js";
 import { Contender } from "../ownership/contender.js";
-import { enteredOf, entryOperations } from "../ownership/enter-queue.js";
+import { enteredOf, entryOperations, isVacant } from "../ownership/enter-queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { exclusiveRules, mutexKind } from "../ownership/queue-rules.js";
 
@@ -48,7 +47,7 @@ async function acquireBatch(
   value: string | Uint8Array,
   signal: AbortSignal,
 ): Promise<(Contender | undefined)[]> {
-  const compares = [...earlier, ...keys].map((key) => compare.version(key, { recursive: true }).equals(0));
+  const compares = [...earlier, ...keys].map(isVacant);
   const then = keys.flatMap((key) => entryOperations({ key, value, rules, kind: mutexKind(key) }));
   // As for a single entry, there is no deadline, because an abandoned put could leave entries behind.
   const options = { timeoutMs: Number.POSITIVE_INFINITY, withdraw: signal };
@@ -58,7 +57,7 @@ async function acquireBatch(
   return Promise.all(
     keys.map((key, at) => {
       const results = outcome.results.slice(at * perKey, (at + 1) * perKey);
-      const entered = enteredOf(key, { revision: outcome.revision, results }, false);
+      const entered = enteredOf({ key, rules }, { revision: outcome.revision, results }, false);
       return Contender.acquire(client, key, value, { signal }, { rules, entered }).catch(() => undefined);
     }),
   );

@@ -2,6 +2,7 @@ import { holdersOf, waitersOf } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
 import type { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";
+import type { Listing } from "../../kv/outcome.js";
 import type { Entered } from "../ownership/enter-queue.js";
 import { isQueued, readQueuePages, readSince } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
@@ -33,14 +34,23 @@ export async function readOccupancy(
   return { holders, waiters, revision };
 }
 
-/** Reads the occupancy at the revision of a waiter's put, whose response has listed the first waiters. */
+/**
+ * The occupancy at the revision of a waiter's put. The response has listed the first waiters and, unless they
+ * are many, all holders.
+ */
 export async function occupancyOnEntry(
   { client, key }: Semaphore,
-  { entry, front }: Entered,
+  { entry, front, others: [held] }: Entered,
 ): Promise<Occupancy> {
-  const { entries: holders } = await queued(client, holdersOf(key), asOf(entry.token));
-  const waiters = front.nodes.flatMap((node) => (isQueued(entry.key, node.entry) ? node.entry : []));
-  return { holders, waiters, revision: entry.token };
+  const holders =
+    held?.more === false
+      ? entriesIn(held, holdersOf(key))
+      : (await queued(client, holdersOf(key), asOf(entry.token))).entries;
+  return { holders, waiters: entriesIn(front, entry.key), revision: entry.token };
+}
+
+function entriesIn({ nodes }: Listing, queue: string): Entry[] {
+  return nodes.flatMap(({ entry }) => (isQueued(queue, entry) ? entry : []));
 }
 
 /** The reads that each client has in progress. */
@@ -85,7 +95,7 @@ async function queued(
   const limit = Math.min(count, bounds.listPageNodes);
   for await (const page of readQueuePages(client, queue, { ...options, keysOnly: true, limit })) {
     revision ??= page.revision;
-    for (const { entry } of page.nodes) if (isQueued(queue, entry)) entries.push(entry);
+    entries.push(...entriesIn(page, queue));
     if (entries.length >= count) break;
   }
   return { entries, revision: revision ?? 0 };

@@ -6,7 +6,8 @@ import type { WaitAccount } from "../ownership/wait-account.js";
 import { acquireLaterIfFree } from "./free-locks.js";
 
 // Acquires several mutexes by waiting for each in key order. The later keys are also requested together with
-// the first, on the condition that they are free, so that free keys cost one round trip however many they are.
+// the first, and again after each wait, on the condition that they are free. So free keys cost one round trip
+// however many they are, and a busy key is held for only one more.
 //
 // Invariants:
 // 1. Each key is acquired by an ordinary contender. So it excludes other holders, rejects other kinds of lock,
@@ -38,19 +39,23 @@ export async function acquireInOrder(
       held.push(contender);
       onceAborted(contender.signal, () => waiting.abort(contender.signal.reason));
     };
-    const later = acquireLaterIfFree(request.client, sorted, request.value, waiting.signal);
+    let later = Promise.resolve<Contender[]>([]);
     let hasWaited = false;
     const releaseLater = (): void => void later.then((contenders) => contenders.forEach(release));
     const onWait = (): void => {
-      // Another client can get the first key between the two requests.
-      if (held.length === 0) releaseLater();
+      // Another client can get the next key between the two requests.
+      releaseLater();
       hasWaited = true;
       request.onWait?.();
     };
     try {
       for (let key = sorted[0]; key !== undefined; key = sorted[held.length]) {
+        // Unless the call has waited since the last such request, another would fail for the same reason.
+        const together = held.length === 0 || hasWaited ? sorted.slice(held.length) : [];
+        later = acquireLaterIfFree(request.client, together, request.value, waiting.signal);
+        hasWaited = false;
         keep(await waitFor({ ...request, onWait }, key, waiting.signal));
-        if (held.length === 1 && !hasWaited) (await unlessAborted(later, waiting.signal)).forEach(keep);
+        if (!hasWaited) (await unlessAborted(later, waiting.signal)).forEach(keep);
       }
       waiting.signal.throwIfAborted();
       return held;

@@ -18,7 +18,8 @@ import {
 /**
  * A semaphore has a queue of waiters and a directory of holders. A waiter takes a permit once the holders and
  * the waiters ahead of it number fewer than the permits. It then replaces its entry with a holder's, in one
- * transaction that fails if the entry is gone.
+ * transaction that fails if the entry is gone. If there is neither a holder nor a waiter, the transaction that
+ * would queue a client makes it a holder at once, as if it had queued, counted nobody and moved.
  *
  * Invariant: the holders never exceed the permits, however long a client is paused. Of any set of holders,
  * take the one that queued last. When it counted, each of the others was a holder or a waiter ahead of it,

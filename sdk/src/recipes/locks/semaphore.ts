@@ -4,9 +4,11 @@ import { leaveQueue } from "../ownership/departure.js";
 import { Held } from "../ownership/held.js";
 import { untilConfirmed } from "../ownership/lapsed-session.js";
 import type { LockOptions } from "../ownership/options.js";
+import type { Waiter } from "../ownership/ownership-wait.js";
+import type { QueueEntry } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { type KindRule, type QueueRules, Taken } from "../ownership/queue-rules.js";
-import { waitInQueue } from "../ownership/queue-wait.js";
+import { type Admitted, waitInQueue } from "../ownership/queue-wait.js";
 import { WaitAccount } from "../ownership/wait-account.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
 import { readOccupancy } from "./occupancy.js";
@@ -40,24 +42,29 @@ export class Permit extends Held {
     };
     // No other kind stays behind a waiter, except an etcd client, which would not wait for the newer entry.
     const holding: KindRule = { key, own: [], rivals: [["etcd"]] };
+    const holders = holdersOf(key);
+    const isHolder = (entry: QueueEntry): boolean => entry.key === holders;
     const acquire = async (stop: AbortController): Promise<Permit> => {
-      const asWaiter = { key: waitersOf(key), value, rules, kind: waiting };
-      const { entry, own } = await waitInQueue(client, asWaiter, listeners, stop, (waiter) =>
-        waitForPermit({ client, key, permits, signal: stop.signal }, waiter),
-      );
+      const { signal } = stop;
+      const wait = (waiter: Waiter): Promise<void> =>
+        isHolder(waiter.entered.entry)
+          ? untilConfirmed(client, signal)
+          : waitForPermit({ client, key, permits, signal }, waiter);
+      const permitOf = (held: Admitted) => new Permit(new Contender(client, held, true, holdMaxMs, "permit"));
+      const asWaiter = {
+        key: waitersOf(key),
+        value,
+        rules: { ...rules, others: [holders] },
+        kind: waiting,
+        shortcut: holders,
+      };
+      const admitted = await waitInQueue(client, asWaiter, listeners, stop, wait);
+      const { entry, own } = admitted;
+      if (isHolder(entry)) return permitOf(admitted);
       own.stop();
       try {
-        const asHolder = {
-          key: holdersOf(key),
-          value,
-          rules,
-          kind: holding,
-          preconditions: { replaces: entry },
-        };
-        const held = await waitInQueue(client, asHolder, listeners, stop, () =>
-          untilConfirmed(client, stop.signal),
-        );
-        return new Permit(new Contender(client, held, true, holdMaxMs, "permit"));
+        const asHolder = { key: holders, value, rules, kind: holding, preconditions: { replaces: entry } };
+        return permitOf(await waitInQueue(client, asHolder, listeners, stop, wait));
       } catch (error) {
         void leaveQueue(client, entry);
         throw error;

@@ -173,6 +173,8 @@ describe("a semaphore", () => {
 
   it("takes no permit if the queue entry is deleted while the put is in flight", async () => {
     const { node, clients } = await cluster(1);
+    // Only a semaphore that is in use is entered through its queue.
+    const other = await at(clients, 0).semaphore("/s", 2);
     node.watches.withholdsEvents = true;
     node.onOperation = ({ operation }) => {
       const [first] = operation.case === "txn" ? operation.value.then : [];
@@ -181,8 +183,8 @@ describe("a semaphore", () => {
       if (takes) for (const path of below(node, "/s/turn")) void node.store.delete(path);
       return { kind: "serve" };
     };
-    await expect(at(clients, 0).semaphore("/s", 1)).rejects.toMatchObject({ code: "FENCED" });
-    expect(below(node, "/s/held")).toEqual([]);
+    await expect(at(clients, 0).semaphore("/s", 2)).rejects.toMatchObject({ code: "FENCED" });
+    expect(below(node, "/s/held")).toEqual([other.path]);
   });
 
   it("a cancelled semaphore waiter leaves the queue, and the next one proceeds", async () => {

@@ -23,6 +23,7 @@ function entered(tokens: number[], isBehindEtcd = false) {
   return {
     entry: { key: KEY, path: sequentialPath(KEY, TOKEN), token: TOKEN },
     front: { nodes },
+    others: [],
     isBehindEtcd,
   };
 }
@@ -107,11 +108,20 @@ describe("the order of the checks", () => {
 });
 
 describe("the shortcuts", () => {
-  it("need no read only for a first entry with no other queue and no etcd client", () => {
+  it("need no read only for a first entry with no etcd client", () => {
     expect(isUncontended(entered([TOKEN]), mutex)).toBe(true);
     expect(isUncontended(entered([3, TOKEN]), mutex)).toBe(false);
     expect(isUncontended(entered([TOKEN], true), mutex)).toBe(false);
-    expect(isUncontended(entered([TOKEN]), writer)).toBe(false);
+  });
+
+  it("need no read for a reader or a first writer if the other queue is empty", () => {
+    const [empty, used] = [[{ nodes: [], more: false }], [entered([3]).front]];
+    expect(isUncontended({ ...entered([TOKEN]), others: empty }, writer)).toBe(true);
+    expect(isUncontended({ ...entered([3, TOKEN]), others: empty }, writer)).toBe(false);
+    expect(isUncontended({ ...entered([TOKEN]), others: used }, writer)).toBe(false);
+    expect(isUncontended({ ...entered([3, 4]), others: empty }, reader)).toBe(true);
+    expect(isUncontended({ ...entered([TOKEN]), others: used }, reader)).toBe(false);
+    expect(isUncontended({ ...entered([TOKEN], true), others: empty }, reader)).toBe(false);
   });
 
   it("ask for the grant only for a blocking mutex behind another contender", () => {

@@ -38,8 +38,9 @@ export type Decision =
   | { readonly kind: "passed"; readonly next: QueueCheck };
 
 /** Whether the response to the put already shows that there is nobody to wait for. */
-export function isUncontended({ entry, front, isBehindEtcd }: Entered, { others }: QueueRules): boolean {
-  return others.length === 0 && !isBehindEtcd && front.nodes[0]?.path === entry.path;
+export function isUncontended({ entry, front, others, isBehindEtcd }: Entered, rules: QueueRules): boolean {
+  if (isBehindEtcd || others.some(({ nodes, more }) => more || nodes.length > 0)) return false;
+  return front.nodes[0]?.path === entry.path || (rules.shared && isBehindContender(entry, front));
 }
 
 /** Whether the contender waits in a single queue, so that the server can notify it of the grant. */

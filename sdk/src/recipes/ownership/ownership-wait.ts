@@ -33,7 +33,7 @@ export interface Waiter {
  * known to be alive. Rejects if the entry is gone or the signal is aborted, and with Taken if a non-blocking
  * contender would have to wait. The caller then removes the entry.
  *
- * Two shortcuts need no read: the response to the put shows an empty queue, or the server reports the grant.
+ * Two shortcuts need no read: the response to the put shows no conflict, or the server reports the grant.
  * Otherwise, and whenever the session may have expired (`lapsed`), the contender reads the queues itself. It
  * checks them one by one, and passes each once no conflicting entry is ahead of it there.
  */
@@ -53,7 +53,7 @@ export async function waitForOwnership(waiter: Waiter): Promise<void> {
   }
 
   // The listing that came with the put replaces the first read, unless another wait has made it outdated.
-  let front = grant === undefined && rules.others.length === 0 ? entered.front : undefined;
+  let front = grant === undefined ? (entered.others[0] ?? entered.front) : undefined;
   let check = planChecks(entered, rules);
   for (;;) {
     const place: QueuePlace = await readPlace(waiter, check, since, front);

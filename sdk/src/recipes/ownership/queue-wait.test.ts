@@ -81,11 +81,12 @@ it("a lock that times out or is aborted does not wait for the removal of its ent
 it("a trySemaphore whose read times out does not wait another timeout for the removal", async () => {
   const node = await startNode();
   const client = await open(node, { requestTimeoutMs: 2_000 });
-  // The node hangs once it has confirmed the entry.
+  // So many holders take a read to count. The node hangs once it has confirmed the entry.
+  await Promise.all(Array.from({ length: 20 }, () => client.semaphore("/permits", 21)));
   const hasEntry = (): boolean =>
-    [...node.store.entries.keys()].some((path) => /^\/permits\/.*\d{8}/.test(path));
+    [...node.store.entries.keys()].some((path) => path.startsWith("/permits/turn/"));
   node.onOperation = () => ({ kind: hasEntry() ? "ignore" : "serve" });
   const beganMs = performance.now();
-  await expect(client.trySemaphore("/permits", 2)).rejects.toThrow("gave up after 2 s");
+  await expect(client.trySemaphore("/permits", 21)).rejects.toThrow("gave up after 2 s");
   expect(performance.now() - beganMs).toBeLessThan(3_000);
 });

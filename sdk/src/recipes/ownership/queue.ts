@@ -47,7 +47,7 @@ export interface QueuePlace {
 const FRONT_NODES = 16;
 
 /**
- * The number of keys listed when joining a queue, except as a reader. It is small because every member
+ * The number of keys that a contender lists of the queue that it joins. It is small because every member
  * computes, hashes and stores the result.
  */
 const ENTERING_NODES = 2;
@@ -86,13 +86,13 @@ export function rejectItem(key: string, entry: Entry): void {
  * when applying the transaction. The list is recursive because a non-recursive list would count the children
  * of the keys after the queue, which may be very many.
  */
-export function frontOfQueue(key: string, isReader: boolean): TxnOp {
+export function frontOfQueue(key: string, queue: "own" | "other"): TxnOp {
   return {
     kind: "list",
     path: key,
     options: {
       after: queueStart(key),
-      limit: isReader ? FRONT_NODES : ENTERING_NODES,
+      limit: queue === "own" ? ENTERING_NODES : FRONT_NODES,
       keysOnly: true,
       recursive: true,
     },

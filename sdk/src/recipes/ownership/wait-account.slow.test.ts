@@ -22,12 +22,11 @@ function record(node: ScriptedNode): string[] {
 const queued = (node: ScriptedNode, count: number) =>
   eventually(() => [...node.store.entries.keys()].filter((path) => path.startsWith("/l/")).length === count);
 
-// These are the requests of 0.4.0, which explained nothing.
 it.each([
   ["lock", [], ["txn"]],
-  ["readLock", [], ["txn", "list", "list"]],
-  ["writeLock", [], ["txn", "list", "list"]],
-  ["semaphore", [2], ["txn", "list", "txn"]],
+  ["readLock", [], ["txn"]],
+  ["writeLock", [], ["txn"]],
+  ["semaphore", [2], ["txn"]],
 ])("a successful %s sends no request for an explanation or a warning", async (call, more, requests) => {
   const node = await startNode();
   const client = await open(node);

@@ -1,0 +1,170 @@
+import { describe, expect, it } from "vitest";
+import { eventually } from "../../../../test/eventually.js";
+import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
+
+steadyClock();
+const { startNode, open } = scriptedCluster();
+
+/** The operations of each message that the node receives during a call. A message is one round trip. */
+async function roundTrips(node, call) {
+  const before = node.requests.length;
+  await call();
+  return node.requests
+    .slice(before)
+    .map(({ operations }) => operations.map(({ operation }) => operation.case))
+    .filter((operations) => operations.length > 0);
+}
+
+const below = (node, directory) =>
+  [...node.store.entries.keys()].filter((path) => path.startsWith(`${directory}/`));
+
+const free = {
+  lock: (client, options) => client.lock("/l", options),
+  readLock: (client, options) => client.readLock("/l", options),
+  writeLock: (client, options) => client.writeLock("/l", options),
+  semaphore: (client, options) => client.semaphore("/l", 1, options),
+  campaign: (client, options) => client.campaign("/l", "ann", options),
+};
+
+describe.each(Object.entries(free))("a free %s", (_name, acquire) => {
+  it("takes one transaction, and its token is a valid fence", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    let held: unknown;
+    expect(await roundTrips(node, async () => (held = await acquire(client)))).toEqual([["txn"]]);
+    await client.put("/data", "", { fence: held });
+  });
+
+  it("is acquired once if the response is lost", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    node.onOperation = () => ({ kind: "apply-silently" });
+    const acquiring = acquire(client);
+    await eventually(() => below(node, "/l").length === 1);
+    node.onOperation = () => ({ kind: "serve" });
+    node.breakSessions();
+    const { path } = await acquiring;
+    expect(below(node, "/l")).toEqual([path]);
+  });
+
+  it("is released if the call is aborted before the response", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const [answers, abort] = [Promise.withResolvers(), new AbortController()];
+    node.answersAfter = answers.promise;
+    const acquiring = acquire(client, { signal: abort.signal });
+    await eventually(() => below(node, "/l").length === 1);
+    abort.abort();
+    await expect(acquiring).rejects.toMatchObject({ code: "CANCELLED" });
+    answers.resolve();
+    await eventually(() => below(node, "/l").length === 0);
+  });
+});
+
+it("a read lock takes one transaction beside any number of readers", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  await Promise.all(Array.from({ length: 40 }, () => client.readLock("/l")));
+  expect(await roundTrips(node, () => client.readLock("/l"))).toEqual([["txn"]]);
+});
+
+it.each([
+  ["readLock", "writeLock"],
+  ["writeLock", "readLock"],
+  ["writeLock", "writeLock"],
+  ["semaphore", "semaphore"],
+])("of a %s and a %s in one commit, the second waits for the first", async (first, second) => {
+  const client = await open(await startNode());
+  const waits = Promise.withResolvers();
+  const holding = free[first](client);
+  const waiting = free[second](client, { onWait: () => waits.resolve("waits") });
+  expect(await Promise.race([waits.promise, waiting])).toBe("waits");
+  const held = await holding;
+  await held.release();
+  expect((await waiting).token).toBeGreaterThan(held.token);
+});
+
+describe("a semaphore", () => {
+  it("that is in use gives a free permit without a read", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await client.semaphore("/l", 3);
+    expect(await roundTrips(node, () => client.semaphore("/l", 3))).toEqual([["txn"], ["txn"]]);
+  });
+
+  it("counts more holders than a transaction lists", async () => {
+    const client = await open(await startNode());
+    await Promise.all(Array.from({ length: 20 }, () => client.semaphore("/l", 20)));
+    const waits = Promise.withResolvers();
+    const waiting = client.semaphore("/l", 20, { onWait: () => waits.resolve("waits") });
+    expect(await Promise.race([waits.promise, waiting])).toBe("waits");
+  });
+
+  it("without holders reserves its permit for a waiter that has not taken it yet", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const lease = await node.store.createSession(60_000);
+    await node.store.put("/l/turn", "", { sequential: true, lease });
+    const waits = Promise.withResolvers();
+    const waiting = client.semaphore("/l", 1, { onWait: () => waits.resolve("waits") });
+    expect(await Promise.race([waits.promise, waiting])).toBe("waits");
+    expect(below(node, "/l/held")).toEqual([]);
+    await node.store.endLease(lease);
+    await waiting;
+  });
+});
+
+describe("a detached lock", () => {
+  it("that is free requests its lease together with the lock", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    expect(await roundTrips(node, () => client.lockDetached("/l", 5_000))).toEqual([
+      ["grant", "txn"],
+      ["put"],
+    ]);
+  });
+
+  it("has no lease while it waits, so that its TTL starts when it is acquired", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const held = await client.lock("/l");
+    const waiting = client.lockDetached("/l", 5_000);
+    await eventually(() => below(node, "/l").length === 2 && node.store.leases.size === 1);
+    await held.release();
+    const { lease } = await waiting;
+    expect(node.store.leases).toEqual(new Set([client.sessionId, lease]));
+  });
+
+  it("that is rejected has revoked its lease by then", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await client.readLock("/l");
+    await expect(client.lockDetached("/l", 5_000)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    expect(node.store.leases).toEqual(new Set([client.sessionId]));
+  });
+
+  it("that is aborted before the response leaves neither an entry nor a lease", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const [answers, abort] = [Promise.withResolvers(), new AbortController()];
+    node.answersAfter = answers.promise;
+    const acquiring = client.lockDetached("/l", 5_000, { signal: abort.signal });
+    await eventually(() => node.store.leases.size === 2 && below(node, "/l").length === 1);
+    abort.abort();
+    await expect(acquiring).rejects.toMatchObject({ code: "CANCELLED" });
+    answers.resolve();
+    await eventually(() => node.store.leases.size === 1 && below(node, "/l").length === 0);
+  });
+});
+
+it("lockAll takes the free keys behind a busy one in one round trip", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  const hot = await client.lock("/a");
+  const waits = Promise.withResolvers();
+  const acquiring = client.lockAll(["/a", "/b", "/c", "/d"], { onWait: waits.resolve });
+  await waits.promise;
+  const trips = await roundTrips(node, () => Promise.all([node.store.delete(hot.path), acquiring]));
+  expect(trips).toHaveLength(1);
+});
