@@ -65,10 +65,10 @@ export function indicatesService(path: string, isLeased: boolean, text: string):
   return "address" in parseObject(text) || /^(?:\w+:\/\/\S+|\S+:\d{1,5})$/.test(address);
 }
 
-function fieldsOf(text: string): Readonly<Record<string, unknown>> {
+function fieldsOf(text: string): { readonly [Field in keyof InstanceDetails]?: unknown } {
   try {
     const value: unknown = JSON.parse(text);
-    if (typeof value === "object" && value !== null) return { ...value };
+    if (typeof value === "object" && value !== null) return value;
   } catch {
     // Not JSON.
   }

@@ -153,3 +153,19 @@ describe("a discovered service", () => {
     expect(() => orders.pick()).toThrow(expect.objectContaining({ code: "CLOSED" }));
   });
 });
+
+it("gives a listener a new array for each change, which the application may keep or reorder", async () => {
+  const client = await open(await startNode());
+  for (const id of ["a", "c"]) await client.put(`${service}/${id}`, `${id}:80`);
+  await using orders = await client.discover(service);
+  const lists = [orders.instances.reverse()];
+  orders.onChange((instances) => lists.push(instances));
+  await client.put(`${service}/b`, "b:80");
+  await client.put(`${service}/a`, "a:81");
+  await seen(orders, () => lists.length === 3);
+  expect(lists.map((list) => list.map(({ address }) => address).join())).toEqual([
+    "c:80,a:80",
+    "a:80,b:80,c:80",
+    "a:81,b:80,c:80",
+  ]);
+});

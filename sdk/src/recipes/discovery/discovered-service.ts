@@ -16,16 +16,12 @@ import { idOf, instanceFrom, type ServiceInstance } from "./instance.js";
 import { LostInstances } from "./lost-instances.js";
 import type { DiscoverOptions } from "./options.js";
 import { Picker, type PickOptions } from "./pick.js";
+import { SortedInstances } from "./sorted-instances.js";
 
 /**
  * How long the other instances have to register in a new history after the first: a session's default TTL.
  */
 const RETURN_MS = 10_000;
-
-interface SortedInstances {
-  readonly all: readonly ServiceInstance[];
-  readonly available: readonly ServiceInstance[];
-}
 
 /**
  * The instances of a service, kept up to date locally so that picking one needs no request. While the cluster
@@ -46,14 +42,15 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   /** The instances of the previous history that may be about to register in the current one. */
   readonly #awaited = new LostInstances(RETURN_MS);
   readonly #listeners = new Set<(instances: readonly ServiceInstance[]) => void>();
-  /** The instances by ID. */
-  readonly #instances = new Map<string, ServiceInstance>();
+  readonly #instances = new SortedInstances();
+  /** Those that are up and have a weight. Usually they are the available ones. */
+  readonly #preferred = new SortedInstances();
   /** The history ID that the instances come from. */
   #history: string | undefined;
   /** Whether the instances are those of the cache, so that its next changes apply to them. */
   #isInSync = false;
-  /** The instances sorted by ID. Computed lazily, and cleared on each change. */
-  #sorted: SortedInstances | undefined;
+  /** The available instances, if they are not the preferred ones. Computed lazily, and cleared on each change. */
+  #substitutes: readonly ServiceInstance[] | undefined;
 
   private constructor(service: string, cache: Cache, keepLastMs: number, saved: ReaderSnapshot | undefined) {
     super();
@@ -66,7 +63,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
       this.#history = saved.history;
       for (const [id, value] of saved.values) {
         const details = parseInstance(JSON.stringify(value));
-        if (details !== undefined) this.#instances.set(id, { id, ...details });
+        if (details !== undefined) this.#add({ id, ...details });
       }
     }
     this.#reload(false);
@@ -96,7 +93,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * aborted.
    */
   get instances(): readonly ServiceInstance[] {
-    return this.#current.all;
+    this.signal.throwIfAborted();
+    return this.#instances.snapshot;
   }
 
   /**
@@ -106,7 +104,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * `instances`.
    */
   get available(): readonly ServiceInstance[] {
-    return this.#current.available;
+    return this.#currentSubstitutes() ?? this.#preferred.snapshot;
   }
 
   /** The available instances as text, to save for a later `fallback`. Throws like `instances`. */
@@ -120,7 +118,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * node has confirmed them for 15 seconds.
    */
   get stale(): boolean {
-    return this.#freshness.isStale || this.#awaited.all.length > 0;
+    return this.#freshness.isStale || !this.#awaited.isEmpty;
   }
 
   /**
@@ -140,8 +138,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   }
 
   toJSON(): Readonly<Record<string, unknown>> {
-    const { size } = this.#instances;
-    return { service: this.#service, instances: size, followed: !this.signal.aborted };
+    const { length } = this.#instances.items;
+    return { service: this.#service, instances: length, followed: !this.signal.aborted };
   }
 
   /**
@@ -155,7 +153,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
         'pick: options.key is required with the strategy "rendezvous", and not allowed with any other',
       );
     }
-    return this.#picker.pick(this.#ejections.without(this.available, performance.now()), options);
+    const available = this.#currentSubstitutes() ?? this.#preferred.items;
+    return this.#picker.pick(this.#ejections.without(available, performance.now()), options);
   }
 
   /**
@@ -166,9 +165,9 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   reportFailure(...args: [instance: Pick<ServiceInstance, "id" | "address">]): void {
     const [{ id, address }] = discoveredServiceCalls.reportFailure(...args);
     // An instance whose address has changed since counts as a different one.
-    const isKnown = [...this.instances, ...this.available].some(
-      (each) => each.id === id && each.address === address,
-    );
+    const isKnown =
+      this.#currentSubstitutes()?.some((each) => each.id === id && each.address === address) ||
+      this.#instances.get(id)?.address === address;
     if (isKnown) this.#ejections.failed(id, performance.now());
   }
 
@@ -192,19 +191,21 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
     return this.close();
   }
 
-  get #current(): SortedInstances {
+  /** The available instances; undefined if they are the preferred ones. Throws like `instances`. */
+  #currentSubstitutes(): readonly ServiceInstance[] | undefined {
     this.signal.throwIfAborted();
-    if (this.#lost.expire(performance.now()) || this.#sorted === undefined) {
-      const all = [...this.#instances.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+    if (this.#preferred.items.length > 0 && this.#awaited.isEmpty) return undefined;
+    if (this.#lost.expire(performance.now()) || this.#substitutes === undefined) {
+      const all = this.#instances.items;
       let usable = [...all, ...this.#awaited.all].filter(({ status }) => status === "up");
       if (usable.length === 0) {
         const registered = new Set(all.map(({ address }) => address));
         usable = this.#lost.all.filter(({ address }) => !registered.has(address));
       }
       const weighted = usable.filter(({ weight }) => weight > 0);
-      this.#sorted = { all, available: weighted.length > 0 ? weighted : usable };
+      this.#substitutes = weighted.length > 0 ? weighted : usable;
     }
-    return this.#sorted;
+    return this.#substitutes;
   }
 
   /**
@@ -214,14 +215,15 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   #reload(areInUse: boolean): void {
     const found = this.#cache.entries().flatMap((entry) => this.#instanceIn(entry) ?? []);
     const isNew = !this.#freshness.continues(this.#history);
-    this.#isInSync = !isNew || (this.#freshness.isLoaded && (found.length > 0 || this.#instances.size === 0));
+    this.#isInSync =
+      !isNew || (this.#freshness.isLoaded && (found.length > 0 || this.#instances.items.length === 0));
     this.#freshness.setKeeping(!this.#isInSync);
     if (!this.#isInSync) return;
     if (isNew && areInUse) void this.#awaitReturn();
     // The instances of a cluster that the reader has left again have not expired: they were never its own.
     const mayHaveExpired = isNew || this.#history === this.#cache.history;
     this.#history = this.#cache.history;
-    for (const instance of this.#instances.values()) this.#remove(instance, mayHaveExpired);
+    for (const instance of this.#instances.items.toReversed()) this.#remove(instance, mayHaveExpired);
     for (const instance of found) this.#add(instance);
   }
 
@@ -229,36 +231,41 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
     // A new create revision means that the instance has restarted.
     if (entry?.createRevision !== previous?.createRevision) this.#ejections.forget(idOf(path));
     const [before, after] = [this.#instanceIn(previous), this.#instanceIn(entry)];
-    if (before !== undefined) this.#remove(before, entry === undefined && previous?.lease !== 0);
+    if (before !== undefined) this.#lost.forget(before);
     if (after !== undefined) this.#add(after);
+    else if (before !== undefined) this.#remove(before, entry === undefined && previous?.lease !== 0);
   }
 
   /** Keeps the present instances available until they return, or their time has passed. */
   async #awaitReturn(): Promise<void> {
-    for (const each of this.#instances.values()) this.#awaited.add(each, performance.now());
+    for (const each of this.#instances.items) this.#awaited.add(each, performance.now());
     await pauseUnlessAborted(RETURN_MS, this.signal);
     if (this.#awaited.expire(Number.POSITIVE_INFINITY)) this.#changed();
   }
 
   #changed(): void {
-    this.#sorted = undefined;
-    if (this.#listeners.size > 0 && !this.signal.aborted) notifyAll(this.#listeners, this.#current.all);
+    this.#substitutes = undefined;
+    if (this.#listeners.size > 0 && !this.signal.aborted) notifyAll(this.#listeners, this.instances);
   }
 
   #add(instance: ServiceInstance): void {
-    this.#instances.set(instance.id, instance);
-    for (const kept of [this.#lost, this.#awaited]) kept.forget(instance);
+    this.#instances.set(instance);
+    if (instance.status === "up" && instance.weight > 0) this.#preferred.set(instance);
+    else this.#preferred.delete(instance.id);
+    this.#lost.forget(instance);
+    this.#awaited.forget(instance);
   }
 
   /** A delete looks the same as an expiry, but an instance that leaves is `draining` first. */
   #remove(instance: ServiceInstance, mayHaveExpired: boolean): void {
     this.#instances.delete(instance.id);
+    this.#preferred.delete(instance.id);
     if (mayHaveExpired && instance.status === "up") this.#lost.add(instance, performance.now());
     else this.#lost.forget(instance);
   }
 
   /** Only keys directly below the service are instances. */
   #instanceIn(entry: Entry | undefined): ServiceInstance | undefined {
-    return entry && entry.path === `${this.#service}/${idOf(entry.path)}` ? instanceFrom(entry) : undefined;
+    return entry?.path.lastIndexOf("/") === this.#service.length ? instanceFrom(entry) : undefined;
   }
 }

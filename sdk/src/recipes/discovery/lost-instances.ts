@@ -13,6 +13,10 @@ export class LostInstances {
     this.#keepMs = keepMs;
   }
 
+  get isEmpty(): boolean {
+    return this.#lost.size === 0;
+  }
+
   get all(): ServiceInstance[] {
     return [...this.#lost.values()].map(({ instance }) => instance);
   }
@@ -23,7 +27,8 @@ export class LostInstances {
   }
 
   forget({ address }: ServiceInstance): void {
-    this.#lost.delete(address);
+    // A lookup hashes the address, even in an empty map.
+    if (!this.isEmpty) this.#lost.delete(address);
   }
 
   /** Drops the instances that have been kept long enough. Returns whether there were any. */
