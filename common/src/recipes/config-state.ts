@@ -50,7 +50,7 @@ export interface StoredState {
    * so they block no publication.
    */
   readonly textKeys: readonly string[];
-  /** The retained versions, newest first. */
+  /** The retained versions, newest first. They are parsed on first use, since each holds all documents. */
   readonly versions: readonly ConfigVersion[];
   /** The path of each retained version, by revision. */
   readonly versionPaths: ReadonlyMap<number, string>;
@@ -68,7 +68,7 @@ export interface StoredSchema {
 export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly ConfigEntry[]): StoredState {
   const documents = new Map<string, StoredDocument>();
   const issues: SchemaIssue[] = [];
-  const versions: ConfigVersion[] = [];
+  const versionEntries = new Map<string, ConfigEntry>();
   const versionPaths = new Map<number, string>();
   let revision = 0;
   let schema: StoredSchema | undefined;
@@ -76,10 +76,10 @@ export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly 
   for (const entry of entries) {
     const { path, modRevision } = entry;
     const name = paths.documentAt(path);
-    const version = versionOf(entry, revisions.get(path));
-    if (version !== undefined) {
-      versions.push(version);
-      versionPaths.set(version.revision, path);
+    const versionRevision = revisions.get(path);
+    if (versionRevision !== undefined && isVersion(entry)) {
+      versionEntries.set(path, entry);
+      versionPaths.set(versionRevision, path);
       revision = Math.max(revision, modRevision);
     } else if (path === paths.schema) schema = { text: entry.text(), modRevision };
     else if (name !== undefined) {
@@ -87,16 +87,31 @@ export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly 
       revision = Math.max(revision, modRevision);
     }
   }
-  const order = [...revisions.values()];
-  versions.sort((a, b) => order.indexOf(a.revision) - order.indexOf(b.revision));
+  let parsed: readonly ConfigVersion[] | undefined;
+  const versions = (): readonly ConfigVersion[] => {
+    parsed ??= [...revisions].flatMap(([path, each]) => versionOf(versionEntries.get(path), each) ?? []);
+    return parsed;
+  };
   const [newest = ""] = revisions.keys();
   const nextNumber = Math.max(revision, (paths.versionNumber(newest) ?? -1) + 1);
   const textKeys = issues.flatMap(({ document }) =>
-    document in (versions[0]?.documents ?? {}) ? [] : document,
+    document in (versions()[0]?.documents ?? {}) ? [] : document,
   );
   const { timeMs, user = "" } = entries.find(({ modRevision }) => modRevision === revision) ?? {};
   const lastChange = { timeMs, user };
-  return { revision, lastChange, nextNumber, documents, issues, textKeys, versions, versionPaths, schema };
+  return {
+    revision,
+    lastChange,
+    nextNumber,
+    documents,
+    issues,
+    textKeys,
+    get versions() {
+      return versions();
+    },
+    versionPaths,
+    schema,
+  };
 }
 
 function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): unknown {
@@ -108,9 +123,18 @@ function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): un
   }
 }
 
+/** Whether each entry is a well-formed version. A reader passes the same entries again after every change. */
+const wellFormed = new WeakMap<ConfigEntry, boolean>();
+
+function isVersion(entry: ConfigEntry): boolean {
+  const isWellFormed = wellFormed.get(entry) ?? versionOf(entry, 0) !== undefined;
+  wellFormed.set(entry, isWellFormed);
+  return isWellFormed;
+}
+
 /** Parses a stored version. Returns undefined if the entry is not a version. */
-function versionOf(entry: ConfigEntry, revision: number | undefined): ConfigVersion | undefined {
-  if (revision === undefined) return undefined;
+function versionOf(entry: ConfigEntry | undefined, revision: number): ConfigVersion | undefined {
+  if (entry === undefined) return undefined;
   try {
     const stored = entry.json();
     if (!isStoredVersion(stored)) return undefined;

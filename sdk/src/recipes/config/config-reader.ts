@@ -35,6 +35,8 @@ export class ConfigReader<Of extends Schemas> {
   /** The values that stand in for the documents that a new history lacks. */
   #kept: Values = new Map();
   #current: ReadState<Of> | undefined;
+  /** The last stored state that was valid, and what the schemas made of it. */
+  #lastValid: (Omit<ConfigState<Of>, "revision"> & { readonly stored: StoredState["documents"] }) | undefined;
   /** Whether `#current` was read from the cluster, rather than from a fallback. */
   #hasRead = false;
   /** Whether a newer state is waiting to be processed. */
@@ -111,13 +113,26 @@ export class ConfigReader<Of extends Schemas> {
     const isEmptyNewHistory = this.#kept.size > 0 && stored.documents.size === 0;
     if (isEmptyNewHistory) return;
     const values = new Map([...this.#kept, ...valuesAfter(stored)]);
-    const { documents, issues } = await validated(this.#schemas, values, stored.issues);
+    const unchanged = this.#unchangedDocuments(stored, history);
+    const { documents, issues } = await validated(this.#schemas, values, stored.issues, unchanged);
     if (issues === undefined) {
+      this.#lastValid = { documents, history, stored: stored.documents };
       this.#acceptValid(stored, { documents, revision: stored.revision, history, values });
       return;
     }
     this.#reportProblem(stored.revision, issues);
     if (!this.#hasRead) await this.#useNewestValidVersion(stored, history);
+  }
+
+  /** The validated documents whose keys have not been written since the last valid state. */
+  #unchangedDocuments(stored: StoredState, history: string | undefined): Map<string, unknown> {
+    const unchanged = new Map<string, unknown>();
+    const last = this.#lastValid;
+    if (last === undefined || last.history !== history) return unchanged;
+    for (const [name, { modRevision }] of stored.documents) {
+      if (last.stored.get(name)?.modRevision === modRevision) unchanged.set(name, last.documents[name]);
+    }
+    return unchanged;
   }
 
   #acceptValid(stored: StoredState, state: ReadState<Of>): void {
@@ -182,12 +197,14 @@ export class ConfigReader<Of extends Schemas> {
   }
 
   /** Warns of each document that a default replaces, although no publication has removed it. */
-  #warnOfDeletes({ documents: stored, versions: [last] }: StoredState, documents: Documents<Of>): void {
+  #warnOfDeletes(stored: StoredState, documents: Documents<Of>): void {
     for (const name of this.#current?.values.keys() ?? []) {
-      const isDeletionIntended = last !== undefined && !Object.hasOwn(last.documents, name);
-      const isMissing = !stored.has(name) && !this.#kept.has(name);
+      const isMissing = !stored.documents.has(name) && !this.#kept.has(name);
       const hasDefault = documents[name] !== undefined;
-      if (!isMissing || isDeletionIntended || !hasDefault) continue;
+      if (!isMissing || !hasDefault) continue;
+      const [last] = stored.versions;
+      const isDeletionIntended = last !== undefined && !Object.hasOwn(last.documents, name);
+      if (isDeletionIntended) continue;
       warn("QUORATE_DOCUMENT_DELETED", `${this.#path}: the key of ${name} was deleted; its default applies`);
     }
   }

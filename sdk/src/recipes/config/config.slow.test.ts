@@ -1,6 +1,6 @@
 import { ErrorCode } from "@quorate/proto";
 import * as v from "valibot";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { configBounds } from "#common/recipes/configurations";
 import { eventually, eventuallyPasses } from "../../../../test/eventually.js";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
@@ -310,4 +310,21 @@ describe("a configuration", () => {
     const withDefault = { limits: v.optional(schemas.limits, { requests: 1 }) };
     expect((await client.config("/none", withDefault)).documents.limits).toEqual({ requests: 1, burst: 10 });
   });
+});
+
+it("a publication makes a reader validate only its documents, and parse no earlier version", async () => {
+  const checked: unknown[] = [];
+  const recorded = v.custom((value) => checked.push(value) > 0);
+  const client = await open();
+  await using config = await client.config("/c", { a: recorded, b: recorded });
+  for (let b = 1; b <= 5; b += 1) await config.publish({ a: "first", b });
+  await using reader = await client.config("/c", { a: recorded, b: recorded });
+  await config.close();
+  checked.length = 0;
+  using parse = vi.spyOn(JSON, "parse");
+  await client.put("/c/a", '"second"');
+  await eventually(() => reader.documents.a === "second");
+  expect(reader.documents).toEqual({ a: "second", b: 5 });
+  expect(checked).toEqual(["second"]);
+  expect(parse.mock.calls.filter(([text]) => text.includes('"documents"'))).toEqual([]);
 });
