@@ -149,37 +149,41 @@ export class JobKeys {
 
   /** Like `#write`, but also resolves with undefined if a quota has no room for the record. */
   async #writeIfItFits(spec: TxnSpec, isNewJob = false): Promise<TxnOutcome | undefined> {
-    try {
-      const outcome = await this.#write(spec, isNewJob, (error) => error instanceof QuotaExceeded);
-      this.#hasWarnedOfQuota = false;
-      return outcome;
-    } catch (error) {
-      if (!(error instanceof QuotaExceeded)) throw error;
-      if (!this.#hasWarnedOfQuota)
-        warn(error.code, `everyCron ${this.#parts.lock.key}: its runs are not recorded: ${error.message}`);
-      this.#hasWarnedOfQuota = true;
-      return undefined;
-    }
+    const { store, lock, warning } = this.#parts;
+    return this.#retry(isNewJob, async () => {
+      try {
+        const outcome = await warning.of(store.txn(spec));
+        this.#hasWarnedOfQuota = false;
+        return outcome;
+      } catch (error) {
+        if (!(error instanceof QuotaExceeded)) throw error;
+        if (!this.#hasWarnedOfQuota)
+          warn(error.code, `everyCron ${lock.key}: its runs are not recorded: ${error.message}`);
+        this.#hasWarnedOfQuota = true;
+        return undefined;
+      }
+    });
+  }
+
+  #write(spec: TxnSpec, isNewJob = false): Promise<TxnOutcome | undefined> {
+    const { store, warning } = this.#parts;
+    return this.#retry(isNewJob, () => warning.of(store.txn(spec)));
   }
 
   /**
    * Makes at least one attempt, and resolves with undefined if none succeeded. Permission and quota errors
    * are permanent only for a new job, where they indicate a misconfiguration.
    */
-  async #write(
-    spec: TxnSpec,
-    isNewJob = false,
-    givesUp = (_error: unknown): boolean => false,
-  ): Promise<TxnOutcome | undefined> {
-    const { store, stop, warning } = this.#parts;
+  async #retry<Result>(isNewJob: boolean, attempt: () => Promise<Result>): Promise<Result | undefined> {
+    const { stop } = this.#parts;
     for (;;) {
       try {
-        return await warning.of(store.txn(spec));
+        return await attempt();
       } catch (error) {
         if (stop.aborted) return undefined;
         // The lock's own signal will be aborted soon.
         if (error instanceof Fenced) await untilAborted(stop);
-        else if (isFinal(error, isNewJob) || givesUp(error)) throw error;
+        else if (isFinal(error, isNewJob)) throw error;
       }
       await pause(RETRY_PAUSE_MS);
       if (stop.aborted) return undefined;
