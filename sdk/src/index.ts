@@ -2,6 +2,7 @@
 export { type ErrorDefinition, errorDefinitions } from "@quorate/proto";
 export type { LoadCounts } from "#common/load-counts";
 export type { ConfigVersion } from "#common/recipes/config-state";
+export type { QueueCount } from "#common/recipes/queue-count";
 export { wholeStore } from "./arguments/whole-store.js";
 export type {
   Auth,
@@ -139,7 +140,6 @@ export type {
   ConsumeFailure,
   ConsumeOptions,
   MessageOptions,
-  QueueCount,
   QueueOptions,
   RetryOptions,
   SendOptions,

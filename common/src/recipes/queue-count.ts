@@ -8,8 +8,17 @@ export type ListQueuePage = (page: { readonly after?: string; readonly revision?
   readonly revision: number;
 }>;
 
-/** The messages of a queue, by state. */
-export type MessageCount = Record<"ready" | "delayed" | "taken" | "dead", number>;
+/** The number of messages in a queue, by state. */
+export interface QueueCount {
+  /** Messages waiting for a receiver. */
+  readonly ready: number;
+  /** Delayed messages that are not due yet. */
+  readonly delayed: number;
+  /** Messages that a receiver is working on. */
+  readonly taken: number;
+  /** Dead letters: messages that reached the delivery limit. `redrive` returns them to the queue. */
+  readonly dead: number;
+}
 
 /**
  * Counts the messages at one revision. `now` returns the cluster's time, and is called only if a message is
@@ -20,7 +29,7 @@ export async function countMessages(
   list: ListQueuePage,
   now: () => number | Promise<number>,
   mayContinue = (): boolean => true,
-): Promise<{ readonly count: MessageCount; readonly isAll: boolean }> {
+): Promise<{ readonly count: QueueCount; readonly isAll: boolean }> {
   let nowMs: number | undefined;
   const count = { ready: 0, delayed: 0, taken: 0, dead: 0 };
   let last: { readonly path: string; readonly kind: "ready" | "delayed" } | undefined;

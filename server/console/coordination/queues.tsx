@@ -1,4 +1,4 @@
-import type { MessageCount } from "@quorate/common/recipes/queue-count";
+import type { QueueCount } from "@quorate/common/recipes/queue-count";
 import type { Me } from "../api/messages.js";
 import { addressOf } from "../frame/route.js";
 import { KeyLink } from "../parts/key-link.js";
@@ -8,7 +8,7 @@ import { useFilter } from "../parts/use-filter.js";
 import { SearchSummary } from "./search-summary.js";
 import { useFound } from "./use-found.js";
 
-interface Queue extends MessageCount {
+interface Queue extends QueueCount {
   readonly path: string;
   /** Whether counting stopped early, so that each count may be higher. */
   readonly more: boolean;

@@ -11,7 +11,7 @@ export const messageMutations: readonly Mutation[] = [
     theme: "sharedWork",
     edits: [
       {
-        file: "sdk/src/recipes/queues/message-queue.ts",
+        file: "sdk/src/recipes/queues/consume.ts",
         find: "message.retry({ delayMs, reason: reasonOf(error), timeoutMs })",
         replace: "message.done()",
       },

@@ -38,18 +38,6 @@ export interface RetryOptions extends CallOptions {
   readonly reason?: string | undefined;
 }
 
-/** The number of messages in a queue, by state. */
-export interface QueueCount {
-  /** Messages waiting for a receiver. */
-  readonly ready: number;
-  /** Delayed messages that are not due yet. */
-  readonly delayed: number;
-  /** Messages that a receiver is working on. */
-  readonly taken: number;
-  /** Dead letters: messages that reached the delivery limit. `redrive` returns them to the queue. */
-  readonly dead: number;
-}
-
 /** A message for which the `work` function threw an error. */
 export interface ConsumeFailure {
   /** The error that the work threw. */

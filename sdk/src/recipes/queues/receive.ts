@@ -17,43 +17,13 @@ import { untilDeadline } from "../../process/timeout.js";
 import type { WatchEvent } from "../../watch/watch-event.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { type Claim, giveBack } from "./claim.js";
-
-/**
- * The minimum and maximum number of unclaimed messages that one scan finds, so that receivers can claim
- * different ones.
- */
-const FREE_MIN = 32;
-const FREE_MAX = 1_024;
-
-/**
- * The initial and maximum page sizes of a scan, in keys. A message that is being processed has three keys.
- */
-const PAGE_NODES = 128;
-const PAGE_NODES_MAX = 4_096;
+import { MessageScanner, type ScanContext } from "./message-scanner.js";
 
 /**
  * Cap on the count of consecutive races lost to other clients. The higher the count, the further down the
  * queue receivers pick a message.
  */
 const MISSES_MAX = 8;
-
-/** The messages that can be delivered. */
-interface ScanResult {
-  /** The unclaimed messages, in delivery order. */
-  readonly free: readonly MessageLocation[];
-  /** Changes after this revision may have been missed. */
-  readonly revision: number;
-  /** When the next delayed message is due; Infinity if there is none. */
-  readonly dueMs: number;
-}
-
-/** The inputs of a queue scan. */
-interface ScanContext {
-  readonly client: QueueClient;
-  readonly paths: QueuePaths;
-  readonly clock: ClusterClock;
-  readonly signal: AbortSignal;
-}
 
 /** A caller that waits for a message. */
 interface Receiver {
@@ -71,6 +41,7 @@ export class Claimant {
   readonly #client: QueueClient;
   readonly #paths: QueuePaths;
   readonly #clock: ClusterClock;
+  readonly #scanner = new MessageScanner();
   /** The waiting receivers, in arrival order. */
   readonly #waiting = new Set<Receiver>();
   /** Aborted when the last receiver stops waiting; undefined while idle. */
@@ -128,7 +99,7 @@ export class Claimant {
     const jumped = clock.nextJump;
     const reach = (receivers: number): number => receivers * (1 + 2 * this.#misses);
     const { free, revision, dueMs } = await retryTemporary(
-      () => findUnclaimed({ client, paths, clock, signal }, reach(this.#waiting.size)),
+      () => this.#scanner.findUnclaimed({ client, paths, clock, signal }, reach(this.#waiting.size)),
       signal,
     );
     signal.throwIfAborted();
@@ -162,53 +133,6 @@ export class Claimant {
       receiver.fail(error);
     }
     return true;
-  }
-}
-
-/** Finds the first unclaimed messages that are due. `wanted` is clamped between FREE_MIN and FREE_MAX. */
-async function findUnclaimed(queue: ScanContext, wanted: number): Promise<ScanResult> {
-  const count = Math.min(FREE_MAX, Math.max(FREE_MIN, wanted));
-  const [later, ready] = await Promise.all([
-    scan(queue, undefined, count),
-    scan(queue, queue.paths.ready, count),
-  ]);
-  const free = [...later.free, ...ready.free].sort((a, b) => b.priority - a.priority);
-  return { free, revision: Math.min(later.revision, ready.revision), dueMs: later.dueMs };
-}
-
-/**
- * Reads up to `count` unclaimed messages after a path, and stops at the first that is not due. Without a
- * path, it reads only delayed and retried messages.
- */
-async function scan(
-  { client, paths, clock, signal }: ScanContext,
-  from: string | undefined,
-  count: number,
-): Promise<ScanResult> {
-  const free: MessageLocation[] = [];
-  const options = { recursive: true, keysOnly: true, signal } as const;
-  let behind = from;
-  let seen: number | undefined;
-  let nowMs: number | undefined;
-  // Claimed messages come first and may be numerous, so the page size grows.
-  for (let limit = PAGE_NODES; ; limit = Math.min(PAGE_NODES_MAX, 2 * limit)) {
-    const { nodes, more, revision } = await client.list(paths.messages, { ...options, limit, after: behind });
-    seen ??= revision;
-    for (const { path } of nodes) {
-      if (from !== paths.ready && path > paths.ready)
-        return { free, revision: seen, dueMs: Number.POSITIVE_INFINITY };
-      // A receiver's claim key sorts directly after its message.
-      if (messageOfClaim(path) === free.at(-1)?.path && free.length > 0) free.pop();
-      const place = paths.place(path);
-      if (place === undefined) continue;
-      // Fetch the cluster's time only if a delayed message is found.
-      if (place.dueMs > 0) nowMs ??= await clock.now();
-      if (place.dueMs > (nowMs ?? 0) || free.length > count)
-        return { free: free.slice(0, count), revision: seen, dueMs: place.dueMs };
-      free.push(place);
-    }
-    behind = nodes.at(-1)?.path ?? behind;
-    if (!more) return { free, revision: seen, dueMs: Number.POSITIVE_INFINITY };
   }
 }
 
