@@ -240,7 +240,7 @@ it("a member cannot restart on an empty directory, but its replacement receives 
   expect(code).toBe(2);
   expect(stderr).toMatch(/has lost its votes and its log/);
 
-  // Follows the procedure in docs/runbooks/damaged-data-directory.md.
+  // Replaces the member with one of another name.
   await client.removeMember("n3");
   const added = await cluster.newNode();
   await client.addMember("n4", cluster.peerAddress(added));
