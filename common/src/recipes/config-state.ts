@@ -64,29 +64,38 @@ export interface StoredSchema {
   readonly modRevision: number;
 }
 
-/** Reads the entries of the subtree, and ignores those that are neither documents nor versions. */
-export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly ConfigEntry[]): StoredState {
+/**
+ * Reads the entries of the subtree, and ignores those that are neither documents nor versions. The `known`
+ * documents, from an earlier state of the same history, are not parsed again unless they have changed.
+ */
+export function readStoredState(
+  paths: Readonly<ConfigPaths>,
+  entries: readonly ConfigEntry[],
+  known?: StoredState["documents"],
+): StoredState {
   const documents = new Map<string, StoredDocument>();
   const issues: SchemaIssue[] = [];
   const versionEntries = new Map<string, ConfigEntry>();
-  const versionPaths = new Map<number, string>();
   let revision = 0;
   let schema: StoredSchema | undefined;
   const revisions = paths.versionRevisions(entries);
   for (const entry of entries) {
     const { path, modRevision } = entry;
     const name = paths.documentAt(path);
-    const versionRevision = revisions.get(path);
-    if (versionRevision !== undefined && isVersion(entry)) {
-      versionEntries.set(path, entry);
-      versionPaths.set(versionRevision, path);
-      revision = Math.max(revision, modRevision);
-    } else if (path === paths.schema) schema = { text: entry.text(), modRevision };
+    if (revisions.has(path)) versionEntries.set(path, entry);
+    else if (path === paths.schema) schema = { text: entry.text(), modRevision };
     else if (name !== undefined) {
-      documents.set(name, { value: jsonOf(name, entry, issues), modRevision });
+      const earlier = known?.get(name);
+      const isKnown = earlier?.modRevision === modRevision && earlier.value !== undefined;
+      documents.set(name, isKnown ? earlier : { value: jsonOf(name, entry, issues), modRevision });
       revision = Math.max(revision, modRevision);
     }
   }
+  // A version is newer than all documents if its publication has only deleted some.
+  for (const entry of versionEntries.values()) {
+    if (entry.modRevision > revision && versionOf(entry, 0) !== undefined) revision = entry.modRevision;
+  }
+  const versionPaths = new Map(revisions.entries().map(([path, each]) => [each, path]));
   let parsed: readonly ConfigVersion[] | undefined;
   const versions = (): readonly ConfigVersion[] => {
     parsed ??= [...revisions].flatMap(([path, each]) => versionOf(versionEntries.get(path), each) ?? []);
@@ -121,15 +130,6 @@ function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): un
     issues.push({ document, path: [], message: String(error) });
     return undefined;
   }
-}
-
-/** Whether each entry is a well-formed version. A reader passes the same entries again after every change. */
-const wellFormed = new WeakMap<ConfigEntry, boolean>();
-
-function isVersion(entry: ConfigEntry): boolean {
-  const isWellFormed = wellFormed.get(entry) ?? versionOf(entry, 0) !== undefined;
-  wellFormed.set(entry, isWellFormed);
-  return isWellFormed;
 }
 
 /** Parses a stored version. Returns undefined if the entry is not a version. */

@@ -31,11 +31,12 @@ export class ConfigReader<Of extends Schemas> {
   problem: InvalidDocument | undefined;
   readonly #cache: Cache;
   readonly #path: string;
+  readonly #paths: ConfigPaths;
   readonly #schemas: Of;
   /** The values that stand in for the documents that a new history lacks. */
   #kept: Values = new Map();
   #current: ReadState<Of> | undefined;
-  /** The last stored state that was valid, and what the schemas made of it. */
+  /** The last valid state that this history has stored, and what the schemas made of it. */
   #lastValid: (Omit<ConfigState<Of>, "revision"> & { readonly stored: StoredState["documents"] }) | undefined;
   /** Whether `#current` was read from the cluster, rather than from a fallback. */
   #hasRead = false;
@@ -46,6 +47,7 @@ export class ConfigReader<Of extends Schemas> {
   constructor(cache: Cache, path: string, schemas: Of, fallback: ReadState<Of> | undefined) {
     this.#cache = cache;
     this.#path = path;
+    this.#paths = new ConfigPaths(path);
     this.#schemas = schemas;
     this.#current = fallback;
     this.freshness = new Freshness(cache, fallback?.formerHistory);
@@ -84,7 +86,7 @@ export class ConfigReader<Of extends Schemas> {
   }
 
   get stored(): StoredState {
-    return readStoredState(new ConfigPaths(this.#path), this.#cache.entries());
+    return readStoredState(this.#paths, this.#cache.entries());
   }
 
   /** Pending while states are being validated. */
@@ -102,7 +104,10 @@ export class ConfigReader<Of extends Schemas> {
   async #readStates(): Promise<void> {
     while (this.#behind && !this.#cache.signal.aborted) {
       this.#behind = false;
-      await doneOrAborted(this.#readState(this.stored, this.#cache.history), this.#cache.signal);
+      const { history, signal } = this.#cache;
+      if (this.#lastValid?.history !== history) this.#lastValid = undefined;
+      const stored = readStoredState(this.#paths, this.#cache.entries(), this.#lastValid?.stored);
+      await doneOrAborted(this.#readState(stored, history), signal);
     }
     this.#catchingUp = undefined;
   }
@@ -113,7 +118,7 @@ export class ConfigReader<Of extends Schemas> {
     const isEmptyNewHistory = this.#kept.size > 0 && stored.documents.size === 0;
     if (isEmptyNewHistory) return;
     const values = new Map([...this.#kept, ...valuesAfter(stored)]);
-    const unchanged = this.#unchangedDocuments(stored, history);
+    const unchanged = this.#unchangedDocuments(stored);
     const { documents, issues } = await validated(this.#schemas, values, stored.issues, unchanged);
     if (issues === undefined) {
       this.#lastValid = { documents, history, stored: stored.documents };
@@ -125,12 +130,11 @@ export class ConfigReader<Of extends Schemas> {
   }
 
   /** The validated documents whose keys have not been written since the last valid state. */
-  #unchangedDocuments(stored: StoredState, history: string | undefined): Map<string, unknown> {
+  #unchangedDocuments(stored: StoredState): Map<string, unknown> {
     const unchanged = new Map<string, unknown>();
     const last = this.#lastValid;
-    if (last === undefined || last.history !== history) return unchanged;
-    for (const [name, { modRevision }] of stored.documents) {
-      if (last.stored.get(name)?.modRevision === modRevision) unchanged.set(name, last.documents[name]);
+    for (const [name, document] of stored.documents) {
+      if (last?.stored.get(name) === document) unchanged.set(name, last.documents[name]);
     }
     return unchanged;
   }

@@ -312,7 +312,7 @@ describe("a configuration", () => {
   });
 });
 
-it("a publication makes a reader validate only its documents, and parse no earlier version", async () => {
+it("a reader parses and validates only the documents that have changed, and no version", async () => {
   const checked: unknown[] = [];
   const recorded = v.custom((value) => checked.push(value) > 0);
   const client = await open();
@@ -326,5 +326,5 @@ it("a publication makes a reader validate only its documents, and parse no earli
   await eventually(() => reader.documents.a === "second");
   expect(reader.documents).toEqual({ a: "second", b: 5 });
   expect(checked).toEqual(["second"]);
-  expect(parse.mock.calls.filter(([text]) => text.includes('"documents"'))).toEqual([]);
+  expect(parse.mock.calls).toEqual([['"second"']]);
 });
