@@ -18,7 +18,7 @@ const { name, description } = JSON.parse(readFileSync("package.json", "utf8"));
 const [introduction = "", ...parts] = [
   "README.md",
   "docs/sdk.md",
-  "docs/recipes/tools.md",
+  "docs/frameworks.md",
   "docs/production.md",
   "docs/kubernetes.md",
   "jepsen-style/MANUAL.md",

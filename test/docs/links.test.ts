@@ -28,7 +28,9 @@ const pages = [
   "test/README.md",
   "test/simulator/README.md",
   ...documents,
-  ...["deploy", "server/console", "server/src"].flatMap(filesBelow).filter(isPage),
+  ...["deploy", "proto/quorate", "sdk/src", "server/console", "server/src"]
+    .flatMap(filesBelow)
+    .filter(isPage),
 ];
 
 function textOf(page: string): string {

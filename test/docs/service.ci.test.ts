@@ -7,10 +7,8 @@ import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { eventually } from "../eventually.js";
-import { codeBlocks } from "../readme/code-block.js";
 
-const blocks = codeBlocks(readFileSync(join(root, "docs/frameworks.md"), "utf8"));
-const printed = blocks.find(({ code }) => code.startsWith("// service.mjs"))?.code ?? "";
+const printed = readFileSync(join(root, "docs/examples/service.mjs"), "utf8");
 /** The service with times that suit a busy machine, for the tests in which no call should time out. */
 const patient = printed
   .replace("connectTimeoutMs:", "requestTimeoutMs: 60_000, sessionTtlMs: 600_000, $&")

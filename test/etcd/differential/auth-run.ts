@@ -51,7 +51,7 @@ export class Authenticating implements AsyncDisposable {
     call.send({ case: "createRequest", value: request as never });
     try {
       const [answer] = await call.until((answers) => answers.length > 0);
-      // Without a token, etcd rejects each watch, whereas Quorate rejects the whole stream: see docs/etcd.md.
+      // Without a token, etcd rejects each watch, whereas Quorate rejects the whole stream: see server/src/api/etcd/README.md.
       return answer?.cancelReason.endsWith(withoutToken.details) ? withoutToken : answer;
     } catch (error) {
       return refusalOf(error);

@@ -37,7 +37,7 @@ const keys = ["/a", "/a/x", "/a/y", "/ab", "/b/x", "/b/c/x", "k", "d/x", "\0", "
 const key = fc.constantFrom(...keys.map((each) => Buffer.from(each)));
 /**
  * All permissions have distinct start keys. Otherwise, regranting one with a different type would make etcd
- * keep both. See docs/etcd.md.
+ * keep both. See server/src/api/etcd/README.md.
  */
 const singles = ["/a/x", "/a/y", "/b/x", "/b/c/x", "k", "d/x"].map((each) => range(each));
 const ranges = [

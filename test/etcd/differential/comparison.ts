@@ -14,7 +14,7 @@ const faults = [
   "etcdserver: mvcc: required revision is a future revision",
 ];
 
-/** The differences in responses that docs/etcd.md documents. Any other difference is a bug. */
+/** The differences in responses that server/src/api/etcd/README.md documents. Any other difference is a bug. */
 const allowed: readonly ((ours: unknown, etcds: unknown, step: unknown) => boolean)[] = [
   // A transaction that may write a key twice, which etcd detects only in some cases.
   (ours) => isError(ours, "etcdserver: duplicate key given in txn request"),

@@ -57,7 +57,7 @@ export async function transcriptOf(client: EtcdClient, steps: readonly Step[]): 
  */
 async function contend(client: EtcdClient, { holder, waiter, revokes }: Contention): Promise<unknown[]> {
   const name = Buffer.from("/lock");
-  // etcd's Lock service gives every error the status UNKNOWN: see docs/etcd.md.
+  // etcd's Lock service gives every error the status UNKNOWN: see server/src/api/etcd/README.md.
   const lock = (contender: Contention["holder"]): Promise<unknown> =>
     client.call("lock", { name, ...contender }).catch(({ details }: ServiceError) => ({ details }));
   const unlock = ({ lease }: Contention["holder"]): Promise<unknown> =>
