@@ -1,5 +1,5 @@
 // `npm run release`: packs the packages, installs the archives outside the checkout and uses them. It
-// publishes these same archives only with `--publish`. See docs/releasing.md.
+// publishes these same archives only with `--publish`. See scripts/RELEASING.md.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -57,7 +57,7 @@ export interface ErrorDefinition {
 
 /**
  * Every error code, defined once. The SDK's classes, the server's gRPC statuses, the command line's exit
- * codes and advice, and `docs/errors.md` are derived from it.
+ * codes and advice, and `docs/reference/errors.md` are derived from it.
  */
 export const errorDefinitions = {
   INVALID_ARGUMENT: {

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { drawnArrows } from "./drawing.js";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const path = join(root, "docs/architecture.md");
+const path = join(root, "server/ARCHITECTURE.md");
 const document = readFileSync(path, "utf8");
 
 /** Matches a step of a code walkthrough: ``1. `server/src/node/node.ts` `turn` …``. */
@@ -17,7 +17,7 @@ function defines(source: string, name: string): boolean {
   return new RegExp(definition, "m").test(source);
 }
 
-describe("docs/architecture.md", () => {
+describe("server/ARCHITECTURE.md", () => {
   it("the put and lock walkthroughs name functions that exist", () => {
     const hops = [...document.matchAll(hop)].map(([, file = "", name = ""]) => ({ file, name }));
     expect(hops.length).toBeGreaterThan(0);

@@ -8,7 +8,8 @@ import { deployed } from "./program.js";
 it("every deployment file sets only options that exist", () => {
   const ofServer = Object.keys(optionDefinitions).map((name) => environmentVariable(optionName(name)));
   // The command line's variables are listed in its generated reference.
-  const ofCommands = readFileSync(deployed("../docs/cli.md"), "utf8").match(/\bQUORATE_\w+/g) ?? [];
+  const ofCommands =
+    readFileSync(deployed("../docs/reference/commands.md"), "utf8").match(/\bQUORATE_\w+/g) ?? [];
   const known = new Set([environmentVariable("config"), ...ofServer, ...ofCommands]);
   const below = readdirSync(deployed(""), { recursive: true, encoding: "utf8" });
   const files = [...below, "../Dockerfile", "../compose.yaml"].filter((file) =>

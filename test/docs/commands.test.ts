@@ -16,6 +16,7 @@ it("every command that the manual names exists", async () => {
     "README.md",
     ...pagesIn("docs"),
     ...pagesIn("docs/recipes"),
+    ...pagesIn("docs/reference"),
     ...pagesIn("docs/runbooks"),
   ]) {
     const text = readFileSync(join(ROOT, page), "utf8");

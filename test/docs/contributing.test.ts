@@ -36,8 +36,11 @@ it("test/README.md lists every directory of tests", () => {
   expect(directories.filter((path) => !listed.includes(path))).toEqual([]);
 });
 
-it.each(["test/README.md", "docs/library-internals.md"])("the table of %s names paths that exist", (page) => {
-  const paths = firstColumn(page, "Where");
-  expect(paths.length).toBeGreaterThan(0);
-  expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
-});
+it.each(["test/README.md", "server/LIBRARY-INTERNALS.md"])(
+  "the table of %s names paths that exist",
+  (page) => {
+    const paths = firstColumn(page, "Where");
+    expect(paths.length).toBeGreaterThan(0);
+    expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+  },
+);

@@ -1,10 +1,7 @@
-import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { type ErrorDefinition, errorDefinitions } from "@quorate/sdk";
-import { expect, it } from "vitest";
-import { markdownTable, withTable } from "./markdown-table.js";
-
-const path = fileURLToPath(new URL("../../docs/errors.md", import.meta.url));
+import { it } from "vitest";
+import { markdownTable } from "./markdown-table.js";
+import { expectReferencePage } from "./reference-page.js";
 
 const retries = { automatic: "automatic", later: "may help", never: "no" };
 
@@ -19,9 +16,14 @@ function row([code, definition]: [string, ErrorDefinition]): string[] {
   return [`\`${code}\``, text, retries[retry], String(exitCode), grpcStatus ?? ""];
 }
 
-// `npx vitest run test/docs -u` regenerates the table.
 it("the documented error codes match their definitions", async () => {
   const head = ["Code", "Meaning and remedy", "Retry", "Exit code", "gRPC status"];
   const table = markdownTable([head, ...Object.entries(errorDefinitions).map(row)]);
-  await expect(withTable(readFileSync(path, "utf8"), "# Errors", table)).toMatchFileSnapshot(path);
+  await expectReferencePage("errors.md", [
+    "# Error codes",
+    "[Errors](../errors.md) shows how to handle them. The SDK exports this table as `errorDefinitions`.",
+    "_Retry_ says whether the same call may succeed later. With `automatic`, the SDK retries until the call's timeout. With `may help`, the caller decides. With `no`, the call keeps failing until its cause is fixed.",
+    table,
+    "Clients that do not use the SDK find the code in the `quorate-error` trailer of a call, or in the `code` field of an `Error` on a stream. For these clients, `INTERNAL` and `SEQUENCE_FORGOTTEN` also mean that a mutation may have been applied. The SDK reports those cases as `OUTCOME_UNKNOWN`.",
+  ]);
 });

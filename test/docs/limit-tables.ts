@@ -72,7 +72,7 @@ const INVALID = "`INVALID_ARGUMENT`";
 const OVERLOADED = "`OVERLOADED`";
 const PAGED = "a partial page with `more`";
 
-/** The rows of each table in docs/limits.md, by heading: the limit, its value, and what exceeding it does. */
+/** The rows of each table of the reference, by heading: the limit, its value, and what exceeding it does. */
 export const limitTables: Readonly<Record<string, readonly (readonly [string, string, string])[]>> = {
   "Keys and requests": [
     [
@@ -109,7 +109,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
   ],
   Transactions: [
     [
-      "Operations, including nested ones; the same for compares",
+      "Operations in a transaction, including nested ones; the same for compares",
       `${server.txnOperationsMax}, or up to ${count(maximumOf(options.txnOperationsMax))} with the leader's \`--txn-operations-max\``,
       TOO_LARGE,
     ],
@@ -152,7 +152,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Response to an etcd Range",
-      `${bytes(apiBounds.grpcResponseBytesMax)}, and [${bytes(server.largeResponsesBytesMax)} of memory](etcd.md#sizes)`,
+      `${bytes(apiBounds.grpcResponseBytesMax)}, and [${bytes(server.largeResponsesBytesMax)} of memory](../etcd.md#sizes)`,
       "an error that advises reading fewer keys",
     ],
     [
@@ -167,14 +167,14 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Other unread responses to reads and unary requests, per node",
-      `1/${1 / server.unreadHeapShare} of the heap limit, at most ${bytes(server.unreadBytesMax)}; after ${time(operationBounds.unreadSettledMs)}, a response counts 1/${1 / operationBounds.unreadSettledWeight} against that share, but fully against that maximum. Beyond half of that, each connection gets one large response at a time. Responses of up to ${bytes(operationBounds.unreadMediumBytes)} have another 1/${1 / operationBounds.unreadSpareShare} of this budget`,
+      `1/${1 / server.unreadHeapShare} of the heap limit, at most ${bytes(server.unreadBytesMax)}. Once half of this budget is used, each connection gets one large response at a time. Responses of up to ${bytes(operationBounds.unreadMediumBytes)} have an additional 1/${1 / operationBounds.unreadSpareShare} of the budget`,
       `reads above ${bytes(operationBounds.streamUnsentBytesMin)} wait. A unary write uses the memory of large etcd responses, and gets \`OUTCOME_UNKNOWN\` if that is full too`,
     ],
     ["Time that a read waits for its `minRevision`", time(server.minRevisionWaitMs), "`FUTURE_REVISION`"],
   ],
   "Leases and sessions": [
     [
-      "TTL",
+      "TTL of a lease or session",
       `${time(operationBounds.leaseTtlMinMs)} to ${time(operationBounds.leaseTtlMaxMs)}; ${time(operationBounds.sessionTtlDefaultMs)} by default for a session`,
       `a shorter TTL is raised; ${INVALID} for a longer one`,
     ],

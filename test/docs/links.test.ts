@@ -18,20 +18,11 @@ function filesBelow(folder: string): string[] {
 
 const isPage = (path: string): boolean => path.endsWith(".md");
 const documents = filesBelow("docs").filter(isPage);
-const pages = [
-  "README.md",
-  "CHANGELOG.md",
-  "CONTRIBUTING.md",
-  "SECURITY.md",
-  "jepsen-style/MANUAL.md",
-  "jepsen-style/src/README.md",
-  "test/README.md",
-  "test/simulator/README.md",
-  ...documents,
-  ...["deploy", "proto/quorate", "sdk/src", "server/console", "server/src"]
-    .flatMap(filesBelow)
-    .filter(isPage),
-];
+/** Matches the copies that packing writes, and the records of earlier releases. */
+const copies =
+  /^(?:packages|test-results|test\/promises\/released)\/|^(?:cli|jepsen-style|proto|sdk|sdk\/testing|server)\/(?:README|CHANGELOG)\.md$/;
+const files = filesBelow(".").filter((file) => !copies.test(file));
+const pages = files.filter(isPage);
 
 function textOf(page: string): string {
   return readFileSync(join(root, page), "utf8").replace(/^```[\s\S]*?^```$/gm, "");
@@ -72,7 +63,7 @@ it("every link points to an existing file and heading", () => {
   expect(dead).toEqual([]);
 });
 
-// The links in the advice for server options are checked above, as part of docs/configuration.md.
+// The links in the advice for server options are checked above, as part of docs/reference/options.md.
 it("every page and heading that a message or a deployment file names exists", () => {
   const sources = ["cli", "common", "deploy", "jepsen-style", "proto", "sdk", "server"]
     .flatMap(filesBelow)
@@ -99,7 +90,7 @@ it("every document is reachable from the README", () => {
 });
 
 it("every test that a document mentions exists", () => {
-  const tests = filesBelow(".").filter((file) => file.endsWith(".test.ts"));
+  const tests = files.filter((file) => file.endsWith(".test.ts"));
   const names = new Set([...tests, ...tests.map((file) => basename(file))]);
   const gone = pages.flatMap((page) =>
     [...textOf(page).matchAll(/`([\w./-]+\.test\.ts)`/g)].flatMap(([, name = ""]) =>

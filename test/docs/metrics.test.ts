@@ -1,18 +1,18 @@
-import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
-import { expect, it } from "vitest";
+import { it } from "vitest";
 import { metricDefinitions } from "../../server/src/observability/metrics.js";
-import { markdownTable, withTable } from "./markdown-table.js";
+import { markdownTable } from "./markdown-table.js";
+import { expectReferencePage } from "./reference-page.js";
 
-const path = fileURLToPath(new URL("../../docs/monitoring.md", import.meta.url));
-
-// `npx vitest run test/docs -u` regenerates the table.
 it("the documented metrics match the server's definitions", async () => {
   const rows = Object.entries(metricDefinitions).map(([name, { type, help }]) => [
     `\`quorate_${name}\``,
     type,
     help,
   ]);
-  const table = markdownTable([["Metric", "Type", ""], ...rows]);
-  await expect(withTable(readFileSync(path, "utf8"), "## Metrics", table)).toMatchFileSnapshot(path);
+  const table = markdownTable([["Metric", "Type", "Meaning"], ...rows]);
+  await expectReferencePage("metrics.md", [
+    "# Metrics",
+    "`GET /metrics` on a node's HTTP port serves these, and the standard metrics of a process (`process_…`, `nodejs_…`). [Monitoring](../monitoring.md#scraping) shows how to scrape them.",
+    table,
+  ]);
 });

@@ -4,6 +4,6 @@ import { reference } from "./reference.js";
 
 const catalogue = await loadCatalogue();
 
-it("docs/cli.md matches the generated reference (update it with `npx vitest run --project unit reference -u`)", async () => {
-  await expect(reference(catalogue)).toMatchFileSnapshot("../../../docs/cli.md");
+it("docs/reference/commands.md matches the generated reference (update it with `npx vitest run --project unit reference -u`)", async () => {
+  await expect(reference(catalogue)).toMatchFileSnapshot("../../../docs/reference/commands.md");
 });

@@ -23,7 +23,7 @@ interface Description {
 
 /**
  * Defines a server option. Its flag, environment variable, configuration file key, validation, help text and
- * row in `docs/configuration.md` are all derived from this.
+ * row in `docs/reference/options.md` are all derived from this.
  */
 export interface Option<Value> extends Description {
   /** A description of the allowed values; undefined if any text is allowed. */

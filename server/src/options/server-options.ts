@@ -440,7 +440,7 @@ export const optionDefinitions = {
   }),
   metricNames: choice(metricNames, {
     help: "Metric names at /metrics; `etcd` also exports them under the names that etcd's dashboards and alerts expect",
-    advice: "See [Metrics](monitoring.md#metrics)",
+    advice: "See [Monitoring](monitoring.md#scraping)",
     default: "quorate",
   }),
   logLevel: choice(logLevels, {

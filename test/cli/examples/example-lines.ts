@@ -5,7 +5,7 @@ export interface ExampleLine {
   readonly line: string;
 }
 
-/** Extracts the examples from the generated `docs/cli.md`, in document order. */
+/** Extracts the examples from the generated `docs/reference/commands.md`, in document order. */
 export function exampleLines(reference: string): ExampleLine[] {
   return reference.split(/^## /m).flatMap((section) => {
     const [command = ""] = section.split("\n", 1);

@@ -13,7 +13,7 @@ import { exampleLines, plainArguments } from "./example-lines.js";
 import { type ExampleRun, exampleRuns } from "./example-runs.js";
 import { type LineEnd, Sandbox } from "./sandbox.js";
 
-const examples = exampleLines(readFileSync(join(root, "docs/cli.md"), "utf8"));
+const examples = exampleLines(readFileSync(join(root, "docs/reference/commands.md"), "utf8"));
 const commands = [...new Set(examples.map(({ command }) => command))];
 
 let cluster: InitCluster;
