@@ -38,14 +38,13 @@ export function releasedVersions(): Released[] {
 }
 
 /**
- * Returns the release whose programs must keep working: the first in the manual's table that has a commit or
+ * Returns the release whose programs must keep working: the first in the changelog's table that has a commit or
  * tag. A shallow clone has no history to ask.
  */
 export function previousRelease(): Released & { readonly number: string } {
-  const [, table = ""] = readFileSync(join(root, "docs", "compatibility.md"), "utf8").split("### Releases");
+  const [, table = ""] = readFileSync(join(root, "CHANGELOG.md"), "utf8").split("\n## Releases\n");
   const [, number, version] = /^\| (\S+) \| `(\S+)` \|/m.exec(table) ?? [];
-  if (number === undefined || version === undefined)
-    throw new Error("docs/compatibility.md lists no release");
+  if (number === undefined || version === undefined) throw new Error("CHANGELOG.md lists no release");
   return { number, version, folder: join(folder, version) };
 }
 
