@@ -12,7 +12,7 @@ import {
   statSync,
   writeSync,
 } from "node:fs";
-import { open } from "node:fs/promises";
+import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
 import { freeInBackground } from "../background-freeing.js";
 import { canSyncDirectories, syncDirectory } from "../durable-file.js";
@@ -23,8 +23,13 @@ import { SECTOR_BYTES } from "./group-header.js";
 import { type Checkpoint, readRecords } from "./log-record.js";
 import type { Segments } from "./log-scan.js";
 
-/** Chunk size for zero-filling a segment. Small enough to let other writes proceed in between. */
-const ZEROS_BYTES = 1_048_576;
+/**
+ * The size of each write that zero-fills a segment. Linux may cache a write as one folio, and every later sync
+ * of a part of that folio visits all its blocks.
+ */
+const ZEROS_BYTES = 32_768;
+/** Bytes that are filled at once in the background. Few enough to let other writes proceed in between. */
+const PIECE_BYTES = 1_048_576;
 const zeros = Buffer.alloc(ZEROS_BYTES);
 
 const NAME = /^(\d{12})\.log$/;
@@ -173,11 +178,8 @@ export class SegmentFolder {
 async function fillLater(file: string, bytes: number, need: () => Need): Promise<void> {
   const handle = await open(file, "wx", 0o600);
   try {
-    for (let at = 0; at < bytes && need() !== "none"; at += ZEROS_BYTES) {
-      const length = Math.min(ZEROS_BYTES, bytes - at);
-      const { bytesWritten } = await handle.write(zeros, 0, length, at);
-      if (bytesWritten !== length)
-        throw new Error(`short write to ${file}: ${bytesWritten} of ${length} bytes`);
+    for (let at = 0; at < bytes && need() !== "none"; at += PIECE_BYTES) {
+      await writeZeros(handle, file, at, Math.min(at + PIECE_BYTES, bytes));
       // Sync each piece separately: one large sync would delay the syncs of commits.
       if (need() === "later") await handle.datasync();
     }
@@ -185,6 +187,19 @@ async function fillLater(file: string, bytes: number, need: () => Need): Promise
   } finally {
     await handle.close();
   }
+}
+
+/** Starts all writes together. One after another, each would wait for an iteration of a busy event loop. */
+async function writeZeros(handle: FileHandle, file: string, start: number, end: number): Promise<void> {
+  const write = async (at: number): Promise<void> => {
+    const length = Math.min(ZEROS_BYTES, end - at);
+    const { bytesWritten } = await handle.write(zeros, 0, length, at);
+    if (bytesWritten !== length)
+      throw new Error(`short write to ${file}: ${bytesWritten} of ${length} bytes`);
+  };
+  const writes: Promise<void>[] = [];
+  for (let at = start; at < end; at += ZEROS_BYTES) writes.push(write(at));
+  await Promise.all(writes);
 }
 
 /** An open segment. */
