@@ -1,9 +1,8 @@
 import type { Failure } from "../node/failure.js";
 import type { Node } from "../node/node.js";
-import { type WeighedCommand, weight } from "../node/requests/command-weight.js";
+import type { WeighedCommand } from "../node/requests/command-weight.js";
 import {
   acknowledgement,
-  type Fence,
   isReadOnly,
   type Result,
   type Revoke,
@@ -43,12 +42,11 @@ export class Mutations {
     this.#admission = new WriteAdmission(node, scheduler, this.#sessionWrites);
   }
 
-  /** @throws RequestError for an invalid mutation. */
-  check(operation: InFlightOperation<Result>, mutation: Mutation, fence: Fence | undefined): CheckedMutation {
+  /** Returns the mutation as it is to be submitted. @throws RequestError if it is invalid. */
+  check(origin: Origin, mutation: Mutation): Mutation {
     const { limits, auth, leaseAliases } = this.#node.machine;
-    const valid = checked(mutation, operation.origin.limits, requestLimitsOf(limits));
-    const body = withoutHiddenRoots(auth, operation.origin.client.user, leaseAliases.resolveIn(valid));
-    return { body, fence, bytes: weight(body) };
+    const valid = checked(mutation, origin.limits, requestLimitsOf(limits));
+    return withoutHiddenRoots(auth, origin.client.user, leaseAliases.resolveIn(valid));
   }
 
   /** Executes a mutation that the scheduler has started, and ends its operation. */

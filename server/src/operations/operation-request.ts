@@ -4,6 +4,7 @@ import {
   type DoneResult,
   type Grant,
   type GrantResult,
+  isReadOnly,
   type Key,
   type LeaseId,
   noPath,
@@ -78,6 +79,11 @@ export interface RequestInfo {
   readonly call: OperationCall;
   readonly request: OperationRequest;
   readonly origin: Origin;
+}
+
+/** Whether a request can change the state. That of a transaction depends on its operations. */
+export function isWrite(call: OperationCall, request: OperationRequest): boolean {
+  return request.kind === "txn" ? !isReadOnly(request) : call.changes;
 }
 
 /** At most this many keys of a transaction, or leases of a keepalive, are recorded. */

@@ -5,17 +5,16 @@ import { weight } from "../node/requests/command-weight.js";
 import { type Done as Submitted, sessionless } from "../node/requests/proposals.js";
 import type { Tracer } from "../node/traces/tracer.js";
 import type { WatchSpec } from "../node/watches/watch.js";
-import {
-  type Change,
-  type Fence,
-  type HistoryRange,
-  isReadOnly,
-  type Key,
-  type LeaseId,
-  type QuotaUsage,
-  type Range,
-  type RangeResult,
-  type Result,
+import type {
+  Change,
+  Fence,
+  HistoryRange,
+  Key,
+  LeaseId,
+  QuotaUsage,
+  Range,
+  RangeResult,
+  Result,
 } from "../state-machine/index.js";
 import { isRootHidden } from "./auth/hidden-roots.js";
 import { type OperationCall, type OperationName, operationCalls } from "./calls.js";
@@ -29,16 +28,17 @@ import { remainingTimes } from "./leases/remaining-times.js";
 import { type RequestKind, RequestScheduler } from "./limits/request-scheduler.js";
 import { Mutations } from "./mutations.js";
 import type { Audit } from "./observers/audit.js";
-import { requestBytes } from "./observers/load-bytes.js";
+import { SMALL_MESSAGE_BYTES } from "./observers/load-bytes.js";
 import { LoadMeter } from "./observers/load-meter.js";
 import { OperationMeter } from "./observers/operation-meter.js";
 import type { RequestLog } from "./observers/request-log.js";
-import type {
-  LeaseRequest,
-  Mutation,
-  MutationResults,
-  OperationRequest,
-  OpResult,
+import {
+  isWrite,
+  type LeaseRequest,
+  type Mutation,
+  type MutationResults,
+  type OperationRequest,
+  type OpResult,
 } from "./operation-request.js";
 import type { Client, Origin } from "./origin.js";
 import { QuorumCheck } from "./quorum-check.js";
@@ -136,13 +136,14 @@ export class Operations {
     fence?: Fence,
   ): void;
   change(origin: Origin, mutation: Mutation, done: Done<Result>, fence?: Fence): void {
-    const operation = this.#begin(operationCalls[mutation.kind], mutation, origin, done);
+    const call = operationCalls[mutation.kind];
+    const bytes = weight(mutation);
+    const operation = this.#begin(call, mutation, origin, done, bytes);
     operation?.run(() => {
-      const checked = this.#mutations.check(operation, mutation, fence);
+      const checked = { body: this.#mutations.check(origin, mutation), fence, bytes };
       // In a session, a read-only transaction must see the writes that are queued ahead of it.
-      const isRead = !origin.sessionId && mutation.kind === "txn" && isReadOnly(mutation);
-      const kind = isRead ? "read" : "write";
-      this.#schedule(kind, operation, () => this.#mutations.execute(operation, checked), checked.bytes);
+      const kind = origin.sessionId || isWrite(call, mutation) ? "write" : "read";
+      this.#schedule(kind, operation, () => this.#mutations.execute(operation, checked), bytes);
     });
   }
 
@@ -153,11 +154,12 @@ export class Operations {
   read(origin: Origin, range: Range, done: Done<RangeResult>, freshness: Freshness = "linearizable"): void {
     const isList = range.end !== undefined;
     const call = isList ? operationCalls.list : operationCalls.get;
-    const operation = this.#begin(call, range, origin, done);
+    const bytes = weight(range);
+    const operation = this.#begin(call, range, origin, done, bytes);
     if (operation === undefined) return;
     const read = (): void =>
       isList ? this.#reads.list(operation, range, freshness) : this.#reads.get(operation, range, freshness);
-    this.#schedule("read", operation, read, weight(range));
+    this.#schedule("read", operation, read, bytes);
   }
 
   /** Reads a whole range up to its limit (0 for none), without the native API's response size limit. */
@@ -168,14 +170,10 @@ export class Operations {
     freshness: Freshness = "linearizable",
     options: UnpagedList = {},
   ): void {
-    const operation = this.#begin(operationCalls.list, range, origin, done);
+    const bytes = weight(range);
+    const operation = this.#begin(operationCalls.list, range, origin, done, bytes);
     if (operation === undefined) return;
-    this.#schedule(
-      "read",
-      operation,
-      () => this.#reads.list(operation, range, freshness, options),
-      weight(range),
-    );
+    this.#schedule("read", operation, () => this.#reads.list(operation, range, freshness, options), bytes);
   }
 
   /** The changes of one key that are still known: at most `limit`, 0 for as many as fit in one response. */
@@ -376,15 +374,18 @@ export class Operations {
     }
   }
 
-  /** Begins an operation. If the client's limits reject it, responds with the error and returns undefined. */
+  /**
+   * Begins an operation. If the client's limits reject it, responds with the error and returns undefined.
+   * `bytes` is the approximate size of a request that has keys or values.
+   */
   #begin<Response extends OpResult>(
     call: OperationCall,
     request: OperationRequest,
     origin: Origin,
     done: Done<Response>,
+    bytes = SMALL_MESSAGE_BYTES,
   ): InFlightOperation<Response> | undefined {
-    const isWrite = request.kind === "txn" ? !isReadOnly(request) : call.changes;
-    this.load.called(origin.client.source, isWrite, requestBytes(request));
+    this.load.called(origin.client.source, isWrite(call, request), bytes);
     const rejection = call.isLimited ? origin.client.limiter.begin() : undefined;
     if (rejection === undefined) return new InFlightOperation(this.observers, call, request, origin, done);
     done(rejection);

@@ -1,9 +1,10 @@
-import { isReadOnly, type Result } from "../../state-machine/index.js";
+import type { Result } from "../../state-machine/index.js";
 import { operationBounds } from "../bounds.js";
 import type { Call } from "../calls.js";
 import { isOutcomeUnknown, isProblem, type Problem } from "../errors.js";
 import {
   isGranted,
+  isWrite,
   type OperationRequest,
   type OpResult,
   type RequestInfo,
@@ -104,8 +105,7 @@ export class Audit {
   operation({ call, request, origin }: RequestInfo, outcome: OpResult | Problem): void {
     const code = isProblem(outcome) ? outcome.code : undefined;
     const isDenied = code !== undefined && denialCodes.has(code);
-    const isChange = request.kind === "txn" ? !isReadOnly(request) : call.changes;
-    if (!isChange && !isDenied) return;
+    if (!isWrite(call, request) && !isDenied) return;
     const { client, sessionId = 0, sequence = 0 } = origin;
     const subjects = isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(request, isDenied);
     // Written out as one object, because this runs for every change. JSON omits what is undefined.

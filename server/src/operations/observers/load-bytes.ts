@@ -1,4 +1,3 @@
-import { weight } from "../../node/requests/command-weight.js";
 import {
   type Entry,
   type Key,
@@ -7,7 +6,7 @@ import {
   resultBytes,
   valueLength,
 } from "../../state-machine/index.js";
-import type { OperationRequest, OpResult } from "../operation-request.js";
+import type { OpResult } from "../operation-request.js";
 import { type HistoryPage, historyBytes } from "../reads/history-page.js";
 import { ENTRY_OVERHEAD_BYTES } from "../reads/response-budget.js";
 
@@ -15,19 +14,6 @@ import { ENTRY_OVERHEAD_BYTES } from "../reads/response-budget.js";
 export const SMALL_MESSAGE_BYTES = 64;
 /** The size of a longer list is estimated from this many entries, so that the work does not grow with it. */
 const SAMPLED_ENTRIES = 256;
-
-/** The approximate size of a request. */
-export function requestBytes(request: OperationRequest): number {
-  switch (request.kind) {
-    case "put":
-    case "delete":
-    case "txn":
-    case "range":
-      return weight(request);
-    default:
-      return SMALL_MESSAGE_BYTES;
-  }
-}
 
 /** The approximate size of an operation's response. */
 export function outcomeBytes(outcome: OpResult): number {
