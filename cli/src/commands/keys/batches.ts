@@ -1,6 +1,11 @@
 import { TXN_BYTES_MAX, TXN_OPS_MAX } from "./bounds.js";
 import type { ExportedKey } from "./exported-key.js";
 
+/** The size of a key and its value, as it counts towards the limits of a batch. */
+export function keyBytes({ key, value }: Pick<ExportedKey, "key" | "value">): number {
+  return key.length + value.length;
+}
+
 /**
  * Groups keys into as few batches as a transaction's limits allow. A repeated key starts a new batch, so that
  * its last value wins.
@@ -12,7 +17,7 @@ export async function* splitIntoBatches<Key extends Pick<ExportedKey, "key" | "v
   let bytes = 0;
   const inBatch = new Set<string>();
   for await (const key of keys) {
-    const size = key.value.byteLength + key.key.length;
+    const size = keyBytes(key);
     const isFull = batch.length === TXN_OPS_MAX || (batch.length > 0 && bytes + size > TXN_BYTES_MAX);
     if (isFull || inBatch.has(key.key)) {
       yield batch;

@@ -1,0 +1,125 @@
+import type { Quorate } from "@quorate/sdk";
+import { TcpProxy } from "@quorate/testing/network";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
+import { cli } from "./cli-run.js";
+
+const BATCH_KEYS = 128;
+
+let cluster: LocalCluster;
+let token: string;
+let root: Quorate;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1 });
+  await using anybody = await cluster.connect({ session: false });
+  ({ token } = await anybody.auth.enable());
+  root = await cluster.connect({ token });
+});
+
+afterAll(async () => {
+  await root?.close();
+  await cluster?.[Symbol.asyncDispose]();
+});
+
+/** Keys whose names sort in the order of the file. */
+function keysBelow(path, batches) {
+  return Array.from({ length: batches * BATCH_KEYS }, (_, at) => ({
+    key: `${path}/${10_000 + at}`,
+    value: "v",
+  }));
+}
+
+function runImport(records, { args = [], secret = token, endpoints = cluster.endpoints } = {}) {
+  const input = records.map((record) => `${JSON.stringify(record)}\n`).join("");
+  return cli(["import", ...args], { endpoints, input, env: { QUORATE_TOKEN: secret } });
+}
+
+async function stored(path) {
+  return (await Array.fromAsync(root.walk(path))).map((entry) => ({
+    key: entry.path,
+    value: Buffer.from(entry.value).toString(),
+  }));
+}
+
+async function tokenOf(user, rights, options = {}) {
+  await root.auth.setRole(user, { rules: [{ path: `/${user}`, recursive: true, rights }] });
+  await root.auth.setUser(user, [user], options);
+  return (await root.auth.createToken(user)).secret;
+}
+
+it("sends further batches without waiting for a response", async () => {
+  using link = await TcpProxy.open(Number(cluster.endpoints[0].split(":")[1]));
+  const keys = keysBelow("/ahead", 12);
+  const tenth = keys[9 * BATCH_KEYS].key;
+  // Responses are held from the moment that the tenth batch is on its way.
+  let isHeld = false;
+  link.disturb({
+    alter: (bytes) => {
+      if (!isHeld && bytes.includes(tenth)) {
+        isHeld = true;
+        link.hold("inbound");
+      }
+      return bytes;
+    },
+  });
+  const imported = runImport(keys, { endpoints: [link.address], args: ["--timeout", "5m"] });
+  await eventually(async () => (await root.stat("/ahead")).keys > 10 * BATCH_KEYS, "the eleventh batch");
+  link.release("inbound");
+  expect(await imported).toMatchObject({ code: 0, stdout: `imported ${keys.length} keys\n` });
+  expect(await stored("/ahead")).toEqual(keys);
+});
+
+it("writes nothing after a batch that fails", async () => {
+  const keys = keysBelow("/gap", 20);
+  const written = 10 * BATCH_KEYS;
+  keys[written + 1].value = "v".repeat(200_000);
+  await root.quota.set("/gap", { bytesMax: 100_000 });
+  const { code, stderr } = await runImport(keys);
+  expect(await stored("/gap")).toEqual(keys.slice(0, written));
+  expect(stderr).toContain(`the import stopped after ${written} keys`);
+  expect(stderr).toContain("the quota of /gap");
+  expect(code).toBe(1);
+});
+
+it("finishes and counts the batches in flight when a later line is invalid", async () => {
+  const keys = keysBelow("/invalid", 10);
+  const { code, stderr } = await runImport([
+    ...keys,
+    { key: "/invalid/last", value: "v" },
+    { key: "/no-value" },
+  ]);
+  expect(await stored("/invalid")).toEqual(keys);
+  expect(stderr).toContain(`the import stopped after ${keys.length} keys`);
+  expect(code).toBe(2);
+});
+
+it("keeps the last value of a repeated key with --changed", async () => {
+  await root.put("/repeated/key", "last");
+  const repeats = ["first", "last"].map((value) => ({ key: "/repeated/key", value }));
+  const { code } = await runImport([...keysBelow("/repeated", 5), ...repeats], { args: ["--changed"] });
+  expect(code).toBe(0);
+  expect((await stored("/repeated")).at(-1)).toEqual(repeats[1]);
+});
+
+it("imports batches in which every key needs a compare of its own", async () => {
+  const keys = keysBelow("/counters", 5).map(({ key }) => ({ key, value: "7" }));
+  const { code } = await runImport(keys.map((key) => ({ ...key, createRevision: 1, lease: 0 })));
+  expect(code).toBe(0);
+  expect(await stored("/counters")).toEqual(keys);
+});
+
+it("needs no permission to read, and writes each key once", async () => {
+  const keys = keysBelow("/writer", 6);
+  expect(await runImport(keys, { secret: await tokenOf("writer", ["write"]) })).toMatchObject({ code: 0 });
+  const entries = await Array.fromAsync(root.walk("/writer"));
+  expect(entries.map(({ version }) => version)).toEqual(keys.map(() => 1));
+});
+
+it("imports every key under a rate limit", async () => {
+  const keys = keysBelow("/limited", 15);
+  const secret = await tokenOf("limited", ["read", "write"], { requestsPerSecondMax: 5 });
+  expect(await runImport(keys, { secret })).toMatchObject({ code: 0 });
+  expect(await stored("/limited")).toEqual(keys);
+});
