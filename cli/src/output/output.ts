@@ -44,6 +44,8 @@ export interface Output {
    * otherwise. Resolves when the reader can take more.
    */
   event(event: () => object, text: () => string): Promise<void>;
+  /** Prints several events with one write, for a command that has only structured formats. */
+  events(events: readonly object[]): Promise<void>;
 }
 
 /**
@@ -86,6 +88,10 @@ export async function outputIn(format: OutputFormat, terminal: Terminal, colors:
     },
     event(event, text) {
       print(write === undefined ? text() : write.event(event()));
+      return terminal.ready();
+    },
+    events(events) {
+      if (write !== undefined) print(events.map(write.event).join(""));
       return terminal.ready();
     },
   };

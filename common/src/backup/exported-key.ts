@@ -89,9 +89,9 @@ export interface ImportRecord extends ExportedValue {
   /** Whether the key was attached to a lease. */
   readonly leased: boolean;
   /** Absent if the record has no revisions, like one that was written by hand. */
-  readonly origin?: KeyOrigin;
+  readonly origin?: KeyOrigin | undefined;
   /** For a key that was put with a TTL, the time that it had left; 0 if it had expired. */
-  readonly remainingMs?: number;
+  readonly remainingMs?: number | undefined;
 }
 
 /** A key as an export has it, with its value decoded. */

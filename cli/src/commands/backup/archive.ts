@@ -103,19 +103,27 @@ export async function openBackup(
     if (!lease.endsWithKeys || lease.remainingMs > 1) onLease(lease);
   };
   const { head, leases, after } = await readHeader(texts, checksum, onSaved, broken);
-  const lines = splitLines(after, texts);
-  const next = async (): Promise<string | undefined> => (await lines.next()).value;
+  const pieces = splitLines(after, texts);
   const records: string[] = [];
-  let line = await next();
-  for (; line?.startsWith('{"auth":') === true; line = await next()) {
-    checksum.add(`${line}\n`);
-    records.push(line);
-  }
+  const lines = await readAuthRecords(pieces, records);
+  for (const record of records) checksum.add(`${record}\n`);
   const authRecords = head.auth?.isSaved === true ? records : undefined;
-  const readRest = async function* (): AsyncGenerator<string> {
-    for (; line !== undefined; line = await next()) yield line;
+  const readRest = async function* (): AsyncGenerator<readonly string[]> {
+    yield lines;
+    yield* pieces;
   };
   return { head, leases, authRecords, keys: parseKeys(checksum, 1 + records.length, readRest(), broken) };
+}
+
+/** Adds the auth records to `records`, and returns the lines that were read beyond them. */
+async function readAuthRecords(pieces: AsyncIterator<string[]>, records: string[]): Promise<string[]> {
+  for (let piece = await pieces.next(); piece.done !== true; piece = await pieces.next()) {
+    for (const [at, line] of piece.value.entries()) {
+      if (!line.startsWith('{"auth":')) return piece.value.slice(at);
+      records.push(line);
+    }
+  }
+  return [];
 }
 
 /** Reads the first line. `after` is the text that was read beyond it. */
@@ -167,45 +175,47 @@ async function* decompress(
 }
 
 /**
- * Lines end only at a line feed. readline also splits at U+2028 and U+2029, which JSON does not escape in
- * values.
+ * Yields the complete lines of each text together. Lines end only at a line feed. readline also splits at
+ * U+2028 and U+2029, which JSON does not escape in values.
  */
-async function* splitLines(start: string, texts: AsyncIterable<string>): AsyncGenerator<string> {
+async function* splitLines(start: string, texts: AsyncIterable<string>): AsyncGenerator<string[]> {
   const lines = start.split("\n");
   let rest = lines.pop() ?? "";
-  yield* lines;
+  yield lines;
   for await (const text of texts) {
     const end = text.lastIndexOf("\n");
     if (end < 0) rest += text;
     else {
-      yield* (rest + text.slice(0, end)).split("\n");
+      yield (rest + text.slice(0, end)).split("\n");
       rest = text.slice(end + 1);
     }
   }
-  if (rest !== "") yield rest;
+  if (rest !== "") yield [rest];
 }
 
 async function* parseKeys(
   checksum: BackupChecksum,
   linesBefore: number,
-  lines: AsyncIterable<string>,
+  pieces: AsyncIterable<readonly string[]>,
   broken: (why: string) => CommandFailure,
 ): AsyncGenerator<SavedKey> {
   let keys = 0;
-  for await (const line of lines) {
-    // Skip key lines here, to avoid parsing them twice.
-    const trailer = line.startsWith('{"key":') ? undefined : parseBackupTrailer(line);
-    if (trailer !== undefined) {
-      if (!checksum.matches(trailer, keys)) throw broken("its checksum is wrong");
-      // Read to the end of the stream, to detect truncation of its last bytes.
-      for await (const _ of lines) throw broken("it has unexpected trailing data");
-      return;
+  let isComplete = false;
+  // Read to the end of the stream, to detect truncation of its last bytes.
+  for await (const lines of pieces) {
+    for (const line of lines) {
+      if (isComplete) throw broken("it has unexpected trailing data");
+      // Skip key lines here, to avoid parsing them twice.
+      const trailer = line.startsWith('{"key":') ? undefined : parseBackupTrailer(line);
+      if (trailer === undefined) {
+        checksum.add(`${line}\n`);
+        keys += 1;
+        yield keyOf(line, linesBefore + keys, broken);
+      } else if (checksum.matches(trailer, keys)) isComplete = true;
+      else throw broken("its checksum is wrong");
     }
-    checksum.add(`${line}\n`);
-    yield keyOf(line, linesBefore + keys + 1, broken);
-    keys += 1;
   }
-  throw broken("it is truncated");
+  if (!isComplete) throw broken("it is truncated");
 }
 
 function keyOf(line: string, number: number, broken: (why: string) => CommandFailure): SavedKey {
@@ -215,7 +225,7 @@ function keyOf(line: string, number: number, broken: (why: string) => CommandFai
     const { lease, createRevision, modRevision, version, queued: isMarked } = Object.assign(defaults, record);
     const exported = exportedRecord(record, number);
     const queued = isMarked || (exported.leased && isResumedEntry(exported.key, BigInt(lease), version));
-    return { ...exported, line, lease, createRevision, modRevision, version, queued };
+    return Object.assign(exported, { line, lease, createRevision, modRevision, version, queued });
   } catch {
     throw broken(`its line ${number} is damaged`);
   }

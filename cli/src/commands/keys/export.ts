@@ -11,8 +11,10 @@ import { allKeys } from "./all-keys.js";
 import { patternHint } from "./not-found.js";
 import { readableLease } from "./readable-lease.js";
 
-/** The number of keys whose leases are read at once. */
+/** The number of keys that are printed with one write, and whose leases are read at once. */
 const GROUP_KEYS_MAX = 128;
+/** The size of the values at which a group ends early. */
+const GROUP_BYTES_MAX = 1_048_576;
 
 /** `quorate export [PATH]`: prints the keys and values of a subtree of any size, at a single revision. */
 export const exportCommand = defineCommand({
@@ -48,12 +50,7 @@ export const exportCommand = defineCommand({
       const record = (entry: Entry): Promise<object> => recordOf(client, entry, as);
       let keys = 0;
       for await (const entries of inGroups(client.walk(root, readOf(argv)))) {
-        for (const each of await Promise.all(entries.map(record))) {
-          await context.output.event(
-            () => each,
-            () => "",
-          );
-        }
+        await context.output.events(await Promise.all(entries.map(record)));
         keys += entries.length;
       }
       return keys;
@@ -68,11 +65,13 @@ export const exportCommand = defineCommand({
 
 async function* inGroups(entries: AsyncIterable<Entry>): AsyncGenerator<Entry[]> {
   let group: Entry[] = [];
+  let bytes = 0;
   for await (const entry of entries) {
-    // A key without a TTL needs no request, so it waits only behind one that does.
-    if (group.push(entry) < GROUP_KEYS_MAX && group[0]?.ttlMs !== undefined) continue;
+    bytes += entry.value.length;
+    if (group.push(entry) < GROUP_KEYS_MAX && bytes < GROUP_BYTES_MAX) continue;
     yield group;
     group = [];
+    bytes = 0;
   }
   yield group;
 }

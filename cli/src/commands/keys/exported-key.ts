@@ -25,8 +25,8 @@ export function parsedLine(line: string, number: number): unknown {
 export function exportedRecord(record: unknown, number: number): ExportedKey {
   const parsed = parseExportRecord(record);
   if ("problem" in parsed) throw invalidLine(number, parsed.problem);
-  const { value, encoding, ...rest } = parsed;
-  return { ...rest, value: Buffer.from(value, encoding) };
+  const { key, value, encoding, leased, origin, remainingMs } = parsed;
+  return { key, value: Buffer.from(value, encoding), leased, origin, remainingMs };
 }
 
 /** Builds the error for an invalid line in an export. */

@@ -27,7 +27,7 @@ export async function* parseExportedKeys(lines: AsyncIterable<string>): AsyncGen
       // Treat a line with text after its opening brace as JSON Lines. A YAML document that starts this way
       // must fit on one line.
       if (/^\{./.test(line)) {
-        yield* extractKeys(parsedLine(line, number), number);
+        for (const key of extractKeys(parsedLine(line, number), number)) yield key;
         continue;
       }
       document = new Document(number);

@@ -31,7 +31,8 @@ export function escapedBytes(bytes: Buffer): string {
 
 /** Whether a server accepts this as the name of a key. */
 export function isKeyName(name: string): boolean {
-  if (!name.startsWith(byteKeys)) return nameOfBytes(Buffer.from(name)) === name;
+  if (!name.startsWith(byteKeys))
+    return Buffer.byteLength(name) <= PATH_BYTES_MAX && path.test(name) && name.isWellFormed();
   return name !== wholeStore && !/[^ -~]|%(?![0-9a-f]{2})/i.test(name);
 }
 

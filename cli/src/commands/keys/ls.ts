@@ -84,11 +84,13 @@ export const ls = defineCommand({
         return { revision: listing.revision, nodes, more, history: client.historyId };
       },
     );
-    if (nodes.length > 0 || output.structured) {
+    if (output.structured) {
       const listed = nodes.map((node) => ({
         ...nodeJson(node, argv.values),
         ...sizeJson(node.entry, argv.size),
       }));
+      output.document({ path, revision, ...historyJson(history), more, nodes: listed }, () => "", listed);
+    } else if (nodes.length > 0) {
       const lines = argv.long
         ? tableLines(
             argv.size ? [...columns, sizeColumn] : columns,
@@ -99,11 +101,7 @@ export const ls = defineCommand({
             const value = argv.values && node.entry !== undefined ? `\t${valueLine(node.entry.value)}` : "";
             return [`${nodeName(node)}${value}`, ...sizeCell(node.entry, argv.size)].join("\t");
           });
-      output.document(
-        { path, revision, ...historyJson(history), more, nodes: listed },
-        () => lines.map((line) => `${line}\n`).join(""),
-        listed,
-      );
+      terminal.out(`${lines.join("\n")}\n`);
     }
     if (nodes.length === 0 && path !== "/") {
       throw notFound(path, "nothing below it");
