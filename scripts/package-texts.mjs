@@ -1,7 +1,7 @@
 // Writes README.md, CHANGELOG.md and LICENSE into the package in the current directory. The README is
 // assembled from sections of the repository's docs. npm runs this before packing.
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
@@ -23,22 +23,27 @@ const [introduction = "", ...parts] = [
   "docs/kubernetes.md",
   "jepsen-style/MANUAL.md",
   "docs/checker.md",
-].flatMap((file) => readFileSync(join(root, file), "utf8").split(/^(?=## )/m));
+].flatMap((file) => withoutLinks(file).split(/^(?=## )/m));
 const [, about = ""] = introduction.split("\n\n");
 const own = (sections[name] ?? []).map((heading) => {
   const found = parts.find((part) => part.startsWith(`## ${heading}\n`));
   if (found === undefined) throw new Error(`there is no section "${heading}", which ${name} shows`);
   return found;
 });
-// Adapt the docs to a standalone package: their examples import from `quorate`, and their relative links
-// point outside the package.
+// The examples of the docs import from `quorate`.
 const text = [`# ${name}\n\n${description}\n\nQuorate is a ${about.slice(2)}\n\n`, ...own]
   .join("")
   .replaceAll('from "quorate/testing"', 'from "@quorate/testing"')
-  .replace(/(?<=from ")quorate(?=["/])/g, "@quorate/sdk")
-  .replace(/\[([^\]]+)\]\(#[^)]+\)/g, "$1")
-  .replace(/\[([^\]]+)\]\((?!https?:)([^)]+)\)/g, (_, words, path) =>
-    words === path ? `\`${path}\` in the repository` : `${words} (\`${path}\` in the repository)`,
-  );
+  .replace(/(?<=from ")quorate(?=["/])/g, "@quorate/sdk");
 writeFileSync("README.md", text);
 for (const file of ["CHANGELOG.md", "LICENSE"]) copyFileSync(join(root, file), file);
+
+/** Reads a page, and replaces its relative links, which would point outside the package, with their paths. */
+function withoutLinks(page) {
+  return readFileSync(join(root, page), "utf8")
+    .replace(/^!\[.*\n+/gm, "")
+    .replace(/\[([^\]]+)\]\((?!https?:)([^)]+)\)/g, (_, words, target) => {
+      const path = target.startsWith("#") ? page + target : posix.join(posix.dirname(page), target);
+      return `${words} (\`${path}\` in the repository)`;
+    });
+}

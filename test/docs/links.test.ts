@@ -1,4 +1,6 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { copyFileSync, existsSync, mkdtempDisposableSync, readdirSync, readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
@@ -28,8 +30,14 @@ function textOf(page: string): string {
   return readFileSync(join(root, page), "utf8").replace(/^```[\s\S]*?^```$/gm, "");
 }
 
-/** A page's links within the repository: the target file, and its anchor or "". */
-function linksOf(page: string): { readonly file: string; readonly heading: string }[] {
+/** A file of the repository, and an anchor in it or "". */
+interface Link {
+  readonly file: string;
+  readonly heading: string;
+}
+
+/** A page's links within the repository. */
+function linksOf(page: string): Link[] {
   return [...textOf(page).matchAll(/\]\((?![a-z]+:)([^)#\s]*)#?([^)\s]*)\)/g)].map(
     ([, path = "", heading = ""]) => ({
       file: path === "" ? page : join(dirname(page), path),
@@ -50,7 +58,7 @@ function headingsOf(page: string): string[] {
   return [...textOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) => anchorOf(heading));
 }
 
-function isDead({ file, heading }: { readonly file: string; readonly heading: string }): boolean {
+function isDead({ file, heading }: Link): boolean {
   return !existsSync(join(root, file)) || (heading !== "" && !headingsOf(file).includes(heading));
 }
 
@@ -63,22 +71,43 @@ it("every link points to an existing file and heading", () => {
   expect(dead).toEqual([]);
 });
 
+/** Matches `docs/page.md`, `docs/page.md#anchor` and `"Heading" in docs/page.md`, also across comment lines. */
+const mention =
+  /(?:"([^"\n]+)"[\s#*]+in[\s#*]+)?(?<![\w/.-])((?:cli|common|deploy|docs|jepsen-style|proto|scripts|sdk|server|test)\/[\w/-]+\.md)(?:#([\w-]+))?/g;
+
+function mentionsIn(text: string): Link[] {
+  return [...text.matchAll(mention)].map(([, title = "", file = "", heading = anchorOf(title)]) => ({
+    file,
+    heading,
+  }));
+}
+
 // The links in the advice for server options are checked above, as part of docs/reference/options.md.
 it("every page and heading that a message or a deployment file names exists", () => {
-  const sources = ["cli", "common", "deploy", "jepsen-style", "proto", "sdk", "server"]
-    .flatMap(filesBelow)
-    .filter((file) => !isPage(file) && !file.endsWith(".test.ts"));
-  // Matches `docs/page.md`, `docs/page.md#anchor` and `"Heading" in docs/page.md`, also across comment lines.
-  const mention =
-    /(?:"([^"\n]+)"[\s#*]+in[\s#*]+)?((?:deploy|docs|jepsen-style)\/[\w/-]+\.md)(?:#([\w-]+))?/g;
-  const named = [...sources, "compose.yaml", "Dockerfile"].flatMap((source) =>
-    [...readFileSync(join(root, source), "utf8").matchAll(mention)].map(
-      ([, title = "", file = "", heading = anchorOf(title)]) => ({ source, file, heading }),
-    ),
+  const sources = files.filter(
+    (file) => !isPage(file) && !file.endsWith(".test.ts") && !file.includes("commonjs/"),
+  );
+  const named = sources.flatMap((source) =>
+    mentionsIn(readFileSync(join(root, source), "utf8")).map((link) => ({ source, ...link })),
   );
   expect(named.filter(({ heading }) => heading !== "").length).toBeGreaterThan(3);
   expect(named.filter(isDead)).toEqual([]);
 });
+
+it.each(["cli", "jepsen-style", "sdk", "sdk/testing", "server"])(
+  "the README of the package in %s names existing pages by their path in the repository",
+  (workspace) => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-readme-"));
+    copyFileSync(join(root, workspace, "package.json"), join(folder.path, "package.json"));
+    execFileSync(process.execPath, [join(root, "scripts/package-texts.mjs")], { cwd: folder.path });
+    const text = readFileSync(join(folder.path, "README.md"), "utf8");
+    const named = [...text.matchAll(/`([^`#]+)#?([^`]*)` in the repository/g)].map(
+      ([, file = "", heading = ""]) => ({ file, heading }),
+    );
+    expect(named.filter(isDead)).toEqual([]);
+    expect(text).not.toMatch(/\]\((?!https?:)/);
+  },
+);
 
 it("every document is reachable from the README", () => {
   const found = new Set(["README.md"]);

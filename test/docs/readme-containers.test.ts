@@ -5,6 +5,7 @@ import { parse } from "yaml";
 
 const root = join(import.meta.dirname, "../..");
 const readme = readFileSync(join(root, "README.md"), "utf8");
+const containers = readFileSync(join(root, "deploy/README.md"), "utf8");
 
 interface Service {
   readonly build?: string;
@@ -17,8 +18,8 @@ const { services }: { services: Readonly<Record<string, Service>> } = parse(
   { merge: true },
 );
 
-it("README runs the command line in a service that compose.yaml builds and configures for it", () => {
-  const [, name = ""] = /^docker compose exec (\S+) quorate status --wait \w+$/m.exec(readme) ?? [];
+it("deploy/README.md runs the command line in a service that compose.yaml builds and configures for it", () => {
+  const [, name = ""] = /^docker compose exec (\S+) quorate status --wait \w+$/m.exec(containers) ?? [];
   const endpoints = Object.keys(services).map((service) => `${service}:7400`);
   expect(services[name]).toMatchObject({ build: ".", environment: { QUORATE_ENDPOINTS: endpoints.join() } });
 });

@@ -1,22 +1,28 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "vitest";
+import { root } from "../cli/cli-run.js";
 import { onFastMachine } from "../cli/doctor-report.js";
 import { codeBlocks } from "./code-block.js";
 
 /** Ends a command that hangs. */
 export const HANG_MS = 240_000;
 
-/** Runs the commands of a README in `cwd`, on a cluster of three nodes, and checks their output. */
+/**
+ * Runs the commands of a README, and the first commands of the manual, in `cwd` on a cluster of three nodes.
+ * Checks their output.
+ */
 export async function expectCommandsToWork(
   readme: string,
   cwd: string,
   env: NodeJS.ProcessEnv,
 ): Promise<void> {
-  const commands = codeBlocks(readFileSync(readme, "utf8"))
-    // Skip blocks that install, start a cluster, run the test suite or build a container.
-    .filter(({ language, code }) => language === "sh" && !/^(?:npm|docker) /m.test(code))
+  const commands = [readme, join(root, "docs/cli.md"), join(root, "docs/checker.md")]
+    .flatMap((page) => codeBlocks(readFileSync(page, "utf8")))
+    // Skip blocks that install, start a cluster or run the test suite.
+    .filter(({ language, code }) => language === "sh" && !/^npm /m.test(code))
     .map(({ code }) => code)
     .join("\n");
   // On a slow machine, the doctor exits with 1. Its report is checked below.

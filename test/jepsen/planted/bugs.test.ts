@@ -9,7 +9,7 @@ const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
 it("every workload in the manual has a planted bug", () => {
   const covered = new Set(plantedBugs.flatMap(({ workloads }) => workloads));
-  const [table = ""] = /^\| Workload \|.*?\n\n/ms.exec(read("jepsen-style/MANUAL.md")) ?? [];
+  const [table = ""] = /^\| Workload \|.*?\n\n/ms.exec(read("docs/reference/fault-tester.md")) ?? [];
   expect(covered).toEqual(new Set(table.match(/(?<=^\| `)[\w-]+/gm)));
 });
 
