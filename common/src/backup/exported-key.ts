@@ -99,16 +99,14 @@ export interface ExportedKey extends Omit<ImportRecord, "value" | "encoding"> {
   readonly value: Uint8Array;
 }
 
-function originOf(fields: Readonly<Record<string, unknown>>): Pick<ImportRecord, "origin"> {
+function originOf(fields: Readonly<Record<string, unknown>>): KeyOrigin | undefined {
   const { createRevision, lease, queued, history } = fields;
-  if (typeof createRevision !== "number" || !isLeaseId(lease)) return {};
+  if (typeof createRevision !== "number" || !isLeaseId(lease)) return undefined;
   return {
-    origin: {
-      createRevision,
-      lease,
-      ...(queued === true && { queued }),
-      ...(typeof history === "string" && { history }),
-    },
+    createRevision,
+    lease,
+    ...(queued === true && { queued }),
+    ...(typeof history === "string" && { history }),
   };
 }
 
@@ -127,13 +125,7 @@ export function parseExportRecord(record: unknown): ImportRecord | { readonly pr
   if (remainingMs !== undefined && !(typeof remainingMs === "number" && remainingMs >= 0))
     return { problem: "has a remainingMs that is not a number of milliseconds" };
   const leased = (lease !== 0 && lease !== "0") || remainingMs !== undefined;
-  const parsed = {
-    key,
-    value,
-    leased,
-    ...originOf(fields),
-    ...(remainingMs !== undefined && { remainingMs }),
-  };
+  const parsed = { key, value, leased, origin: originOf(fields), remainingMs };
   if (encoding === undefined) return parsed;
   if (encoding !== "base64") return { problem: "has an unknown encoding" };
   try {

@@ -19,7 +19,8 @@ export function normalizedRecords(parsed: unknown, line: number): readonly Norma
   const unchanged = [{ record: parsed, hasFlags: false }];
   if (typeof parsed !== "object" || parsed === null) return unchanged;
   if ("header" in parsed) return "kvs" in parsed ? normalizedRecords(parsed.kvs, line) : [];
-  const { key, value, flags, lease } = lowerCase(parsed);
+  const fields: Readonly<Record<string, unknown>> = "key" in parsed ? parsed : lowerCase(parsed);
+  const { key, value, flags, lease } = fields;
   if (typeof key !== "string") return unchanged;
   if ("create_revision" in parsed)
     return [{ record: record(decodeKey(key, line), value, lease), hasFlags: false }];
