@@ -7,7 +7,15 @@ import { expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 /** Folders that contain no project files. */
-const ignoredFolders = new Set(["node_modules", "dist", "bundle", ".git", ".quorate", "jepsen-runs"]);
+const ignoredFolders = new Set([
+  "node_modules",
+  "dist",
+  "bundle",
+  "commonjs",
+  ".git",
+  ".quorate",
+  "jepsen-runs",
+]);
 
 /** Lists the files under a folder, as paths relative to the repository root. */
 function filesBelow(folder: string): string[] {
@@ -25,6 +33,7 @@ const copies =
   /^(?:packages|test-results|test\/promises\/released)\/|^(?:cli|jepsen-style|proto|sdk|sdk\/testing|server)\/(?:README|CHANGELOG)\.md$/;
 const files = filesBelow(".").filter((file) => !copies.test(file));
 const pages = files.filter(isPage);
+const sources = files.filter((file) => !isPage(file) && !file.endsWith(".test.ts"));
 
 function textOf(page: string): string {
   return readFileSync(join(root, page), "utf8").replace(/^```[\s\S]*?^```$/gm, "");
@@ -84,13 +93,22 @@ function mentionsIn(text: string): Link[] {
 
 // The links in the advice for server options are checked above, as part of docs/reference/options.md.
 it("every page and heading that a message or a deployment file names exists", () => {
-  const sources = files.filter(
-    (file) => !isPage(file) && !file.endsWith(".test.ts") && !file.includes("commonjs/"),
-  );
   const named = sources.flatMap((source) =>
     mentionsIn(readFileSync(join(root, source), "utf8")).map((link) => ({ source, ...link })),
   );
   expect(named.filter(({ heading }) => heading !== "").length).toBeGreaterThan(3);
+  expect(named.filter(isDead)).toEqual([]);
+});
+
+it("every runbook that a message, an alert or a page names exists", () => {
+  const named = [...sources, ...pages].flatMap((source) =>
+    [...readFileSync(join(root, source), "utf8").matchAll(/quorate runbook ([a-z-]+)/g)].map(([, name]) => ({
+      source,
+      file: `docs/runbooks/${name}.md`,
+      heading: "",
+    })),
+  );
+  expect(named.length).toBeGreaterThan(30);
   expect(named.filter(isDead)).toEqual([]);
 });
 

@@ -40,7 +40,7 @@ export const fenceGate = {
     if (rows.length > 0) return;
     const { key, token } = ownership;
     throw new Fenced(
-      `${key}: an owner with a higher token than ${token} has already written; if there was no other owner, the cluster may be newer than the table quorate_fence, because a new cluster starts its tokens again: see "The database rejects every new holder" in the manual`,
+      `${key}: an owner with a higher token than ${token} has already written; if there was no other owner, the cluster may be newer than the table quorate_fence, because a new cluster starts its tokens again: see "The database rejects every new holder" in docs/recipes/database-fencing.md`,
     );
   },
   /**
