@@ -290,6 +290,8 @@ function relativeProblem(path: string, workspace: string, { specifier }: Import)
     /^(?:server|sdk|cli)\/(?:src|test-support)\//.test(target)
   )
     return undefined;
+  // It generates the reference of models, workloads and faults from their lists.
+  if (path === "test/docs/fault-tester.test.ts" && target.startsWith("jepsen-style/src/")) return undefined;
   // It assembles a server for the SDK's tests from compiled files, which load faster than the sources.
   if (path === "test/memory-node.test-support.ts" && target.includes("/dist/")) return undefined;
   if (isTestFile(path) && sharedTestModules.includes(target)) return undefined;
