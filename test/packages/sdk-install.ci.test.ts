@@ -17,14 +17,15 @@ import { commonJsResults, runAsCommonJs } from "./commonjs.js";
 import { installDependencies } from "./dependencies.js";
 import { typeErrors } from "./type-check.js";
 
-// Tests the SDK and the testing package outside the repository, installed as the README describes.
+// Tests the SDK and the testing package outside the repository, installed as the manual describes.
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");
-/** The instructions in `docs/frameworks.md` for packing the SDK. */
-const documented = (
-  /^npm pack (.+)$/m.exec(readFileSync(join(root, "docs/frameworks.md"), "utf8"))?.[1] ?? ""
-).split(" ");
+/** The manual's instructions for installing the SDK. */
+const [, instructions = ""] = readFileSync(join(root, "docs/installation.md"), "utf8").split(
+  "### Only the SDK",
+);
+const documented = (/^npm pack (.+)$/m.exec(instructions)?.[1] ?? "").split(" ");
 let folder: string;
 /** The archives that the documented command creates. */
 let made: readonly string[];
@@ -63,9 +64,8 @@ const program = `
 
 describe("the SDK in a project of its own", () => {
   it("the documented command packs the SDK as two archives with the documented names", () => {
-    const page = readFileSync(join(root, "docs/frameworks.md"), "utf8");
     const installed = /^npm install (.+\.tgz)$/m
-      .exec(page)?.[1]
+      .exec(instructions)?.[1]
       ?.split(" ")
       .map((path) => basename(path));
     expect([...made].sort()).toEqual(installed);
