@@ -7,6 +7,6 @@ export function recipesText(docs: string): string {
   const elsewhere = ["frameworks.md", "../sdk/src/recipes/README.md"].map((page) => join(docs, page));
   const pages = existsSync(folder)
     ? [...readdirSync(folder).map((page) => join(folder, page)), ...elsewhere]
-    : [];
-  return [`${folder}.md`, ...pages].map((page) => readFileSync(page, "utf8")).join("\n");
+    : [`${folder}.md`];
+  return pages.map((page) => readFileSync(page, "utf8")).join("\n");
 }
