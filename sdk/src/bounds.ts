@@ -48,6 +48,14 @@ const values = {
   keepAliveHedgeDelayMaxMs: 2_000,
   /** How long a new client waits at an address before it tries whether that also leads to another node. */
   redialMs: 1_000,
+  /** How long an attempt may have no response before it is pinged, and the interval of repeated requests. */
+  repeatMs: 1_000,
+  /** A dial, a ping or a hello that has taken this long is slow, and errors name it. */
+  slowAttemptMs: 1_000,
+  /** The longest delay between the dials of a client whose handshakes achieve nothing. */
+  dialDelayMaxMs: 4_000,
+  /** How long a node needs to commit a new session, even if it must first wait for an election. */
+  sessionCreationMs: 1_400,
   /** How long a node may take for a handshake, as in gRPC's backoff protocol. */
   handshakeTimeoutMs: 20_000,
   /** Fruitless handshakes after which a client backs off. They are enough to try seven nodes. */

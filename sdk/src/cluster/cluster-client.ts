@@ -39,7 +39,7 @@ export class ClusterClient implements Cluster {
    */
   served(endpoint: string): void {
     if (this.#pool.learnsEndpoints)
-      this.#refresh.served(endpoint, performance.now(), this.#pool.patience.factor);
+      this.#refresh.served(endpoint, performance.now(), this.#pool.waits().factor);
   }
 
   async status(endpoint: string | undefined, options: CallOptions): Promise<NodeStatus> {

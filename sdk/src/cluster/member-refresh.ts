@@ -21,11 +21,11 @@ export class MemberRefresh {
   }
 
   /**
-   * Called when the node at `endpoint` has responded to a call or delivered a watch message. `patience` is the
-   * factor of the client's waits.
+   * Called when the node at `endpoint` has responded to a call or delivered a watch message. `factor`
+   * lengthens the interval.
    */
-  served(endpoint: string, nowMs: number, patience = 1): void {
-    if (this.#isRefreshing || nowMs - this.#learnedAtMs < patience * bounds.membersRefreshMs) return;
+  served(endpoint: string, nowMs: number, factor = 1): void {
+    if (this.#isRefreshing || nowMs - this.#learnedAtMs < factor * bounds.membersRefreshMs) return;
     this.#isRefreshing = true;
     this.learned(nowMs);
     this.#listMembers(endpoint).then(

@@ -100,7 +100,9 @@ describe("dials", () => {
     connection.hold(traffic.renewals);
     connection.hold(traffic.smallCalls);
     const tried = {
-      attempts: new Map([[connection, { sinceMs: performance.now(), headStartMs: 200, redialMs: 1_000 }]]),
+      attempts: new Map([
+        [connection, { sinceMs: performance.now(), waits: { headStartMs: 200, redialMs: 1_000 } }],
+      ]),
     };
     connections.get(NODE, traffic.renewals, tried);
     expect(network.dials).toHaveLength(1);
@@ -224,7 +226,7 @@ describe("dials", () => {
     network.dialMs = 19_000;
     get(BALANCER);
     await run(1_100);
-    const attempt = { sinceMs: performance.now(), headStartMs: 1_500, redialMs: 1_500 };
+    const attempt = { sinceMs: performance.now(), waits: { headStartMs: 1_500, redialMs: 1_500 } };
     const attempts = new Map([[get(BALANCER), attempt]]);
     vi.spyOn(connections.pool.patience, "factor", "get").mockReturnValue(32);
     await run(1_600);
@@ -334,6 +336,6 @@ it("stops waiting for a held ping once its node serves the session, since the no
     calls.mock.results[0].value.emit("metadata");
   }
   connections.pool.setSession({ endpoint: NODE, isLeader: false });
-  await run(2_000 + connections.pool.patience.silenceMs);
+  await run(2_000 + connections.pool.waits().pingSilenceMs);
   expect([same.isSilent, other.isSilent]).toEqual([true, false]);
 });

@@ -16,6 +16,9 @@ import { onAbort } from "../process/abort-listeners.js";
 import { elapsedMs } from "../process/elapsed.js";
 import type { AddressRanking } from "./address-ranking.js";
 
+/** A TCP handshake that has taken this long may include a retransmission, which comes after a second. */
+const RETRANSMISSION_MS = 500;
+
 /**
  * Opens the channel of one connection: looks the endpoint up, and connects to its best address. If that fails
  * at once, the next address follows, so there is never more than one socket.
@@ -82,8 +85,8 @@ export class Dial implements Handshake {
       const openedAtMs = performance.now();
       const error = await channelReady(this.channel, this.#endpoint, bounds.handshakeTimeoutMs);
       if (error === undefined) {
-        // TCP's handshake may include a retransmission. The rest of the dial takes a round trip too.
-        if (this.roundTripMs >= bounds.redialMs / 2)
+        // The rest of the dial takes a round trip too, so it shows the real distance.
+        if (this.roundTripMs >= RETRANSMISSION_MS)
           this.roundTripMs = Math.min(this.roundTripMs, elapsedMs(openedAtMs) - this.roundTripMs);
         this.durationMs = Math.max(0, elapsedMs(openedAtMs) - 3 * this.roundTripMs);
         return undefined;

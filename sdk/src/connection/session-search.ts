@@ -1,4 +1,4 @@
-import type { Patience } from "../endpoints/patience.js";
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { isUnservedCode } from "../errors/classification.js";
 import { mostInformativeError } from "../errors/most-informative-error.js";
 import type { QuorateError } from "../errors/quorate-error.js";
@@ -8,8 +8,8 @@ export interface Follower {
   /** Called with each error of the session's search. */
   onError(error: QuorateError): void;
   /**
-   * Called when the session's search has ended. `delayMs` is how long its successful handshake took, within
-   * the client's patience. Other sessions are probably still waiting for theirs, so a dial should wait that long.
+   * Called when the session's search has ended. `delayMs` is how long its successful handshake took, up
+   * to a limit. Other sessions are probably still waiting for theirs, so a dial should wait that long.
    */
   onEnd(delayMs: number): void;
 }
@@ -19,13 +19,13 @@ export interface Follower {
  * watches wait for the result. They would only compete with the session, whose locks have a deadline.
  */
 export class SessionSearch {
-  readonly #patience: Patience;
+  readonly #pool: EndpointPool;
   readonly #followers = new Set<Follower>();
   #isRunning = false;
   #lastError: QuorateError | undefined;
 
-  constructor(patience: Patience) {
-    this.#patience = patience;
+  constructor(pool: EndpointPool) {
+    this.#pool = pool;
   }
 
   /**
@@ -33,7 +33,7 @@ export class SessionSearch {
    * milliseconds. The search finds a quorum sooner, but this stream may be the only one that can be had.
    */
   get retryIntervalMs(): number {
-    return this.#isRunning ? this.#patience.repeatMs : 0;
+    return this.#isRunning ? this.#pool.waits().repeatMs : 0;
   }
 
   get isRunning(): boolean {
@@ -67,7 +67,7 @@ export class SessionSearch {
     this.#isRunning = false;
     this.#lastError = undefined;
     // A handshake with a frozen node has taken as long as the outage.
-    const delayMs = Math.min(handshakeMs, this.#patience.verdictMs);
+    const delayMs = Math.min(handshakeMs, this.#pool.waits().verdictMs);
     for (const follower of this.#followers) follower.onEnd(delayMs);
   }
 }

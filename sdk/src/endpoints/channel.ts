@@ -26,7 +26,7 @@ const ERROR_TIMEOUT_MS = 100;
  * The longest wait for a TCP connection, in milliseconds. The kernel's retransmissions slow down after a
  * second, so a new attempt finds a healed network sooner.
  */
-const CONNECT_TIMEOUT_MS = 2 * bounds.redialMs;
+const CONNECT_TIMEOUT_MS = 2_000;
 
 /** The latest socket of each channel. */
 const sockets = new WeakMap<Client, Socket>();

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { FleetPacing } from "./fleet-pacing.js";
-import { Patience } from "./patience.js";
+import { waitsFor } from "./waits.js";
 
 function suspicionMs(sessions: number, place: number): number {
   const pacing = new FleetPacing();
@@ -22,6 +22,8 @@ it.each([3_000, 10_000])("lets every session fail over from a frozen node within
   const [first, last] = [new FleetPacing(), new FleetPacing()];
   first.joined(fleet, ttlMs, 0);
   last.joined(fleet, ttlMs, 1);
-  expect(last.reconnectMs(ttlMs) + new Patience(last).headStartMs).toBeLessThan((2 / 3) * fleet.ttlMs);
+  expect(last.reconnectMs(ttlMs) + waitsFor({ factor: 1, fleet: last }).headStartMs).toBeLessThan(
+    (2 / 3) * fleet.ttlMs,
+  );
   expect(last.reconnectMs(0)).toBeLessThan(first.reconnectMs(ttlMs));
 });

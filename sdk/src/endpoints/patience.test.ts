@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { FleetPacing } from "./fleet-pacing.js";
 import { Patience } from "./patience.js";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -8,13 +7,13 @@ afterEach(() => void vi.useRealTimers());
 /** Lets a wait for a silent node time out, and returns the new factor. */
 function timeOut(patience: Patience): number {
   const sinceMs = performance.now();
-  vi.advanceTimersByTime(patience.verdictMs);
+  vi.advanceTimersByTime(patience.factor * 1_000);
   patience.timedOut(sinceMs);
   return patience.factor;
 }
 
 function afterTimeouts(count: number): Patience {
-  const patience = new Patience(new FleetPacing());
+  const patience = new Patience();
   for (let done = 0; done < count; done++) timeOut(patience);
   return patience;
 }
@@ -27,12 +26,6 @@ function factorAfter(patience: Patience, ms: number): number {
 it("takes the first timeout for a fault, and doubles with each further one up to a limit", () => {
   const patience = afterTimeouts(0);
   expect(Array.from({ length: 8 }, () => timeOut(patience))).toEqual([1, 2, 4, 8, 16, 32, 32, 32]);
-});
-
-it("lengthens all waits by the same factor", () => {
-  const names = ["verdictMs", "responseMs", "headStartMs", "silenceMs", "repeatMs", "attemptTimeoutMs"];
-  const [usual, patient] = [afterTimeouts(0), afterTimeouts(3)];
-  expect(names.map((name) => patient[name] / usual[name])).toEqual(names.map(() => 4));
 });
 
 it("counts overlapping waits once", () => {

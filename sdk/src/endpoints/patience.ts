@@ -1,15 +1,11 @@
 import { bounds } from "../bounds.js";
 import { elapsedMs } from "../process/elapsed.js";
-import type { FleetPacing } from "./fleet-pacing.js";
 
 /** The milliseconds in which a client usually gives up on a node: for a response, and then for any data. */
 const VERDICT_MS = 2 * bounds.silenceTimeoutMs;
 
-/** The waits by which a stream or a connection is judged. */
-export type Waits = Pick<Patience, "factor" | "headStartMs" | "responseMs" | "verdictMs">;
-
 /**
- * How long a client waits for a node before it tries something else.
+ * The factor by which a client lengthens its waits for a node (`waitsFor`).
  *
  * A client cannot tell a hung node from a slow one, and whatever it tries next is more work for a slow
  * cluster. So it treats the first timeout as a fault, and each further one as a sign of load, which doubles
@@ -18,7 +14,6 @@ export type Waits = Pick<Patience, "factor" | "headStartMs" | "responseMs" | "ve
  * Invariant: the slower the nodes are, the less often the client repeats anything.
  */
 export class Patience {
-  readonly #pacing: FleetPacing;
   /** The factor since the latest timeout; undefined if there has been none. */
   #factor: number | undefined;
   /** When the incident's first timeout and its latest occurred. */
@@ -26,10 +21,6 @@ export class Patience {
   #timedOutAtMs = Number.NEGATIVE_INFINITY;
   /** When the client was first served after its latest timeout. */
   #servedAtMs: number | undefined;
-
-  constructor(pacing: FleetPacing) {
-    this.#pacing = pacing;
-  }
 
   /**
    * Called when a wait or a round that began at `sinceMs` has achieved nothing. Those that overlap count
@@ -61,56 +52,16 @@ export class Patience {
   }
 
   /**
-   * Returns the waits for a stream or connection that has been idle since `idleSinceMs`. If that is before
+   * Returns the factor for a stream or connection that has been idle since `idleSinceMs`. If that is before
    * the first timeout, the same fault may have hit it, so it gets the usual waits.
    */
-  forIdle(idleSinceMs: number): Waits {
-    return idleSinceMs < this.#beganAtMs ? new Patience(this.#pacing) : this;
-  }
-
-  /** The milliseconds that the client waits for a node that does not serve it. */
-  get verdictMs(): number {
-    return this.factor * VERDICT_MS;
+  factorFor(idleSinceMs: number): number {
+    return idleSinceMs < this.#beganAtMs ? 1 : this.factor;
   }
 
   /** The factor of all waits. It depends on the clock, because an idle client has no further responses. */
   get factor(): number {
     return this.#factorAt(performance.now()) ?? 1;
-  }
-
-  /** The milliseconds within which a response is due. They include the client's stagger among the sessions. */
-  get responseMs(): number {
-    return this.factor * bounds.silenceTimeoutMs + this.#pacing.staggerMs;
-  }
-
-  /** How long a dial or a request runs alone before the next node is tried too, in milliseconds. */
-  get headStartMs(): number {
-    return this.#waitMs(bounds.dialHeadStartMs);
-  }
-
-  /** The head start without any timeouts, in milliseconds. */
-  get usualHeadStartMs(): number {
-    return bounds.dialHeadStartMs + this.#pacing.reconnectWindowMs;
-  }
-
-  /** After how many milliseconds without any response to a ping its connection is assumed to be lost. */
-  get silenceMs(): number {
-    return this.#waitMs(bounds.silenceTimeoutMs);
-  }
-
-  /** After how many milliseconds a slow attempt is pinged, or an address of unknown kind is dialled again. */
-  get repeatMs(): number {
-    return this.#waitMs(bounds.redialMs);
-  }
-
-  /** The timeout of a ping or a hello, in milliseconds. It limits the pending attempts at a node. */
-  get attemptTimeoutMs(): number {
-    return 8 * this.repeatMs;
-  }
-
-  /** The other sessions of a failed node may be ahead of this client. */
-  #waitMs(usualMs: number): number {
-    return this.factor * usualMs + this.#pacing.reconnectWindowMs;
   }
 
   /** The longest waits are for a cluster that has served nobody for as long as they take. */

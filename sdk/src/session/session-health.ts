@@ -9,7 +9,8 @@ import { isSerializable } from "../calls/operation.js";
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
 import type { Connections } from "../connection/connections.js";
-import type { Patience, Waits } from "../endpoints/patience.js";
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { Waits } from "../endpoints/waits.js";
 import { isUnservedCode } from "../errors/classification.js";
 
 /** What {@link SessionHealth} needs from its stream. */
@@ -30,7 +31,7 @@ export interface JudgedStream {
  */
 export class SessionHealth extends ConnectionHealth {
   readonly #stream: JudgedStream;
-  readonly #patience: Patience;
+  readonly #pool: EndpointPool;
   /** Whether the welcome has arrived, after which the node sends heartbeats. */
   #isWelcomed = false;
   #isStalled = false;
@@ -54,7 +55,7 @@ export class SessionHealth extends ConnectionHealth {
       onChange: () => stream.onChange(),
     });
     this.#stream = stream;
-    this.#patience = connections.pool.patience;
+    this.#pool = connections.pool;
   }
 
   /** Whether the node has reported that it completes none of the stream's operations. */
@@ -95,7 +96,7 @@ export class SessionHealth extends ConnectionHealth {
     const receivesRequests = heartbeat.hasRequests || this.#inFlight === 0;
     this.heartbeat(heartbeat, !this.#isRejected && receivesRequests);
     // The node reports this after a second, but a slow cluster is as slow at every node.
-    if (heartbeat.stalled) this.#patience.wasNeeded();
+    if (heartbeat.stalled) this.#pool.patience.wasNeeded();
     const { factor, verdictMs } = this.#waits;
     const hasWaited = factor === 1 || this.waitingForMs >= verdictMs;
     this.#setStalled(heartbeat.stalled && hasWaited);
@@ -124,7 +125,7 @@ export class SessionHealth extends ConnectionHealth {
   }
 
   get #waits(): Waits {
-    return this.#patience.forIdle(this.#servedAtMs);
+    return this.#pool.waits(undefined, this.#servedAtMs);
   }
 
   get #isWaiting(): boolean {

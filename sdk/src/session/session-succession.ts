@@ -180,7 +180,7 @@ export class SessionSuccession {
     for (;;) {
       try {
         // No caller waits for this timeout. Starting again would throw a slow node's work away.
-        const { factor } = this.#connections.pool.patience;
+        const { factor } = this.#connections.pool.waits();
         return await this.#openOnce(factor * this.#options.connectTimeoutMs);
       } catch (error) {
         if (signal.aborted) throw signal.reason;
