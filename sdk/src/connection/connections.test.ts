@@ -337,5 +337,5 @@ it("stops waiting for a held ping once its node serves the session, since the no
   }
   connections.pool.setSession({ endpoint: NODE, isLeader: false });
   await run(2_000 + connections.pool.waits().pingSilenceMs);
-  expect([same.isSilent, other.isSilent]).toEqual([true, false]);
+  expect([same.state === "silent", other.state === "silent"]).toEqual([true, false]);
 });

@@ -84,7 +84,7 @@ it("pings a connection before a mutation if a call has failed since its last res
   await run(5_000);
   dropPackets(kept[0]);
   pool.failed(NODES[4], performance.now());
-  const sent = search(({ isProven }) => !isProven);
+  const sent = search(({ state }) => state !== "proven");
   await run(300);
   expect(sent).toEqual([kept[1]]);
 });
