@@ -136,6 +136,18 @@ it.each([true, false])(
     ),
 );
 
+it("a call that needs no quorum gets past five connections that a NAT has forgotten", () =>
+  scenario(
+    async ({ cluster, connect, advance }) => {
+      const client = await connect({ session: false, followLeader: false });
+      for (const name of cluster.names) await client.status(cluster.endpoint(name));
+      await advance(1_000);
+      cluster.forget("clients", cluster.names);
+      await client.get("/a", { consistency: "serializable" });
+    },
+    { nodes: 5 },
+  ));
+
 it.each([
   [8_000, 1_000],
   [40_000, 5_000],

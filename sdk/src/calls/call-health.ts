@@ -1,15 +1,22 @@
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
 import type { Connections } from "../connection/connections.js";
+import { mostUrgent, type Waiter } from "../endpoints/waits.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 
 type FailureListener = (failure: QuorateError) => void;
 
+interface CallInFlight {
+  /** The size of its request. */
+  readonly bytes: number;
+  readonly waiter: () => Waiter;
+}
+
 /** The health of a connection that unary calls share. */
 export interface CallHealth {
   readonly health: ConnectionHealth;
-  /** For each call in flight, a listener for the connection's failure, and the bytes of its request. */
-  readonly calls: Map<FailureListener, number>;
+  /** For each call in flight, a listener for the connection's failure. */
+  readonly calls: Map<FailureListener, CallInFlight>;
   /** Those of the calls that need a quorum. */
   readonly quorumCalls: Set<FailureListener>;
   /**
@@ -25,12 +32,13 @@ const known = new WeakMap<Connection, CallHealth>();
 export function callHealthOf(connection: Connection, connections: Connections): CallHealth {
   const found = known.get(connection);
   if (found !== undefined) return found;
-  const calls = new Map<FailureListener, number>();
+  const calls = new Map<FailureListener, CallInFlight>();
   const quorumCalls = new Set<FailureListener>();
   const health = new ConnectionHealth(connection, connections, {
     isWaiting: (): boolean => calls.size > 0 || (connection.respondedAtMs ?? 0) < created.gaveUpAtMs,
     needsQuorum: () => quorumCalls.size > 0,
-    bytesBeforePing: () => [...calls.values()].reduce((max, bytes) => Math.max(max, bytes), 0),
+    bytesBeforePing: () => [...calls.values()].reduce((max, { bytes }) => Math.max(max, bytes), 0),
+    waiter: () => mostUrgent(calls.values().map(({ waiter }) => waiter())),
     onChange: () => {
       const { failure } = health;
       health.stop();

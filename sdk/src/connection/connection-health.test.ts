@@ -24,6 +24,7 @@ function waiting(bytesBeforePing?: number, needsQuorum = true) {
     isWaiting: () => true,
     needsQuorum: () => needsQuorum,
     bytesBeforePing: () => bytesBeforePing,
+    waiter: () => ({}),
     onChange: () => undefined,
   });
   health.expectResponse();

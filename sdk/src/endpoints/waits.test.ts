@@ -1,30 +1,38 @@
 import { expect, it } from "vitest";
-import { waitsFor } from "./waits.js";
+import { mostUrgent, waitsFor } from "./waits.js";
 
 const alone = { staggerMs: 0, reconnectWindowMs: 0 };
 const fleet = { staggerMs: 1_000, reconnectWindowMs: 2_500 };
-const call = (timeoutMs, waitMaxMs = Number.POSITIVE_INFINITY) => ({ kind: "call", timeoutMs, waitMaxMs });
-const session = (ttlLeftMs, isBalanced = false) => ({
-  kind: "session",
-  ttlMs: 12_000,
-  ttlLeftMs,
-  isBalanced,
-});
+const call = { timeoutMs: 5_000 };
 
 it.each([
-  // situation, factor, fleet, waiter: response, silence, head start, unaccepted, redial, repeat
-  ["a client without timeouts", 1, alone, undefined, [500, 500, 200, 200, 1_000, 1_000]],
-  ["a patient watch", 8, alone, undefined, [4_000, 4_000, 1_600, 200, 8_000, 8_000]],
-  ["a watch of a fleet", 1, fleet, undefined, [1_500, 500, 2_700, 2_700, 3_500, 3_500]],
-  ["a patient call", 8, alone, call(5_000), [4_000, 4_000, 1_000, 200, 1_000, 8_000]],
-  ["a call with a short timeout", 8, alone, call(100), [4_000, 4_000, 200, 200, 1_000, 8_000]],
-  ["a renewal", 8, alone, call(Number.POSITIVE_INFINITY, 150), [4_000, 4_000, 150, 150, 1_000, 8_000]],
-  ["a live session", 32, alone, session(4_000), [16_000, 16_000, 2_000, 200, 2_000, 32_000]],
-  ["one behind a balancer", 32, alone, session(4_000, true), [16_000, 16_000, 1_000, 200, 1_000, 32_000]],
-  ["one of a fleet", 1, fleet, session(3_000), [1_500, 500, 2_000, 1_200, 2_000, 3_500]],
-  ["a lapsed session", 32, alone, session(0), [16_000, 16_000, 6_400, 200, 32_000, 32_000]],
-])("gives the waits of %s", (_, factor, fleet, waiter, expected) => {
-  const waits = waitsFor({ factor, fleet, waiter });
-  const names = ["responseMs", "silenceMs", "headStartMs", "unacceptedHeadStartMs", "redialMs", "repeatMs"];
+  // The expected waits: verdict, head start, head start of an unaccepted dial, redial, repetition.
+  ["a client without timeouts", { factor: 1, waiter: call }, [1_000, 200, 200, 1_000, 1_000]],
+  ["a patient watch", {}, [8_000, 1_600, 200, 8_000, 8_000]],
+  ["a call after a prompt response", { waiter: call }, [2_000, 1_000, 200, 1_000, 8_000]],
+  ["a call to slow nodes", { waiter: call, wasPrompt: false }, [8_000, 1_000, 200, 1_000, 8_000]],
+  ["a call with a short timeout", { waiter: { timeoutMs: 100 } }, [1_000, 200, 200, 1_000, 8_000]],
+  ["a live session", { waiter: { ttlLeftMs: 6_000 }, wasPrompt: false }, [2_400, 1_200, 200, 1_200, 8_000]],
+  ["one that is about to expire", { waiter: { ttlLeftMs: 500 } }, [1_000, 200, 200, 1_000, 8_000]],
+  ["one that has lapsed", { factor: 32, waiter: { ttlLeftMs: -1 } }, [32_000, 6_400, 200, 32_000, 32_000]],
+  ["one with an operation", { waiter: { ...call, ttlLeftMs: 9_000 } }, [2_000, 1_000, 200, 1_000, 8_000]],
+  ["a watch of a fleet", { factor: 1, fleet }, [1_000, 2_700, 2_700, 3_500, 3_500]],
+  [
+    "a session of a fleet",
+    { factor: 1, fleet, waiter: { ttlLeftMs: 6_000 } },
+    [1_000, 1_200, 1_200, 1_200, 3_500],
+  ],
+])("gives the waits of %s", (_, situation, expected) => {
+  const waits = waitsFor({ factor: 8, wasPrompt: true, fleet: alone, ...situation });
+  const names = ["verdictMs", "headStartMs", "unacceptedHeadStartMs", "redialMs", "repeatMs"];
   expect(names.map((name) => waits[name])).toEqual(expected);
+});
+
+it("staggers the sessions of a node, however short their timeouts are", () => {
+  expect(waitsFor({ factor: 1, wasPrompt: true, fleet, waiter: { timeoutMs: 100 } }).responseMs).toBe(1_500);
+});
+
+it("does not let a lapsed lease hide the deadline of a live one", () => {
+  const waiters = [{ timeoutMs: 1_000, ttlLeftMs: -5 }, { timeoutMs: 10_000, ttlLeftMs: 4_000 }, {}];
+  expect(mostUrgent(waiters)).toEqual({ timeoutMs: 1_000, ttlLeftMs: 4_000 });
 });

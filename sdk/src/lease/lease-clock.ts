@@ -59,6 +59,10 @@ export class LeaseClock {
     return this.#lapsed;
   }
 
+  get validUntilMs(): number {
+    return this.#validUntilMs;
+  }
+
   get #isOver(): boolean {
     this.#countSleep();
     if (this.#now() < this.#validUntilMs) return false;

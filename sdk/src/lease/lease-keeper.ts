@@ -133,6 +133,7 @@ export class LeaseKeeper {
       .renew(leaseId, {
         timeoutMs: ttlMs,
         hedgeDelayMs,
+        validUntilMs: this.#clock.validUntilMs,
         signal: this.#cancellation.signal,
         onAttemptError,
         isLasting: true,

@@ -122,10 +122,11 @@ export class PendingRenewal {
   }
 
   #call(): void {
-    const { hedgeDelayMs, isLasting = false } = this.#limits;
+    const { hedgeDelayMs, timeoutMs, validUntilMs = 0, isLasting = false } = this.#limits;
     this.#cancelCall ??= this.#options.byCall({
       hedgeDelayMs,
       isLasting,
+      waiter: () => ({ timeoutMs, ttlLeftMs: validUntilMs - performance.now() }),
       onError: (error) => this.#failed(error),
       onResult: (result) =>
         this.settle(

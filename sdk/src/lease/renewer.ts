@@ -17,6 +17,8 @@ export interface RenewOptions extends CallOptions {
   readonly timeoutMs: number;
   /** How long to wait for a response before also trying another node, in milliseconds. */
   readonly hedgeDelayMs: number;
+  /** When the lease may expire without this renewal, if the caller knows. */
+  readonly validUntilMs?: number;
   /** Whether a rejection by another cluster would end the lease, rather than fail one call. */
   readonly isLasting?: boolean;
   /** Whether only the session's node should be tried for now. */

@@ -51,6 +51,7 @@ export class OperationQueue {
   #lastMutation = 0;
   /** A lower bound on the deadlines of all pending operations. */
   #earliestDeadlineMs = Number.POSITIVE_INFINITY;
+  #shortestTimeoutMs = Number.POSITIVE_INFINITY;
 
   constructor(options: OperationQueueOptions) {
     this.#options = options;
@@ -62,6 +63,11 @@ export class OperationQueue {
 
   get size(): number {
     return this.#window.size;
+  }
+
+  /** The shortest timeout of any operation since the queue was empty; undefined while it is. */
+  get shortestTimeoutMs(): number | undefined {
+    return this.size === 0 ? undefined : this.#shortestTimeoutMs;
   }
 
   /** Whether operations wait to be sent. */
@@ -109,6 +115,7 @@ export class OperationQueue {
   /** Adds an operation. Throws Overloaded when too many are pending. */
   add(spec: OperationSpec, nowMs: number): PendingOperation {
     if (this.isFull) throw this.overloaded();
+    this.#shortestTimeoutMs = Math.min(spec.timeoutMs, this.shortestTimeoutMs ?? spec.timeoutMs);
     const operation = new PendingOperation(this.#window.issue(), spec, nowMs);
     this.#enqueue(operation);
     this.#earliestDeadlineMs = Math.min(this.#earliestDeadlineMs, operation.deadlineMs);

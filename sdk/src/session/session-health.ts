@@ -10,7 +10,7 @@ import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
 import type { Connections } from "../connection/connections.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import type { Waits } from "../endpoints/waits.js";
+import type { Waiter } from "../endpoints/waits.js";
 import { isUnservedCode } from "../errors/classification.js";
 
 /** What {@link SessionHealth} needs from its stream. */
@@ -19,6 +19,8 @@ export interface JudgedStream {
   isInUse(): boolean;
   /** Whether the client has asked for heartbeats on the idle stream, and still needs them. */
   isStandingBy(): boolean;
+  /** Returns the deadlines of the session and its operations. */
+  waiter(): Waiter;
   /** Returns the bytes of the oldest message without a response. */
   uploadBytes(): number;
   /** Called when the stream starts or stops failing, or being stalled. */
@@ -51,7 +53,9 @@ export class SessionHealth extends ConnectionHealth {
       // the node must show a quorum, or its prompt rejections of the retries would pass for service.
       needsQuorum: () => this.#isRejected,
       bytesBeforePing: () => (this.#isWelcomed || this.#isRejected ? undefined : stream.uploadBytes()),
-      waits: () => this.#waits,
+      // A pending hello holds nobody up, because the search gives it only a head start.
+      waiter: () => (this.#isWelcomed ? stream.waiter() : {}),
+      servedAtMs: () => this.#servedAtMs,
       onChange: () => stream.onChange(),
     });
     this.#stream = stream;
@@ -97,7 +101,7 @@ export class SessionHealth extends ConnectionHealth {
     this.heartbeat(heartbeat, !this.#isRejected && receivesRequests);
     // The node reports this after a second, but a slow cluster is as slow at every node.
     if (heartbeat.stalled) this.#pool.patience.wasNeeded();
-    const { factor, verdictMs } = this.#waits;
+    const { factor, verdictMs } = this.waits;
     const hasWaited = factor === 1 || this.waitingForMs >= verdictMs;
     this.#setStalled(heartbeat.stalled && hasWaited);
   }
@@ -122,10 +126,6 @@ export class SessionHealth extends ConnectionHealth {
       this.responded({ isBackground: hasOnlyKeepAlives });
     }
     if (!this.#isRejected && !hasOnlyKeepAlives) this.#waitingSinceMs = receivedAtMs;
-  }
-
-  get #waits(): Waits {
-    return this.#pool.waits(undefined, this.#servedAtMs);
   }
 
   get #isWaiting(): boolean {

@@ -84,10 +84,6 @@ export class ClientPromises {
       const isBalanced = hasSharedAddress(plan.path);
       const servableMs = nowMs - (servableSinceMs(status, isBalanced) ?? nowMs);
       for (const { what, timeoutMs } of timeouts.splice(0)) {
-        // A patient client takes longer than a TTL to tell lost connections from slow nodes.
-        const isLostWhilePatient =
-          status.outageKind === "forgetfulNat" && status.isFurtherFault?.[isBalanced ? "balanced" : "direct"];
-        if (what === "lease" && isLostWhilePatient) continue;
         // A lease cannot wait for a proxy's health checks, so its time counts from the fault.
         const [withinMs, hadMs] =
           what === "lease"

@@ -73,7 +73,7 @@ export const connectionMutations: readonly Mutation[] = [
       file: "sdk/src/connection/dialler.ts",
       find: "}: Connection): number {",
       replace:
-        '}: Connection): number { if (this.#plan.traffic.kind === "renewals") return 2 * this.#plan.waiter().waitMaxMs;',
+        '}: Connection): number { if (this.#plan.traffic.kind === "renewals") return this.#plan.waiter().timeoutMs / 2;',
     },
     {
       file: "sdk/src/connection/spare.ts",

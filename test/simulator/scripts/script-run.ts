@@ -29,6 +29,8 @@ export interface Scene extends Pick<ScriptClock, "now" | "advance" | "until"> {
   readonly cluster: ScriptedCluster;
   /** Starts a client in a new process on the host `clients`. */
   connect(options?: ClientOptions): Promise<ScriptedClient>;
+  /** Blocks the event loop of a client's process, as a long computation does. */
+  occupy(client: ScriptedClient, ms: number): void;
   /** Opens a watch that shows what a node sends, and never reconnects. */
   bareWatch(node: string, path: string): Promise<BareWatch>;
   /** Returns the proxy of the clients that have a `path`. */
@@ -77,6 +79,7 @@ function sceneOf(stage: Stage, clock: ScriptClock): Scene {
     advance: clock.advance,
     until: clock.until,
     proxy,
+    occupy: ({ process }, ms) => world.occupy(process, ms),
     countTraffic: () => countTraffic(network),
     bareWatch: (node, path) => clock.runIn(newProcess(), () => new BareWatch(cluster.endpoint(node), path)),
     async connect({ at, path = "direct", ...options } = {}) {

@@ -46,7 +46,11 @@ function poll(): void {
   renewing = true;
   isFirst = false;
   keepAlives
-    .renew(leaseId, { timeoutMs: ttlMs, hedgeDelayMs: hedgeDelayMsOf(ttlMs) })
+    .renew(leaseId, {
+      timeoutMs: ttlMs,
+      hedgeDelayMs: hedgeDelayMsOf(ttlMs),
+      validUntilMs: lease.validUntilMs,
+    })
     .then(
       (renewal) => {
         // A late response must not hide that the lease may have expired in the meantime.

@@ -1,0 +1,128 @@
+import { describe, expect, it } from "vitest";
+import { scenario } from "../simulator/scripts/scenario.js";
+
+// An outage of a few seconds makes the clients patient for several seconds.
+
+async function restartAll({ cluster, advance, until }): Promise<void> {
+  cluster.kill(cluster.names);
+  await advance(2_000);
+  cluster.start(cluster.names);
+  await until(() => cluster.leader);
+}
+
+/** This also leaves each client with a connection to every node. */
+async function loseQuorum({ cluster, advance, until }): Promise<void> {
+  const heals = cluster.names.map((name) => cluster.cut(name));
+  await advance(4_000);
+  for (const heal of heals) heal();
+  await until(() => cluster.leader);
+}
+
+/** Makes a call every 700 ms, and collects the errors. */
+function callSteadily(client, call, errors): void {
+  void client.run(async (quorate, sleep) => {
+    for (;;) {
+      call(quorate).catch((error) => errors.push(error.message));
+      await sleep(700);
+    }
+  });
+}
+
+describe.each(["direct", "balancer"])("on the path %s", (path) => {
+  it.each([500, 4_000])("a leader that hangs %i ms after a restart fails no call", (gapMs) =>
+    scenario(async (scene) => {
+      const { cluster, connect, advance } = scene;
+      const errors = [];
+      for (let i = 0; i < 6; i++) {
+        callSteadily(await connect({ path }), (client) => client.put(`/keys/${i}`, ""), errors);
+        callSteadily(await connect({ path, session: false }), (client) => client.get("/a"), errors);
+      }
+      await advance(6_000);
+      await restartAll(scene);
+      await advance(gapMs);
+      cluster.freeze(cluster.leader);
+      await advance(12_000);
+      expect(errors).toEqual([]);
+    }),
+  );
+
+  it.each([
+    [3, 500],
+    [3, 4_000],
+    [5, 500],
+    [5, 4_000],
+  ])("a NAT that forgets its connections to %i nodes %i ms after an outage costs no lock", (nodes, gapMs) =>
+    scenario(
+      async (scene) => {
+        const { cluster, connect, advance } = scene;
+        const held = [];
+        for (let i = 0; i < 8; i++) {
+          const holder = await connect({ path, followLeader: false });
+          const sessionless = await connect({ path, followLeader: false, session: false });
+          held.push(await holder.lock(`/locks/${i}`), await sessionless.lease(10_000));
+          for (const client of [holder, sessionless]) callSteadily(client, (each) => each.get("/a"), []);
+          await advance(400);
+        }
+        await loseQuorum(scene);
+        await advance(gapMs);
+        const valid = held.filter(({ signal }) => !signal.aborted);
+        expect(valid.length).toBeGreaterThan(held.length / 2);
+        cluster.forget("clients", cluster.names);
+        await advance(20_000);
+        expect(valid.map(({ signal }) => signal.aborted)).not.toContain(true);
+      },
+      { nodes },
+    ),
+  );
+});
+
+it("a lease does not wait for the search of a session with a longer TTL", () =>
+  scenario(
+    async (scene) => {
+      const { cluster, connect, advance } = scene;
+      const client = await connect({ followLeader: false, sessionTtlMs: 60_000 });
+      callSteadily(client, (each) => each.get("/a"), []);
+      await loseQuorum(scene);
+      await advance(500);
+      const lease = await client.lease(6_000);
+      cluster.forget("clients", cluster.names);
+      await advance(20_000);
+      expect(lease.signal.aborted).toBe(false);
+    },
+    { nodes: 5 },
+  ));
+
+it("a waiter gets its lock in time although the leader hangs soon after a restart", () =>
+  scenario(async (scene) => {
+    const { cluster, connect, advance } = scene;
+    const [holder, waiter] = [await connect(), await connect()];
+    for (const client of [holder, waiter]) callSteadily(client, (each) => each.get("/a"), []);
+    const lock = await holder.lock("/lock");
+    await restartAll(scene);
+    await advance(2_000);
+    const granted = waiter.lock("/lock", { timeoutMs: 6_000 });
+    await advance(500);
+    cluster.freeze(cluster.leader);
+    await Promise.all([lock.release(), granted]);
+  }));
+
+it("a client with a busy event loop does not stay patient after a restart", () =>
+  scenario(async (scene) => {
+    const { cluster, connect, advance, until, occupy, now } = scene;
+    const client = await connect();
+    const watch = client.observe("/a");
+    await advance(1_000);
+    await restartAll(scene);
+    for (let spentMs = 0; spentMs < 30_000; spentMs += 1_300) {
+      occupy(client, 800);
+      await advance(1_300);
+    }
+    const writer = await connect({ at: cluster.followers });
+    const { leader } = cluster;
+    cluster.freeze(leader);
+    await until(() => cluster.leader !== undefined && cluster.leader !== leader);
+    const ledMs = now();
+    await Promise.all([writer.put("/a", ""), client.get("/a", { timeoutMs: 60_000 })]);
+    await until(() => watch.revision, 10_000);
+    expect(now() - ledMs).toBeLessThan(2_000);
+  }));
