@@ -24,6 +24,7 @@ import { cancelOnAbort } from "./abort.js";
 import { OperationQueue } from "./operation-queue.js";
 import { retainedBytes } from "./retained-bytes.js";
 import type { SessionStream } from "./session-stream.js";
+import type { SizeLimits } from "./size-limits.js";
 
 /** What {@link OperationSender} needs from its session. */
 export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestTimeoutMs"> {
@@ -44,6 +45,8 @@ export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestT
  */
 export class OperationSender {
   readonly queue: OperationQueue;
+  /** Undefined until a node has welcomed the session. */
+  sizeLimits: SizeLimits | undefined;
   readonly #options: SenderOptions;
   #flushScheduled = false;
   /** Bytes of values in the results of writes since the session was last idle. */
@@ -69,6 +72,7 @@ export class OperationSender {
   ): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       const bytes = checkedBytes(request);
+      this.sizeLimits?.check(request, bytes);
       const { signal, withdraw } = options;
       if (signal?.aborted)
         throw new Cancelled(`${callName(request.case)}: aborted before it was sent`, {

@@ -20,6 +20,11 @@ const values = {
    * and up to two hundred once decoded. The SDK's largest batch of small transactions has about half as many.
    */
   requestFieldsMax: 400_000,
+  /**
+   * Maximum number of messages in one list of a request: the highest `--txn-operations-max`. A transaction that
+   * is far too long is thus refused before it is decoded.
+   */
+  requestListMax: 16_384,
 
   /** Maximum number of operations in flight per session stream. */
   sessionInFlightMax: 65_536,

@@ -17,6 +17,7 @@ export type NodeInfo = Pick<
   | "stateProgress"
   | "logWriteTimes"
   | "memberEndpoints"
+  | "valueBytesMax"
   | "memberList"
   | "memory"
   | "name"

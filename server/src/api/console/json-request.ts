@@ -9,6 +9,7 @@ import {
 import { errorDefinitions } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import { problemOf, RequestError } from "../../operations/errors.js";
+import { hasTooManyJsonFields, tooManyFields } from "../grpc/field-limit.js";
 
 /** Maximum request size: the client port's limit, allowing for JSON encoding. */
 const BODY_BYTES_MAX = bounds.requestBytesMax * 1.5;
@@ -107,6 +108,7 @@ export function numberIn(value: JsonValue | undefined, name = "a field"): number
 
 /** Parses a native API message from its protobuf JSON form. */
 export function messageIn<Desc extends DescMessage>(desc: Desc, given: JsonObject): MessageShape<Desc> {
+  if (hasTooManyJsonFields(given)) throw tooManyFields;
   try {
     return fromJson(desc, given);
   } catch (thrown) {

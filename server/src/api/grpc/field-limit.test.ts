@@ -1,19 +1,36 @@
-import { create, toBinary } from "@bufbuild/protobuf";
+import { create, fromJson, toBinary } from "@bufbuild/protobuf";
 import { KeepAliveRequestSchema, PutRequestSchema, TxnRequestSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
 import { apiBounds } from "../bounds.js";
-import { hasTooManyFields } from "./field-limit.js";
+import { hasTooManyFields, hasTooManyJsonFields } from "./field-limit.js";
 
 const max = apiBounds.requestFieldsMax;
 
-it.each([
-  ["empty list items", [0x0a, 0x00]],
-  ["unknown fields", [0x78, 0x00]],
-])("the request field limit counts %s", (_, field) => {
-  const times = (count: number) => Buffer.alloc(2 * count, Buffer.from(field));
+it("the request field limit counts unknown fields", () => {
+  const times = (count: number) => Buffer.alloc(2 * count, Buffer.from([0x78, 0x00]));
   expect([max, max + 1].map((count) => hasTooManyFields(TxnRequestSchema, times(count)))).toEqual([
     false,
     true,
+  ]);
+});
+
+const put = { put: { path: "/a", value: "x".repeat(32) } };
+const list = (length, item) => Array.from({ length }, () => item);
+const longest = apiBounds.requestListMax;
+
+it.each([
+  [
+    "the longest lists",
+    { compares: list(longest, {}), then: list(longest, put), otherwise: list(longest, put) },
+    false,
+  ],
+  ["a longer list", { then: list(longest + 1, put) }, true],
+  ["too many items in nested lists", { then: list(25, { txn: { compares: list(longest, {}) } }) }, true],
+])("judges a transaction with %s alike in both encodings", (_, json, isRefused) => {
+  const bytes = toBinary(TxnRequestSchema, fromJson(TxnRequestSchema, json));
+  expect([hasTooManyFields(TxnRequestSchema, bytes), hasTooManyJsonFields(json)]).toEqual([
+    isRefused,
+    isRefused,
   ]);
 });
 

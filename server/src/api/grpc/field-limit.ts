@@ -1,4 +1,4 @@
-import { type DescField, type DescMessage, ScalarType } from "@bufbuild/protobuf";
+import { type DescField, type DescMessage, type JsonValue, ScalarType } from "@bufbuild/protobuf";
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import type { MethodDefinition } from "@grpc/grpc-js";
 import { RequestError } from "../../operations/errors.js";
@@ -10,7 +10,7 @@ const DEPTH_MAX = 100;
 /** The decoder's result for a request that exceeds the limit. */
 export const tooManyFields = new RequestError(
   "TOO_LARGE",
-  `the request has more than ${apiBounds.requestFieldsMax} fields and list items, including nested ones: split it`,
+  `the request has more than ${apiBounds.requestFieldsMax} fields and list items, including nested ones, or more than ${apiBounds.requestListMax} operations or compares in a list: split it`,
 );
 
 /** A method definition that includes the descriptor of its request type. */
@@ -52,10 +52,26 @@ export function hasTooManyFields(type: DescMessage, bytes: Uint8Array): boolean 
   return bytes.length > apiBounds.requestFieldsMax && spend(type, bytes, apiBounds.requestFieldsMax, 1) < 0;
 }
 
+/** Applies the same limits to a request in JSON, whose conversion costs far more than its parsing. */
+export function hasTooManyJsonFields(request: JsonValue): boolean {
+  const pending = [request];
+  let left = apiBounds.requestFieldsMax;
+  for (let value = pending.pop(); value !== undefined; value = pending.pop()) {
+    if (typeof value !== "object" || value === null) continue;
+    const items = Array.isArray(value) ? value : Object.values(value);
+    left -= items.length;
+    const isListOfMessages = Array.isArray(value) && typeof items[0] === "object";
+    if (left < 0 || (isListOfMessages && items.length > apiBounds.requestListMax)) return true;
+    for (const item of items) pending.push(item);
+  }
+  return false;
+}
+
 /** Subtracts a message's field count from `budget`. Returns a negative number as soon as it is exceeded. */
 function spend(type: DescMessage, bytes: Uint8Array, budget: number, depth: number): number {
   if (depth > DEPTH_MAX) return -1;
   const reader = new BinaryReader(bytes);
+  const listLengths = new Map<number, number>();
   let left = budget;
   while (left >= 0 && reader.pos < reader.len) {
     const [number, wireType] = reader.tag();
@@ -67,8 +83,12 @@ function spend(type: DescMessage, bytes: Uint8Array, budget: number, depth: numb
     }
     const content = reader.bytes();
     const field = type.fields.find((each) => each.number === number);
-    if (field?.message !== undefined) left = spend(field.message, content, left, depth + 1);
-    else if (field !== undefined && isPackable(field)) left = spendPacked(content, left);
+    if (field?.message !== undefined) {
+      const listLength = (listLengths.get(number) ?? 0) + 1;
+      if (listLength > apiBounds.requestListMax) return -1;
+      listLengths.set(number, listLength);
+      left = spend(field.message, content, left, depth + 1);
+    } else if (field !== undefined && isPackable(field)) left = spendPacked(content, left);
   }
   return left;
 }

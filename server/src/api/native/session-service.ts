@@ -11,6 +11,7 @@ import { overloaded, stopping } from "../../node/failure.js";
 import type { Caller, Callers } from "../../operations/auth/callers.js";
 import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
 import type { Limiter } from "../../operations/limits/limiters.js";
+import { requestLimitsOf } from "../../operations/limits/mutation-limits.js";
 import type { Reservation } from "../../operations/limits/response-memory.js";
 import { LoadSource, printableName } from "../../operations/load-source.js";
 import type { NodeInfo } from "../../operations/node-info.js";
@@ -39,7 +40,7 @@ const STALLED_MS = 1_000;
 /** The parts of a node that a session stream needs. */
 type SessionNode = Pick<
   NodeInfo,
-  "name" | "leaderEndpoint" | "memberEndpoints" | "onLeadershipChange" | "onStop"
+  "name" | "leaderEndpoint" | "memberEndpoints" | "valueBytesMax" | "onLeadershipChange" | "onStop"
 > & { readonly status: Pick<NodeInfo["status"], "role"> };
 
 /**
@@ -366,10 +367,18 @@ class SessionCall implements Client, WaitingStream {
       node: this.#node.name,
       leaderEndpoint: this.#leaderEndpoint,
       ...this.#reportCounts(),
+      ...this.#sizeLimits(),
       ...(this.#heartbeats && { heartbeats: true }),
     };
     const dismissal = this.#sessions.isDismissed && { stopping: true };
     this.#replies.notify({ welcome, endpoints: [...this.#memberEndpoints], ...dismissal });
+  }
+
+  /** This node's own limit counts too: while an operator raises it node by node, it may apply at any moment. */
+  #sizeLimits(): Pick<SessionWelcome, "valueBytesMax" | "requestBytesMax"> {
+    const agreed = this.#operations.state.requestLimits.valueBytesMax;
+    const limits = requestLimitsOf({ valueBytesMax: Math.max(agreed, this.#node.valueBytesMax ?? 0) });
+    return { valueBytesMax: BigInt(limits.valueBytesMax), requestBytesMax: BigInt(limits.requestBytesMax) };
   }
 
   /** Tells the client if the leader or the members have changed. */

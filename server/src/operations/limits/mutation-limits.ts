@@ -13,7 +13,7 @@ export interface RequestLimits {
 export function requestLimitsOf({
   txnOperationsMax = bounds.txnOperationsMax,
   valueBytesMax = bounds.valueBytesMax,
-}: Limits): RequestLimits {
+}: Pick<Limits, "txnOperationsMax" | "valueBytesMax">): RequestLimits {
   const requestBytesMax = bounds.requestBytesMax + valueBytesMax - bounds.valueBytesMax;
   return { txnOperationsMax, valueBytesMax, requestBytesMax };
 }

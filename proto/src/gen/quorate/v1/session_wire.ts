@@ -422,6 +422,12 @@ export function readSessionReply(r: WireReader, end: number): SessionReply {
 
 export function writeSessionWelcome(w: WireWriter, m: Written<SessionWelcome>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.requestBytesMax !== undefined) {
+    w.uint64(m.requestBytesMax, 72);
+  }
+  if (m.valueBytesMax !== undefined) {
+    w.uint64(m.valueBytesMax, 64);
+  }
   if (m.heartbeats !== undefined) {
     w.bool(m.heartbeats, 56);
   }
@@ -476,6 +482,12 @@ export function readSessionWelcome(r: WireReader, end: number): SessionWelcome {
         break;
       case 56:
         m.heartbeats = r.bool();
+        break;
+      case 64:
+        m.valueBytesMax = r.uint64();
+        break;
+      case 72:
+        m.requestBytesMax = r.uint64();
         break;
       default:
         r.leave();

@@ -9,7 +9,8 @@ import {
 import { status } from "@grpc/grpc-js";
 import type { Codec, Written } from "@quorate/proto";
 import { etcdCodecOf } from "@quorate/proto/etcd";
-import { EtcdError } from "../errors.js";
+import { hasTooManyJsonFields } from "../../grpc/field-limit.js";
+import { EtcdError, etcdError } from "../errors.js";
 
 const codecs = new Map<DescMessage, Codec<Message>>();
 
@@ -29,12 +30,12 @@ export function responseJson(desc: DescMessage, response: Written<Message>): Jso
 /** @throws EtcdError if the text is not a valid message of this type. */
 export function requestOf(desc: DescMessage, text: string): Message {
   try {
-    return fromJson(desc, text.trim() === "" ? {} : (JSON.parse(text) as JsonValue), {
-      ignoreUnknownFields: true,
-    });
+    const json = text.trim() === "" ? {} : (JSON.parse(text) as JsonValue);
+    if (!hasTooManyJsonFields(json)) return fromJson(desc, json, { ignoreUnknownFields: true });
   } catch (thrown) {
     throw new EtcdError(status.INVALID_ARGUMENT, thrown instanceof Error ? thrown.message : String(thrown));
   }
+  throw etcdError("requestTooLarge");
 }
 
 /** Splits chunked text into JSON documents, which are separated only by optional whitespace. */

@@ -1,0 +1,42 @@
+import type { SessionWelcome } from "@quorate/proto";
+import type { OperationRequest } from "../calls/operation.js";
+import { callName } from "../errors/call-name.js";
+import { TooLarge } from "../errors/quorate-error.js";
+
+/**
+ * The cluster's limits on values. A node can refuse an operation only once it has received all of it, and
+ * many such uploads would delay the session's other operations until they time out.
+ */
+export class SizeLimits {
+  readonly #valueBytesMax: number;
+  readonly #requestBytesMax: number;
+
+  constructor({ valueBytesMax, requestBytesMax }: SessionWelcome) {
+    this.#valueBytesMax = Number(valueBytesMax ?? Number.POSITIVE_INFINITY);
+    this.#requestBytesMax = Number(requestBytesMax ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Throws TooLarge if the values alone exceed a limit. `estimatedBytes` is at least their total. */
+  check(request: OperationRequest, estimatedBytes: number): void {
+    if (estimatedBytes <= this.#valueBytesMax) return;
+    const tooLarge = (problem: string): TooLarge => new TooLarge(`${callName(request.case)}: ${problem}`);
+    let total = 0;
+    for (const { length } of valuesOf(request)) {
+      if (length > this.#valueBytesMax)
+        throw tooLarge(`the value is too large: ${length} bytes (limit ${this.#valueBytesMax} bytes)`);
+      total += length;
+    }
+    if (total > this.#requestBytesMax)
+      throw tooLarge(
+        `the request is too large: ${total} bytes of values (limit ${this.#requestBytesMax} bytes)`,
+      );
+  }
+}
+
+function* valuesOf(request: OperationRequest): Generator<Uint8Array> {
+  if (request.case === "put") yield request.value.value;
+  if (request.case !== "txn") return;
+  for (const { operation } of [...request.value.then, ...request.value.otherwise]) {
+    if (operation.case !== undefined) yield* valuesOf(operation);
+  }
+}
