@@ -7,11 +7,8 @@ import type { QuorateError } from "../errors/quorate-error.js";
 export interface Follower {
   /** Called with each error of the session's search. */
   onError(error: QuorateError): void;
-  /**
-   * Called when the session's search has ended. `delayMs` is how long its successful handshake took, up
-   * to a limit. Other sessions are probably still waiting for theirs, so a dial should wait that long.
-   */
-  onEnd(delayMs: number): void;
+  /** Called when the session's search has ended. */
+  onEnd(): void;
 }
 
 /**
@@ -62,12 +59,10 @@ export class SessionSearch {
     for (const follower of this.#followers) follower.onError(error);
   }
 
-  ended(handshakeMs = 0): void {
+  ended(): void {
     if (!this.#isRunning) return;
     this.#isRunning = false;
     this.#lastError = undefined;
-    // A handshake with a frozen node has taken as long as the outage.
-    const delayMs = Math.min(handshakeMs, this.#pool.waits().verdictMs);
-    for (const follower of this.#followers) follower.onEnd(delayMs);
+    for (const follower of this.#followers) follower.onEnd();
   }
 }
