@@ -4,6 +4,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"net"
 	"os"
@@ -95,13 +96,14 @@ func (h *holder) watch(from int64) {
 func main() {
 	count, err := strconv.Atoi(os.Args[1])
 	must(err)
-	tls, err := transport.TLSInfo{TrustedCAFile: os.Args[3], CertFile: os.Args[4], KeyFile: os.Args[5]}.ClientConfig()
+	security, err := transport.TLSInfo{TrustedCAFile: os.Args[3], CertFile: os.Args[4], KeyFile: os.Args[5]}.ClientConfig()
 	must(err)
+	security.CurvePreferences = []tls.CurveID{tls.X25519}
 	logging := zap.NewProductionConfig()
 	logging.Level.SetLevel(zap.FatalLevel)
 	config := clientv3.Config{
 		Endpoints:         strings.Split(os.Args[2], ","),
-		TLS:               tls,
+		TLS:               security,
 		DialKeepAliveTime: 10 * time.Second,
 		DialOptions:       []grpc.DialOption{grpc.WithContextDialer(dial)},
 		LogConfig:         &logging,

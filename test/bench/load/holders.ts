@@ -8,6 +8,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
+import tls from "node:tls";
 import type { Quorate } from "@quorate/sdk";
 import { eventually, sleep } from "../../eventually.js";
 import { forEach } from "./loop.js";
@@ -67,6 +68,9 @@ class Holder {
     }
   }
 }
+
+// Both systems use one key exchange. The default depends on the machine, and some cost three times as much.
+tls.DEFAULT_ECDH_CURVE = "X25519";
 
 const [count = "", endpoints = "", ca = "", cert = "", key = "", password = "", sdk] = process.argv.slice(2);
 const { connect } = await sdkOf({ sdk });
