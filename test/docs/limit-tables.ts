@@ -96,8 +96,9 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       `${bytes(server.grpcMessageBytesMax)} for a request, ${bytes(server.grpcReplyBytesMax)} for a response`,
       "gRPC's `RESOURCE_EXHAUSTED`",
     ],
+    ["Operations or compares in one list of a request", count(apiBounds.requestListMax), TOO_LARGE],
     [
-      "Fields and list items in one gRPC request, including nested ones",
+      "Fields and list items in one request, including nested ones",
       count(apiBounds.requestFieldsMax),
       TOO_LARGE,
     ],
