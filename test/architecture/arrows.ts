@@ -90,7 +90,7 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
   ],
   [
     "api/console",
-    ["api/bounds", "api/native", "operations", "codec", "state-machine", "transport", "bounds"],
+    ["api/bounds", "api/grpc", "api/native", "operations", "codec", "state-machine", "transport", "bounds"],
   ],
   ["checklist", ["api/console", "options"]],
   ["options", ["version"]],

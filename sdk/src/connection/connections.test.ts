@@ -93,7 +93,7 @@ describe("dials", () => {
       Object.assign(network, { roundTripMs: 400, dialMs: step === "request" ? 1_200 : 19_000 });
       const connection = get(BALANCER);
       if (step === "request") await run(5_000);
-      const attempts = new Map([[connection, { sinceMs: performance.now(), headStartMs }]]);
+      const attempts = new Map([[connection, { sinceMs: performance.now(), waits: { headStartMs } }]]);
       await run(waitMs - 10);
       connections.get(BALANCER, traffic.smallCalls, { attempts });
       await run(20);

@@ -22,8 +22,8 @@ it.each([3_000, 10_000])("lets every session fail over from a frozen node within
   const [first, last] = [new FleetPacing(), new FleetPacing()];
   first.joined(fleet, ttlMs, 0);
   last.joined(fleet, ttlMs, 1);
-  expect(last.reconnectMs(ttlMs) + waitsFor({ factor: 1, wasPrompt: true, fleet: last }).headStartMs).toBeLessThan(
-    (2 / 3) * fleet.ttlMs,
-  );
+  expect(
+    last.reconnectMs(ttlMs) + waitsFor({ factor: 1, wasPrompt: true, fleet: last }).headStartMs,
+  ).toBeLessThan((2 / 3) * fleet.ttlMs);
   expect(last.reconnectMs(0)).toBeLessThan(first.reconnectMs(ttlMs));
 });

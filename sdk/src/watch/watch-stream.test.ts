@@ -54,12 +54,12 @@ it.each([3, 3_000])(
 );
 
 it.each([
-  ["a lock waiter's follow at once", false, true, 0],
-  ["a holder's wait as long as its handshake took", false, false, 700],
-  ["so do the application's", true, true, 700],
+  ["a lock waiter's", false, true],
+  ["a holder's", false, false],
+  ["the application's", true, true],
 ])(
   "watches report the errors of the session's search, and wait for it: %s",
-  async (_, isForApplication, isAwaited, delayMs) => {
+  async (_, isForApplication, isAwaited) => {
     const { dials } = new ScriptedNetwork();
     const connections = new Connections(new EndpointPool(MEMBERS, () => 0));
     const user = { wantsStream: true, isAwaited, opened: () => undefined, unserved: vi.fn() };
@@ -70,9 +70,9 @@ it.each([
     connections.sessionSearch.failed(error);
     await run(5_000);
     expect([dials, user.unserved.mock.calls]).toEqual([[], [[error]]]);
-    connections.sessionSearch.ended(700);
-    expect(dials).toHaveLength(delayMs > 0 ? 0 : 1);
-    await run(delayMs + 10);
+    connections.sessionSearch.ended();
+    expect(dials).toHaveLength(1);
+    await run(10);
     expect(stream.isOpen).toBe(true);
   },
 );
