@@ -8,7 +8,7 @@ import { explain, resolveConnection } from "./reserved.js";
 
 /** Milliseconds in which a request leaves the process, and a near cluster usually responds too. */
 const CLOSE_SENT_MS = 10;
-/** Milliseconds to send what a command has in flight (`IN_FLIGHT_BYTES_MAX`, 3 MiB), at 1 Mbit/s. */
+/** Milliseconds to send what a restore has in flight (`RESTORE_BYTES_MAX`, 3 MiB), at 1 Mbit/s. */
 const UPLOAD_MS = 25_000;
 
 /** Which kind of client a command needs. */

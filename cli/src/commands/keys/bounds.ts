@@ -8,13 +8,12 @@ export const TXN_OPS_MAX = 128;
 export const TXN_BYTES_MAX = 1_572_864;
 
 /**
- * The maximum number of transactions in flight during an import or a restore: enough to hide round trips and
- * share fsyncs.
+ * The maximum number of transactions in flight during a restore: enough to hide round trips and share fsyncs.
  */
-export const IN_FLIGHT_TXNS_MAX = 8;
+export const RESTORE_TXNS_MAX = 8;
 
 /**
- * The maximum bytes in flight during an import or a restore: a transaction's timeout also runs while earlier
- * ones are being sent.
+ * The maximum bytes in flight during a restore: a transaction's timeout also runs while earlier ones are
+ * being sent.
  */
-export const IN_FLIGHT_BYTES_MAX = 2 * TXN_BYTES_MAX;
+export const RESTORE_BYTES_MAX = 2 * TXN_BYTES_MAX;

@@ -1,8 +1,8 @@
 import { open } from "node:fs/promises";
-import { endsLease, reasonToLeave, type Step, type Write } from "@quorate/common/backup/import-plan";
+import { endsLease, reasonToLeave } from "@quorate/common/backup/import-plan";
 import { classifyKeys } from "@quorate/common/backup/saved-state";
 import { shellWord } from "@quorate/common/shell-word";
-import type { Entry, Quorate } from "@quorate/sdk";
+import type { Quorate } from "@quorate/sdk";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { withoutSlash } from "../../arguments/option.js";
 import { withClient } from "../../client/client.js";
@@ -10,14 +10,13 @@ import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { readLines } from "../../files/text.js";
-import { valueLine } from "../../output/entry.js";
 import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
 import { splitIntoBatches } from "./batches.js";
 import type { ExportedKey } from "./exported-key.js";
 import { type PlacedKey, parseExportedKeys, SPLIT_ADVICE } from "./exported-keys.js";
 import { pathWithSlash, subtreeOf } from "./foreign-names.js";
-import type { ImportRules } from "./import-batch.js";
+import { type ImportRules, importBatch, writeLine } from "./import-batch.js";
 import { LeftAlone } from "./left-alone.js";
 import { Pruning } from "./prune.js";
 import { relocateKeys, relocationOf } from "./relocation.js";
@@ -185,13 +184,11 @@ async function importKeys(
   rules: ImportRules,
   tally: Tally,
   left: LeftAlone,
-  { terminal, output, options }: CommandContext,
+  { terminal, output }: CommandContext,
 ): Promise<void> {
-  // Imported here because it loads the SDK, which help and usage errors do not need.
-  const { ImportPipeline } = await import("./import-pipeline.js");
   const onProgress = keyProgress(terminal, rules.changed ? "compared" : "imported");
-  const onImported = async (steps: readonly Step<Entry>[]): Promise<void> => {
-    for (const step of steps) {
+  for await (const batch of splitIntoBatches(keys)) {
+    for (const step of await importBatch(client, batch, rules)) {
       if (step.kind === "leave") left.add(step.reason, step.key);
       else tally.keys += 1;
       if (step.kind !== "write") continue;
@@ -201,16 +198,7 @@ async function importKeys(
     }
     await terminal.ready();
     onProgress(tally.keys);
-  };
-  const pipeline = new ImportPipeline({ client, rules, timeoutMs: options.timeoutMs, onImported });
-  await pipeline.run(splitIntoBatches(keys));
-}
-
-/** Formats a write as the old and the new value. */
-function writeLine({ exported: { key, value }, present }: Write<Entry>): string {
-  return present === undefined
-    ? `+ ${key}: ${valueLine(value)}\n`
-    : `~ ${key}: ${valueLine(present.value)} -> ${valueLine(value)}\n`;
+  }
 }
 
 /** The gzip magic number. */

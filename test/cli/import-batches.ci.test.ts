@@ -1,9 +1,10 @@
+import { PassThrough } from "node:stream";
 import type { Quorate } from "@quorate/sdk";
 import { TcpProxy } from "@quorate/testing/network";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
-import { cli } from "./cli-run.js";
+import { CliProcess, cli } from "./cli-run.js";
 
 const BATCH_KEYS = 128;
 
@@ -31,9 +32,19 @@ function keysBelow(path, batches) {
   }));
 }
 
+function linesOf(records) {
+  return records.map((record) => `${JSON.stringify(record)}\n`).join("");
+}
+
 function runImport(records, { args = [], secret = token, endpoints = cluster.endpoints } = {}) {
-  const input = records.map((record) => `${JSON.stringify(record)}\n`).join("");
-  return cli(["import", ...args], { endpoints, input, env: { QUORATE_TOKEN: secret } });
+  return cli(["import", ...args], { endpoints, input: linesOf(records), env: { QUORATE_TOKEN: secret } });
+}
+
+/** Starts an import whose input stalls after the records. */
+function stalledImport(records, secret = token) {
+  const input = new PassThrough();
+  input.write(linesOf(records));
+  return new CliProcess(["import"], { endpoints: cluster.endpoints, env: { QUORATE_TOKEN: secret } }, input);
 }
 
 async function stored(path) {
@@ -49,41 +60,36 @@ async function tokenOf(user, rights, options = {}) {
   return (await root.auth.createToken(user)).secret;
 }
 
-it("sends further batches without waiting for a response", async () => {
+it("writes nothing after a batch that fails, although an application writes one of its keys", async () => {
   using link = await TcpProxy.open(Number(cluster.endpoints[0].split(":")[1]));
-  const keys = keysBelow("/ahead", 12);
-  const tenth = keys[9 * BATCH_KEYS].key;
-  // Responses are held from the moment that the tenth batch is on its way.
+  const keys = keysBelow("/gap", 20);
+  const written = 10 * BATCH_KEYS;
+  const contested = keys[written + BATCH_KEYS - 1];
+  keys[written + 1].value = "v".repeat(200_000);
+  await root.quota.set("/gap", { bytesMax: 100_000 });
+  // The application writes while the failing batch is on its way.
   let isHeld = false;
   link.disturb({
     alter: (bytes) => {
-      if (!isHeld && bytes.includes(tenth)) {
+      if (!isHeld && bytes.includes(keys[written].key)) {
         isHeld = true;
-        link.hold("inbound");
+        link.hold("outbound");
       }
       return bytes;
     },
   });
   const imported = runImport(keys, { endpoints: [link.address], args: ["--timeout", "5m"] });
-  await eventually(async () => (await root.stat("/ahead")).keys > 10 * BATCH_KEYS, "the eleventh batch");
-  link.release("inbound");
-  expect(await imported).toMatchObject({ code: 0, stdout: `imported ${keys.length} keys\n` });
-  expect(await stored("/ahead")).toEqual(keys);
-});
-
-it("writes nothing after a batch that fails", async () => {
-  const keys = keysBelow("/gap", 20);
-  const written = 10 * BATCH_KEYS;
-  keys[written + 1].value = "v".repeat(200_000);
-  await root.quota.set("/gap", { bytesMax: 100_000 });
-  const { code, stderr } = await runImport(keys);
-  expect(await stored("/gap")).toEqual(keys.slice(0, written));
+  await eventually(() => isHeld, "the failing batch");
+  await root.put(contested.key, contested.value);
+  link.release("outbound");
+  const { code, stderr } = await imported;
+  expect(await stored("/gap")).toEqual([...keys.slice(0, written), contested]);
   expect(stderr).toContain(`the import stopped after ${written} keys`);
   expect(stderr).toContain("the quota of /gap");
   expect(code).toBe(1);
 });
 
-it("finishes and counts the batches in flight when a later line is invalid", async () => {
+it("counts the batches before an invalid line", async () => {
   const keys = keysBelow("/invalid", 10);
   const { code, stderr } = await runImport([
     ...keys,
@@ -110,11 +116,15 @@ it("imports batches in which every key needs a compare of its own", async () => 
   expect(await stored("/counters")).toEqual(keys);
 });
 
-it("needs no permission to read, and writes each key once", async () => {
-  const keys = keysBelow("/writer", 6);
-  expect(await runImport(keys, { secret: await tokenOf("writer", ["write"]) })).toMatchObject({ code: 0 });
-  const entries = await Array.fromAsync(root.walk("/writer"));
-  expect(entries.map(({ version }) => version)).toEqual(keys.map(() => 1));
+it("reports a failed batch without waiting for further input", async () => {
+  await root.quota.set("/stalled", { keysMax: 1 });
+  await using running = stalledImport(keysBelow("/stalled", 2));
+  await running.complains(/the quota of \/stalled/);
+});
+
+it("writes each complete batch at once, without permission to read", async () => {
+  await using _running = stalledImport(keysBelow("/writer", 5), await tokenOf("writer", ["write"]));
+  await eventually(async () => (await root.stat("/writer")).keys === 4 * BATCH_KEYS, "four batches");
 });
 
 it("imports every key under a rate limit", async () => {
