@@ -36,9 +36,7 @@ export function addUnaryCalls(server: Server, node: ScriptedNode): void {
     };
     server.addService({ method }, { method: handler });
   };
-  for (const method of [kv.list, kv.history, lease.leases, lease.revoke, outcome, stat]) {
-    add(method, forward(node, method));
-  }
+  for (const method of [kv.list, kv.history, lease.leases, outcome, stat]) add(method, forward(node, method));
   add(kv.get, operation(node, "get", kv.get));
   add(kv.put, operation(node, "put", kv.put));
   add(lease.keepAlive, (call, done) => {

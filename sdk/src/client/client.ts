@@ -29,14 +29,7 @@ import { Registration } from "../recipes/discovery/registration.js";
 import { Leadership } from "../recipes/election/leadership.js";
 import { type Leader, leaderOf, observeLeader } from "../recipes/election/observe.js";
 import { runWhileLeading } from "../recipes/election/run-while-leading.js";
-import {
-  acquireDetached,
-  type DetachedLock,
-  type Detacher,
-  detachLock,
-  releaseLock,
-  renewLock,
-} from "../recipes/locks/detached-lock.js";
+import { type DetachedLock, detachLock, releaseLock, renewLock } from "../recipes/locks/detached-lock.js";
 import { Lock } from "../recipes/locks/lock.js";
 import { MultiLock } from "../recipes/locks/multi-lock.js";
 import { acquireReadLock, acquireWriteLock } from "../recipes/locks/read-write-lock.js";
@@ -45,7 +38,12 @@ import { runWhileLocked } from "../recipes/locks/run-while-locked.js";
 import { Permit } from "../recipes/locks/semaphore.js";
 import { hasOneKey, runOnce, type WithLockArguments, withWaitLimit } from "../recipes/locks/with-lock.js";
 import { FencedWrites } from "../recipes/ownership/fenced-writes.js";
-import type { RunLockedOptions, RunOptions, WithLockOptions } from "../recipes/ownership/options.js";
+import type {
+  DetachedLockOptions,
+  RunLockedOptions,
+  RunOptions,
+  WithLockOptions,
+} from "../recipes/ownership/options.js";
 import type { SessionClient } from "../recipes/ownership/queue-client.js";
 import type { OwnedWork } from "../recipes/ownership/run-while-owned.js";
 import { type LockContenders, who } from "../recipes/ownership/who.js";
@@ -372,9 +370,12 @@ export class QuorateClient extends Handle implements Quorate {
 
   async lockDetached(...args: Parameters<Quorate["lockDetached"]>): Promise<DetachedLock> {
     const [key, ttlMs, options] = clientCalls.lockDetached(...args);
-    return this.#routes.routeAcquire("lockDetached", withWaitLimit(options), (session, remaining) =>
-      acquireDetached(this.#detacher, session, key, ttlMs, remaining),
+    const lock = await this.#routes.routeAcquire(
+      "lockDetached",
+      withWaitLimit(options),
+      (session, remaining) => Lock.acquire(session, key, remaining),
     );
+    return inCall("lockDetached", this.#detach(lock, ttlMs, options));
   }
 
   async tryLockDetached(...args: Parameters<Quorate["tryLockDetached"]>): Promise<DetachedLock | undefined> {
@@ -384,14 +385,14 @@ export class QuorateClient extends Handle implements Quorate {
       withWaitLimit(options),
       (session, remaining) => Lock.tryAcquire(session, key, remaining),
     );
-    return lock && inCall("tryLockDetached", detachLock(this.#detacher, lock, ttlMs, options));
+    return lock && inCall("tryLockDetached", this.#detach(lock, ttlMs, options));
   }
 
-  get #detacher(): Detacher {
+  #detach(lock: Lock, ttlMs: number, options: DetachedLockOptions): Promise<DetachedLock> {
     const { unary, closed } = this.#parts;
     // If the hand-over fails, the new lease is revoked without the session, which may have ended.
     const revoke = (lease: number): Promise<void> => revokeLease(unary, lease, {});
-    return { client: this, revoker: { revoke, closed } };
+    return detachLock(this, lock, ttlMs, options, { revoke, closed });
   }
 
   renewLock(...args: Parameters<Quorate["renewLock"]>): Promise<number> {

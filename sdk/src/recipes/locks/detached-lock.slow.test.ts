@@ -81,3 +81,18 @@ it("releases a detached lock by its key and token, and no other lock", async () 
   await expect(client.releaseLock({ key, token: next.token })).rejects.toThrow("not that of a detached lock");
   await client.put("/a", "", { fence: next });
 });
+
+it("a detached lock gets no lease before it is acquired, which could expire or be left behind", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  const [answers, abort] = [Promise.withResolvers(), new AbortController()];
+  node.answersAfter = answers.promise;
+  const acquiring = client.lockDetached("/l", 5_000, { signal: abort.signal });
+  await eventually(() => node.store.entries.size === 1);
+  abort.abort();
+  await expect(acquiring).rejects.toMatchObject({ code: "CANCELLED" });
+  const leases = [...node.store.leases];
+  answers.resolve();
+  expect(leases).toEqual([client.sessionId]);
+  await eventually(() => node.store.entries.size === 0);
+});

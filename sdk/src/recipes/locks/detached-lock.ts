@@ -6,15 +6,13 @@ import type { Entry } from "../../kv/entry.js";
 import type { DeleteOptions, GetOptions, Ownership, PutOptions } from "../../kv/options.js";
 import type { DeleteOutcome, PutOutcome } from "../../kv/outcome.js";
 import { sequentialPath } from "../../kv/sequential-path.js";
-import type { Granted } from "../../lease/lease-calls.js";
 import type { Leases } from "../../lease/leases.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { RestartPause } from "../../process/retry.js";
 import { timeLeft } from "../../process/time-left.js";
 import { Held } from "../ownership/held.js";
 import type { DetachedLockOptions } from "../ownership/options.js";
-import type { QueueClient } from "../ownership/queue-client.js";
-import { Lock } from "./lock.js";
+import type { Lock } from "./lock.js";
 
 /**
  * A mutex that belongs to no process. It is plain data: store it or send it as JSON. Any client of the same
@@ -46,63 +44,22 @@ interface Revoker {
   readonly closed: AbortSignal;
 }
 
-/** What detaches a lock. */
-export interface Detacher {
-  readonly client: LeaseClient;
-  readonly revoker: Revoker;
-}
-
 /**
- * Waits for a detached lock; see `Quorate.lockDetached`. The lease is requested together with the lock, so
- * that both share a commit. A contender that must wait gives that lease up, because its TTL is running.
- */
-export async function acquireDetached(
-  detacher: Detacher,
-  session: QueueClient,
-  key: string,
-  ttlMs: number,
-  options: DetachedLockOptions,
-): Promise<DetachedLock> {
-  const timeoutMs = Math.max(options.timeoutMs ?? 0, session.requestTimeoutMs);
-  // No signal, since an abandoned grant could not be revoked. If it fails, `detachLock` makes another.
-  let granted: Promise<Granted | undefined> | undefined = detacher.client
-    .grantLease(ttlMs, { timeoutMs })
-    .catch(() => undefined);
-  const giveUpLease = async (): Promise<void> => {
-    const unwanted = granted;
-    granted = undefined;
-    const lease = await unwanted;
-    if (lease !== undefined) await abandon(lease.id, detacher.revoker);
-  };
-  const onWait = (): void => {
-    void giveUpLease();
-    options.onWait?.();
-  };
-  const lock = await Lock.acquire(session, key, { ...options, onWait }).catch(async (error: unknown) => {
-    const revoked = giveUpLease();
-    // A program may exit after such an error. A timeout or an abort must be prompt.
-    if (isFinal(error, true) && options.signal?.aborted !== true) await revoked;
-    throw error;
-  });
-  return detachLock(detacher, lock, ttlMs, options, await granted);
-}
-
-/**
- * Moves a held lock's entry from the session to the `granted` lease or a new one, or else releases the lock
- * and rejects. The entry keeps its place and token. A contender waits on its session, so that one that dies in
- * the queue delays the others by a session's TTL, and not by the lock's.
+ * Moves a held lock's entry from the session to a new lease, or else releases the lock and rejects. The entry
+ * keeps its place and token. A contender waits on its session, so that one that dies in the queue delays the
+ * others by a session's TTL, and not by the lock's.
  */
 export async function detachLock(
-  { client, revoker }: Detacher,
+  client: LeaseClient,
   lock: Lock,
   ttlMs: number,
   { value = "", signal }: DetachedLockOptions,
-  granted?: Granted,
+  revoker: Revoker,
 ): Promise<DetachedLock> {
   const contender = Held.contenderOf(lock);
   let lease: number | undefined;
   try {
-    ({ id: lease } = granted ?? (await client.grantLease(ttlMs, { signal })));
+    ({ id: lease } = await client.grantLease(ttlMs, { signal }));
     // Without the fence, this put would recreate an entry that has been deleted.
     await client.put(lock.path, value, { lease, fence: lock, signal });
     // After a loss, the contender is already deleting the entry.

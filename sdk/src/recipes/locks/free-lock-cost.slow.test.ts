@@ -115,49 +115,6 @@ describe("a semaphore", () => {
   });
 });
 
-describe("a detached lock", () => {
-  it("that is free requests its lease together with the lock", async () => {
-    const node = await startNode();
-    const client = await open(node);
-    expect(await roundTrips(node, () => client.lockDetached("/l", 5_000))).toEqual([
-      ["grant", "txn"],
-      ["put"],
-    ]);
-  });
-
-  it("has no lease while it waits, so that its TTL starts when it is acquired", async () => {
-    const node = await startNode();
-    const client = await open(node);
-    const held = await client.lock("/l");
-    const waiting = client.lockDetached("/l", 5_000);
-    await eventually(() => below(node, "/l").length === 2 && node.store.leases.size === 1);
-    await held.release();
-    const { lease } = await waiting;
-    expect(node.store.leases).toEqual(new Set([client.sessionId, lease]));
-  });
-
-  it("that is rejected has revoked its lease by then", async () => {
-    const node = await startNode();
-    const client = await open(node);
-    await client.readLock("/l");
-    await expect(client.lockDetached("/l", 5_000)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
-    expect(node.store.leases).toEqual(new Set([client.sessionId]));
-  });
-
-  it("that is aborted before the response leaves neither an entry nor a lease", async () => {
-    const node = await startNode();
-    const client = await open(node);
-    const [answers, abort] = [Promise.withResolvers(), new AbortController()];
-    node.answersAfter = answers.promise;
-    const acquiring = client.lockDetached("/l", 5_000, { signal: abort.signal });
-    await eventually(() => node.store.leases.size === 2 && below(node, "/l").length === 1);
-    abort.abort();
-    await expect(acquiring).rejects.toMatchObject({ code: "CANCELLED" });
-    answers.resolve();
-    await eventually(() => node.store.leases.size === 1 && below(node, "/l").length === 0);
-  });
-});
-
 it("lockAll takes the free keys behind a busy one in one round trip", async () => {
   const node = await startNode();
   const client = await open(node);
