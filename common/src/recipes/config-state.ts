@@ -64,15 +64,8 @@ export interface StoredSchema {
   readonly modRevision: number;
 }
 
-/**
- * Reads the entries of the subtree, and ignores those that are neither documents nor versions. The `known`
- * documents, from an earlier state of the same history, are not parsed again unless they have changed.
- */
-export function readStoredState(
-  paths: Readonly<ConfigPaths>,
-  entries: readonly ConfigEntry[],
-  known?: StoredState["documents"],
-): StoredState {
+/** Reads the entries of the subtree, and ignores those that are neither documents nor versions. */
+export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly ConfigEntry[]): StoredState {
   const documents = new Map<string, StoredDocument>();
   const issues: SchemaIssue[] = [];
   const versionEntries = new Map<string, ConfigEntry>();
@@ -85,9 +78,7 @@ export function readStoredState(
     if (revisions.has(path)) versionEntries.set(path, entry);
     else if (path === paths.schema) schema = { text: entry.text(), modRevision };
     else if (name !== undefined) {
-      const earlier = known?.get(name);
-      const isKnown = earlier?.modRevision === modRevision && earlier.value !== undefined;
-      documents.set(name, isKnown ? earlier : { value: jsonOf(name, entry, issues), modRevision });
+      documents.set(name, { value: jsonOf(name, entry, issues), modRevision });
       revision = Math.max(revision, modRevision);
     }
   }

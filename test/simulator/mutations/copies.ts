@@ -36,8 +36,8 @@ export const copyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/config/config-reader.ts",
-        find: "validated(this.#schemas, values, stored.issues, unchanged)",
-        replace: "validated(this.#schemas, values, [], unchanged)",
+        find: "validated(this.#schemas, values, stored.issues)",
+        replace: "validated(this.#schemas, values)",
       },
     ],
   },

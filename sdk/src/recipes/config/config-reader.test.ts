@@ -1,4 +1,3 @@
-import * as v from "valibot";
 import { expect, it } from "vitest";
 import { ConfigReader } from "./config-reader.js";
 
@@ -24,26 +23,4 @@ it("does not start on another history that has no documents", async () => {
   await expect(readerIn("b".repeat(16)).start("a".repeat(16))).rejects.toMatchObject({
     code: "HISTORY_CHANGED",
   });
-});
-
-it("reads a document again in a new history, although its revision is the same", async () => {
-  const stateOf = (history: string, value: string) => ({
-    history,
-    entries: () => [{ path: "/config/a", modRevision: 5, json: () => value }],
-  });
-  let changed = () => undefined;
-  const cache = {
-    ...stateOf("a".repeat(16), "old"),
-    silentMs: 0,
-    signal: new AbortController().signal,
-    onChange: (listener) => {
-      changed = listener;
-    },
-  };
-  const reader = new ConfigReader(cache, "/config", { a: v.string() }, undefined);
-  await reader.start(cache.history);
-  Object.assign(cache, stateOf("b".repeat(16), "new"));
-  changed();
-  await reader.catchingUp;
-  expect(reader.current.documents).toEqual({ a: "new" });
 });

@@ -36,8 +36,6 @@ export class ConfigReader<Of extends Schemas> {
   /** The values that stand in for the documents that a new history lacks. */
   #kept: Values = new Map();
   #current: ReadState<Of> | undefined;
-  /** The last valid state that this history has stored, and what the schemas made of it. */
-  #lastValid: (Omit<ConfigState<Of>, "revision"> & { readonly stored: StoredState["documents"] }) | undefined;
   /** Whether `#current` was read from the cluster, rather than from a fallback. */
   #hasRead = false;
   /** Whether a newer state is waiting to be processed. */
@@ -104,10 +102,7 @@ export class ConfigReader<Of extends Schemas> {
   async #readStates(): Promise<void> {
     while (this.#behind && !this.#cache.signal.aborted) {
       this.#behind = false;
-      const { history, signal } = this.#cache;
-      if (this.#lastValid?.history !== history) this.#lastValid = undefined;
-      const stored = readStoredState(this.#paths, this.#cache.entries(), this.#lastValid?.stored);
-      await doneOrAborted(this.#readState(stored, history), signal);
+      await doneOrAborted(this.#readState(this.stored, this.#cache.history), this.#cache.signal);
     }
     this.#catchingUp = undefined;
   }
@@ -118,25 +113,13 @@ export class ConfigReader<Of extends Schemas> {
     const isEmptyNewHistory = this.#kept.size > 0 && stored.documents.size === 0;
     if (isEmptyNewHistory) return;
     const values = new Map([...this.#kept, ...valuesAfter(stored)]);
-    const unchanged = this.#unchangedDocuments(stored);
-    const { documents, issues } = await validated(this.#schemas, values, stored.issues, unchanged);
+    const { documents, issues } = await validated(this.#schemas, values, stored.issues);
     if (issues === undefined) {
-      this.#lastValid = { documents, history, stored: stored.documents };
       this.#acceptValid(stored, { documents, revision: stored.revision, history, values });
       return;
     }
     this.#reportProblem(stored.revision, issues);
     if (!this.#hasRead) await this.#useNewestValidVersion(stored, history);
-  }
-
-  /** The validated documents whose keys have not been written since the last valid state. */
-  #unchangedDocuments(stored: StoredState): Map<string, unknown> {
-    const unchanged = new Map<string, unknown>();
-    const last = this.#lastValid;
-    for (const [name, document] of stored.documents) {
-      if (last?.stored.get(name) === document) unchanged.set(name, last.documents[name]);
-    }
-    return unchanged;
   }
 
   #acceptValid(stored: StoredState, state: ReadState<Of>): void {

@@ -312,19 +312,28 @@ describe("a configuration", () => {
   });
 });
 
-it("a reader parses and validates only the documents that have changed, and no version", async () => {
-  const checked: unknown[] = [];
-  const recorded = v.custom((value) => checked.push(value) > 0);
+it("a reader parses no version when a document changes", async () => {
   const client = await open();
-  await using config = await client.config("/c", { a: recorded, b: recorded });
+  await using config = await client.config("/c", { a: v.unknown(), b: v.unknown() });
   for (let b = 1; b <= 5; b += 1) await config.publish({ a: "first", b });
-  await using reader = await client.config("/c", { a: recorded, b: recorded });
-  await config.close();
-  checked.length = 0;
   using parse = vi.spyOn(JSON, "parse");
   await client.put("/c/a", '"second"');
-  await eventually(() => reader.documents.a === "second");
-  expect(reader.documents).toEqual({ a: "second", b: 5 });
-  expect(checked).toEqual(["second"]);
-  expect(parse.mock.calls).toEqual([['"second"']]);
+  await eventually(() => config.documents.a === "second");
+  expect(parse.mock.calls.filter(([text]) => text.includes('"documents"'))).toEqual([]);
+});
+
+it("what a listener changes in a document does not reach the next state", async () => {
+  const client = await open();
+  await using config = await client.config("/c", { limits: v.any(), flag: v.any() });
+  await config.publish({ limits: { timeout: 5 }, flag: 0 });
+  const timeouts: number[] = [];
+  config.onChange(({ documents }) => {
+    documents.limits.timeout *= 1_000;
+    timeouts.push(documents.limits.timeout);
+  });
+  for (const flag of [1, 2]) {
+    await client.put("/c/flag", `${flag}`);
+    await eventually(() => config.documents.flag === flag);
+  }
+  expect(timeouts).toEqual([5_000, 5_000]);
 });

@@ -25,14 +25,12 @@ export type Validated<Of extends Schemas> =
 
 /**
  * Validates each document. A missing one is passed to its schema as undefined, so that the schema can have a
- * default. `unreadable` has the issues of those that are not valid JSON. `unchanged` has the earlier results
- * of those that need no validation.
+ * default. `unreadable` has the issues of those that are not valid JSON.
  */
 export async function validated<Of extends Schemas>(
   schemas: Of,
   given: ReadonlyMap<string, unknown>,
   unreadable: readonly DocumentIssue[] = [],
-  unchanged: ReadonlyMap<string, unknown> = new Map(),
 ): Promise<Validated<Of>> {
   const documents: Record<string, unknown> = {};
   const issues: DocumentIssue[] = [];
@@ -40,10 +38,6 @@ export async function validated<Of extends Schemas>(
     const known = unreadable.find(({ document }) => document === name);
     if (known !== undefined) {
       issues.push(known);
-      continue;
-    }
-    if (unchanged.has(name)) {
-      documents[name] = unchanged.get(name);
       continue;
     }
     try {
