@@ -10,14 +10,14 @@ import type { Results, Row, TrialRow } from "./results.js";
 const DOCUMENT = join(root, "docs/performance.md");
 const LOADS = "## Side by side";
 const SECURED = "## With TLS and authentication";
-const DETAILS = join(root, "docs/benchmark-results.md");
+const DETAILS = join(root, "test/bench/RESULTS.md");
 const LATENCY = "## Latency, CPU time and memory";
 const TIMEOUT_NOTE = "Waits of 5 s and 10 s are the trial's request timeout, after which the client retries.";
 const PLOT = join(root, "docs/performance.svg");
 
 /**
  * Updates the docs from a results file written with `--output`: throughput and its plot in
- * docs/performance.md, and the rest in docs/benchmark-results.md. The tables of other trials stay.
+ * docs/performance.md, and the rest in test/bench/RESULTS.md. The tables of other trials stay.
  */
 export function documentResults([file, ...others]: string[]): void {
   if (file === undefined || file.startsWith("-") || others.length > 0) {

@@ -46,13 +46,13 @@ function shown(value: number | undefined): string {
   return value === undefined ? "–" : inDigits(value);
 }
 
-/** Returns the heading and body of the run's section in docs/benchmark-results.md. */
+/** Returns the heading and body of the run's section in test/bench/RESULTS.md. */
 export function storageSection(results: StorageResults): readonly [heading: string, text: string] {
   const isCompared = results.systems.length > 1;
   const batch = (results.batch ?? 1) > 1 ? ` --batch ${results.batch}` : "";
   const command = `npm run bench -- storage${isCompared ? " --peers etcd" : ""} --megabytes ${results.megabytes}${batch}`;
   const text = [
-    `${measuredOn(results)}, by\n\`${command}\` ([method](performance.md#storage-benchmark)). Lower is better.`,
+    `${measuredOn(results)}, by\n\`${command}\` ([method](README.md#storage-benchmark)). Lower is better.`,
     // Omit the target and verdict columns.
     markdownTable(storageTable(results).map((row) => row.slice(0, 4))),
     ...results.notes,

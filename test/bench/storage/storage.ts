@@ -14,7 +14,7 @@ import { type StorageResults, storageSection, storageTable } from "./report.js";
 import { slowDiskCases } from "./slow-disk.js";
 import { smallValueCases } from "./small-values.js";
 
-const DOCUMENT = join(root, "docs/benchmark-results.md");
+const DOCUMENT = join(root, "test/bench/RESULTS.md");
 const caseNames = Object.keys(storageCases) as StorageCase[];
 
 const USAGE = `npm run bench -- storage [options]
@@ -24,7 +24,7 @@ const USAGE = `npm run bench -- storage [options]
   --batch 1           puts in each call that fills it, up to 64; transactions fill it faster
   --output FILE       also write the results as JSON
   --from FILE         take the results from such a file instead of measuring
-  --write             put the results into docs/benchmark-results.md; a run without etcd has its own table
+  --write             put the results into test/bench/RESULTS.md; a run without etcd has its own table
 
 Cases:
 ${caseNames.map((name) => `  ${name.padEnd(20)}${storageCases[name]}`).join("\n")}
