@@ -390,9 +390,11 @@ export class QuorateClient extends Handle implements Quorate {
 
   #detach(lock: Lock, ttlMs: number, options: DetachedLockOptions): Promise<DetachedLock> {
     const { unary, closed } = this.#parts;
-    // If the hand-over fails, the new lease is revoked without the session, which may have ended.
-    const revoke = (lease: number): Promise<void> => revokeLease(unary, lease, {});
-    return detachLock(this, lock, ttlMs, options, { revoke, closed });
+    return detachLock(this, lock, ttlMs, options, {
+      grant: (lease, leaseTtlMs) => grantLease(this.#routes.runner, leaseTtlMs, {}, lease),
+      revoke: (lease) => revokeLease(unary, lease, {}),
+      closed,
+    });
   }
 
   renewLock(...args: Parameters<Quorate["renewLock"]>): Promise<number> {

@@ -14,11 +14,15 @@ export interface Granted {
   readonly ttlMs: number;
 }
 
-/** Grants a lease. Rejects with Fenced if the ownership given as `fence` is not held. */
+/**
+ * Grants a lease, with an ID that the server generates unless `id` is given. Rejects with Fenced if the ownership
+ * given as `fence` is not held.
+ */
 export async function grantLease(
   runner: OperationRunner,
   ttlMs: number,
   options: MutationOptions,
+  id = 0,
 ): Promise<Granted> {
   if (!(ttlMs >= bounds.durationMinMs && ttlMs <= bounds.durationMaxMs)) {
     throw new InvalidArgument(
@@ -28,7 +32,7 @@ export async function grantLease(
   const value = {
     $typeName: "quorate.v1.GrantRequest" as const,
     ttlMs: int64("ttlMs", Math.ceil(ttlMs)),
-    leaseId: 0n,
+    leaseId: BigInt(id),
     ...fencePart(options),
   };
   return runner.run(

@@ -1,7 +1,8 @@
+import { randomInt } from "node:crypto";
 import { revokeIfEmpty } from "#common/recipes/lock-holders";
 import { unless } from "#common/recipes/unless";
 import { isFinal } from "../../errors/classification.js";
-import { Fenced, InvalidArgument, LeaseNotFound } from "../../errors/quorate-error.js";
+import { Fenced, InvalidArgument, LeaseNotFound, OutcomeUnknown } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import type { DeleteOptions, GetOptions, Ownership, PutOptions } from "../../kv/options.js";
 import type { DeleteOutcome, PutOutcome } from "../../kv/outcome.js";
@@ -31,14 +32,17 @@ export interface DetachedLockId extends Pick<Ownership, "key" | "token"> {
 }
 
 /** The client methods that detached locks use. None of them needs a session. */
-interface LeaseClient extends Pick<Leases, "grantLease" | "keepLeaseAlive" | "leaseStatus" | "revokeLease"> {
+interface LeaseClient extends Pick<Leases, "keepLeaseAlive" | "leaseStatus" | "revokeLease"> {
   delete(path: string, options?: DeleteOptions): Promise<DeleteOutcome>;
   get(path: string, options?: GetOptions): Promise<Entry | undefined>;
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
 }
 
-/** Revokes leases without a session, which may have ended for good. */
-interface Revoker {
+/** The calls for a new lock's lease. */
+interface LeaseCalls {
+  /** Grants a lease with this ID, in order with the client's other writes. */
+  grant(lease: number, ttlMs: number): Promise<unknown>;
+  /** Revokes it without the session, which may have ended for good. */
   revoke(lease: number): Promise<void>;
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;
@@ -54,34 +58,44 @@ export async function detachLock(
   lock: Lock,
   ttlMs: number,
   { value = "", signal }: DetachedLockOptions,
-  revoker: Revoker,
+  leases: LeaseCalls,
 ): Promise<DetachedLock> {
   const contender = Held.contenderOf(lock);
-  let lease: number | undefined;
+  // With an ID of the client's choice, the grant and the put share a round trip and a commit.
+  const lease = randomLeaseId();
+  const granted = leases.grant(lease, ttlMs);
   try {
-    ({ id: lease } = await client.grantLease(ttlMs, { signal }));
     // Without the fence, this put would recreate an entry that has been deleted.
-    await client.put(lock.path, value, { lease, fence: lock, signal });
+    await Promise.all([granted, client.put(lock.path, value, { lease, fence: lock, signal })]);
     // After a loss, the contender is already deleting the entry.
     if (contender.loss !== undefined) throw contender.loss;
     contender.detach();
     return { key: lock.key, token: lock.token, lease };
   } catch (error) {
     // The release stops with the session, and the entry may already belong to the lease, so revoke that too.
-    const revoked = lease === undefined ? undefined : abandon(lease, revoker);
+    // A revocation must not overtake the grant, or hit somebody else's lease.
+    const revoke = (): Promise<void> => abandon(lease, leases);
+    const revoked = granted.then(revoke, (refusal) =>
+      refusal instanceof OutcomeUnknown ? revoke() : undefined,
+    );
     await Promise.all([contender.finish(), revoked]);
     throw error;
   }
 }
 
+/** Returns one of 2^51 IDs, all below those that the servers generate. */
+function randomLeaseId(): number {
+  return 2 ** 51 + randomInt(2 ** 27) * 2 ** 24 + randomInt(2 ** 24);
+}
+
 /** Revokes a lease. Resolves after the first attempt, but keeps trying until the client closes. */
-async function abandon(lease: number, revoker: Revoker, backoff = new RestartPause()): Promise<void> {
+async function abandon(lease: number, leases: LeaseCalls, backoff = new RestartPause()): Promise<void> {
   try {
-    await revoker.revoke(lease);
+    await leases.revoke(lease);
   } catch (error) {
-    if (error instanceof LeaseNotFound || isFinal(error) || revoker.closed.aborted) return;
+    if (error instanceof LeaseNotFound || isFinal(error) || leases.closed.aborted) return;
     backoff.failed(performance.now());
-    void backoff.wait(revoker.closed).then(() => abandon(lease, revoker, backoff));
+    void backoff.wait(leases.closed).then(() => abandon(lease, leases, backoff));
   }
 }
 

@@ -115,6 +115,12 @@ describe("a semaphore", () => {
   });
 });
 
+it("a free detached lock gets its lease and moves to it in one round trip", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  expect(await roundTrips(node, () => client.lockDetached("/l", 5_000))).toEqual([["txn"], ["grant", "put"]]);
+});
+
 it("lockAll takes the free keys behind a busy one in one round trip", async () => {
   const node = await startNode();
   const client = await open(node);
