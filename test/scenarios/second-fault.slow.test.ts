@@ -76,6 +76,32 @@ describe.each(["direct", "balancer"])("on the path %s", (path) => {
   );
 });
 
+it.each([
+  ["a long TTL", { sessionTtlMs: 60_000 }, (client) => client.put("/a", "")],
+  [
+    "calls with a long timeout beside them",
+    { session: false },
+    async (client) => {
+      client.get("/a", { timeoutMs: 30_000 }).catch(() => undefined);
+      await client.get("/b");
+    },
+  ],
+])("a leader that hangs after a restart fails no call of clients with %s", (_, options, call) =>
+  scenario(async (scene) => {
+    const { cluster, connect, advance } = scene;
+    const errors = [];
+    for (let i = 0; i < 8; i++) {
+      callSteadily(await connect(options), call, errors);
+      await advance(90);
+    }
+    await restartAll(scene);
+    await advance(1_500);
+    cluster.freeze(cluster.leader);
+    await advance(12_000);
+    expect(errors).toEqual([]);
+  }),
+);
+
 it("a lease does not wait for the search of a session with a longer TTL", () =>
   scenario(
     async (scene) => {

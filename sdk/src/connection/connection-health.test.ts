@@ -114,6 +114,32 @@ it("waits for a heartbeat that queues behind a large download", () => {
   expect(failsAfter(500)).toBe(true);
 });
 
+it.each([
+  [
+    "a download",
+    ({ failsAfter }) => {
+      vi.spyOn(channels, "receivedBytes").mockImplementation(() => 100 * performance.now());
+      failsAfter(5_000);
+    },
+    0,
+  ],
+  [
+    "a pause of the client",
+    () => {
+      vi.spyOn(performance, "now").mockReturnValue(performance.now() + 800);
+      vi.advanceTimersToNextTimer();
+    },
+    0,
+  ],
+  ["a slow node", ({ failsAfter }) => failsAfter(700), 1],
+])("only a slow node keeps the client patient: %s", (_, delay, count) => {
+  const client = waiting();
+  const wasNeeded = vi.spyOn(client.pool.patience, "wasNeeded");
+  delay(client);
+  client.beat(500);
+  expect(wasNeeded).toHaveBeenCalledTimes(count);
+});
+
 it("waits for an upload, during which nothing can be read, but not for longer than the slowest link needs", () => {
   const { connection, failsAfter } = waiting();
   connection.uploads.sent(1n, 900_000);

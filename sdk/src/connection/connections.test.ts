@@ -104,6 +104,20 @@ describe("dials", () => {
     },
   );
 
+  it("dials a silent node again although it has a second, unused connection", async () => {
+    const { network, connections, get } = owner();
+    const first = get(NODE, traffic.applicationWatches);
+    first.hold(traffic.applicationWatches);
+    await run(10);
+    const second = get(NODE, traffic.hellos);
+    await run(1_000);
+    first.release(traffic.applicationWatches);
+    connections.markSilent(second, performance.now() - 500);
+    expect([first, second]).not.toContain(get(NODE, traffic.hellos));
+    await run(10);
+    expect(network.dials).toHaveLength(3);
+  });
+
   it("does not dial again for a renewal that a call has joined", async () => {
     const { network, connections, get } = owner();
     const connection = get(NODE, traffic.renewals);

@@ -172,6 +172,14 @@ it("leaves each node at most once in half a minute while the whole cluster is sl
   expect(network.dials.toSorted()).toEqual(MEMBERS);
 });
 
+// Each move sends the pending operations again, so on a full link they would never complete.
+it("stays with its node while each renewal is about as slow as the previous one", async () => {
+  const { network } = await opened({ ttlMs: 2_000, latencyMs: 400 });
+  const stream = network.current;
+  await run(20_000);
+  expect(network.current).toBe(stream);
+});
+
 it("resumes after an outage during which one endpoint belonged to another cluster", async () => {
   const { session, fail } = await opened();
   fail("down", "foreign", "down");

@@ -53,8 +53,7 @@ export class SessionHealth extends ConnectionHealth {
       // the node must show a quorum, or its prompt rejections of the retries would pass for service.
       needsQuorum: () => this.#isRejected,
       bytesBeforePing: () => (this.#isWelcomed || this.#isRejected ? undefined : stream.uploadBytes()),
-      // A pending hello holds nobody up, because the search gives it only a head start.
-      waiter: () => (this.#isWelcomed ? stream.waiter() : {}),
+      waiter: () => stream.waiter(),
       servedAtMs: () => this.#servedAtMs,
       onChange: () => stream.onChange(),
     });

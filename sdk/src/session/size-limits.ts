@@ -1,4 +1,4 @@
-import type { SessionWelcome } from "@quorate/proto";
+import type { SizeLimits as ReportedLimits } from "@quorate/proto";
 import type { OperationRequest } from "../calls/operation.js";
 import { callName } from "../errors/call-name.js";
 import { TooLarge } from "../errors/quorate-error.js";
@@ -11,9 +11,9 @@ export class SizeLimits {
   readonly #valueBytesMax: number;
   readonly #requestBytesMax: number;
 
-  constructor({ valueBytesMax, requestBytesMax }: SessionWelcome) {
-    this.#valueBytesMax = Number(valueBytesMax ?? Number.POSITIVE_INFINITY);
-    this.#requestBytesMax = Number(requestBytesMax ?? Number.POSITIVE_INFINITY);
+  constructor({ valueBytesMax, requestBytesMax }: ReportedLimits) {
+    this.#valueBytesMax = Number(valueBytesMax);
+    this.#requestBytesMax = Number(requestBytesMax);
   }
 
   /** Throws TooLarge if the values alone exceed a limit. `estimatedBytes` is at least their total. */

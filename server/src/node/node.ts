@@ -565,13 +565,13 @@ export class Node {
   }
 
   /** Client endpoints of the members; the same object until they change. */
+  get memberEndpoints(): readonly string[] {
+    return this.#parts.leadership.memberEndpoints;
+  }
+
   /** The value limit that this node sets for the cluster when it leads. */
   get valueBytesMax(): number | undefined {
     return this.#parts.options.valueBytesMax;
-  }
-
-  get memberEndpoints(): readonly string[] {
-    return this.#parts.leadership.memberEndpoints;
   }
 
   /**

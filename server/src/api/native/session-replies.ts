@@ -99,7 +99,16 @@ export class SessionReplies {
   /** Sends a reply without operation results. */
   notify(
     about: Partial<
-      Pick<Reply, "welcome" | "leaderEndpoint" | "endpoints" | "stopping" | "sessions" | "clusterSessions">
+      Pick<
+        Reply,
+        | "welcome"
+        | "leaderEndpoint"
+        | "endpoints"
+        | "stopping"
+        | "sessions"
+        | "clusterSessions"
+        | "sizeLimits"
+      >
     >,
   ): void {
     this.#outflow.write({ ...this.#replyOf([]), ...about }, 0);

@@ -5,6 +5,7 @@ import {
   type SessionRequest,
   SessionService,
   type SessionWelcome,
+  type SizeLimits,
   type StreamHeartbeat,
 } from "@quorate/proto";
 import { overloaded, stopping } from "../../node/failure.js";
@@ -96,6 +97,7 @@ class SessionCall implements Client, WaitingStream {
   #isStandingBy = false;
   /** When the stream last sent results, or stopped being idle. */
   #progressAtMs = 0;
+  #reportedValueBytesMax = 0;
   #reportedSessions = 0;
   #reportedClusterSessions = 0;
   #leaderEndpoint = "";
@@ -270,6 +272,8 @@ class SessionCall implements Client, WaitingStream {
     }
     this.#operations.acknowledge({ user: this.user, sessionId: this.#sessionId, lowestPending });
     this.#updateCounts();
+    if (this.#valueBytesMax !== this.#reportedValueBytesMax && this.#state === "open")
+      this.#replies.notify({ sizeLimits: this.#reportLimits() });
   }
 
   /** Renews the session in place of its client, and as often. The next renewal makes up for a failure. */
@@ -367,18 +371,30 @@ class SessionCall implements Client, WaitingStream {
       node: this.#node.name,
       leaderEndpoint: this.#leaderEndpoint,
       ...this.#reportCounts(),
-      ...this.#sizeLimits(),
       ...(this.#heartbeats && { heartbeats: true }),
     };
     const dismissal = this.#sessions.isDismissed && { stopping: true };
-    this.#replies.notify({ welcome, endpoints: [...this.#memberEndpoints], ...dismissal });
+    this.#replies.notify({
+      welcome,
+      endpoints: [...this.#memberEndpoints],
+      sizeLimits: this.#reportLimits(),
+      ...dismissal,
+    });
   }
 
   /** This node's own limit counts too: while an operator raises it node by node, it may apply at any moment. */
-  #sizeLimits(): Pick<SessionWelcome, "valueBytesMax" | "requestBytesMax"> {
-    const agreed = this.#operations.state.requestLimits.valueBytesMax;
-    const limits = requestLimitsOf({ valueBytesMax: Math.max(agreed, this.#node.valueBytesMax ?? 0) });
-    return { valueBytesMax: BigInt(limits.valueBytesMax), requestBytesMax: BigInt(limits.requestBytesMax) };
+  get #valueBytesMax(): number {
+    return Math.max(this.#operations.state.requestLimits.valueBytesMax, this.#node.valueBytesMax ?? 0);
+  }
+
+  #reportLimits(): SizeLimits {
+    const { valueBytesMax, requestBytesMax } = requestLimitsOf({ valueBytesMax: this.#valueBytesMax });
+    this.#reportedValueBytesMax = valueBytesMax;
+    return {
+      $typeName: "quorate.v1.SizeLimits",
+      valueBytesMax: BigInt(valueBytesMax),
+      requestBytesMax: BigInt(requestBytesMax),
+    };
   }
 
   /** Tells the client if the leader or the members have changed. */

@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/session.proto.
  */
 export const file_quorate_v1_session: GenFile = /*@__PURE__*/
-  fileDesc("ChhxdW9yYXRlL3YxL3Nlc3Npb24ucHJvdG8SCnF1b3JhdGUudjEiNgoOT3V0Y29tZVJlcXVlc3QSEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBCKIAQoPT3V0Y29tZVJlc3BvbnNlEiQKB3ZlcmRpY3QYASABKA4yEy5xdW9yYXRlLnYxLlZlcmRpY3QSKwoGcmVzdWx0GAIgASgLMhsucXVvcmF0ZS52MS5PcGVyYXRpb25SZXN1bHQSIgoHcmVmdXNhbBgDIAEoCzIRLnF1b3JhdGUudjEuRXJyb3IirQEKDlNlc3Npb25SZXF1ZXN0EicKBWhlbGxvGAEgASgLMhgucXVvcmF0ZS52MS5TZXNzaW9uSGVsbG8SFgoObG93ZXN0X3BlbmRpbmcYAiABKAQSKQoKb3BlcmF0aW9ucxgDIAMoCzIVLnF1b3JhdGUudjEuT3BlcmF0aW9uEg0KBWNsb3NlGAQgASgIEhQKB3N0YW5kYnkYBSABKAhIAIgBAUIKCghfc3RhbmRieSLPAQoMU2Vzc2lvbkhlbGxvEhIKCnNlc3Npb25faWQYASABKAMSDgoGdHRsX21zGAIgASgDEhIKCmhpc3RvcnlfaWQYAyABKAkSFQoNc2Vlbl9yZXZpc2lvbhgEIAEoAxImCgZjbGllbnQYBSABKAsyFi5xdW9yYXRlLnYxLkNsaWVudEluZm8SFwoKaGVhcnRiZWF0cxgGIAEoCEgAiAEBEhQKB2hvbGRfbXMYByABKA1IAYgBAUINCgtfaGVhcnRiZWF0c0IKCghfaG9sZF9tcyL/AwoJT3BlcmF0aW9uEhAKCHNlcXVlbmNlGAEgASgEEiUKA3B1dBgCIAEoCzIWLnF1b3JhdGUudjEuUHV0UmVxdWVzdEgAEiUKA2dldBgDIAEoCzIWLnF1b3JhdGUudjEuR2V0UmVxdWVzdEgAEisKBmRlbGV0ZRgEIAEoCzIZLnF1b3JhdGUudjEuRGVsZXRlUmVxdWVzdEgAEiUKA3R4bhgFIAEoCzIWLnF1b3JhdGUudjEuVHhuUmVxdWVzdEgAEicKBGxpc3QYBiABKAsyFy5xdW9yYXRlLnYxLkxpc3RSZXF1ZXN0SAASMgoKa2VlcF9hbGl2ZRgHIAEoCzIcLnF1b3JhdGUudjEuS2VlcEFsaXZlUmVxdWVzdEgAEikKBWdyYW50GAggASgLMhgucXVvcmF0ZS52MS5HcmFudFJlcXVlc3RIABIrCgZyZXZva2UYCSABKAsyGS5xdW9yYXRlLnYxLlJldm9rZVJlcXVlc3RIABI1Cgx0aW1lX3RvX2xpdmUYCiABKAsyHS5xdW9yYXRlLnYxLlRpbWVUb0xpdmVSZXF1ZXN0SAASJwoFdHJhY2UYCyABKAsyGC5xdW9yYXRlLnYxLlRyYWNlQ29udGV4dBISCgVhZnRlchgMIAEoBEgBiAEBQgsKCW9wZXJhdGlvbkIICgZfYWZ0ZXIi+wIKDFNlc3Npb25SZXBseRIrCgd3ZWxjb21lGAEgASgLMhoucXVvcmF0ZS52MS5TZXNzaW9uV2VsY29tZRIsCgdyZXN1bHRzGAIgAygLMhsucXVvcmF0ZS52MS5PcGVyYXRpb25SZXN1bHQSFwoPbGVhZGVyX2VuZHBvaW50GAMgASgJEhEKCWVuZHBvaW50cxgEIAMoCRISCgpoaXN0b3J5X2lkGAUgASgJEhUKCHN0b3BwaW5nGAYgASgISACIAQESFQoIc2Vzc2lvbnMYByABKARIAYgBARIdChBjbHVzdGVyX3Nlc3Npb25zGAggASgESAKIAQESFgoJcXVldWVkX21zGAkgASgNSAOIAQESLgoJaGVhcnRiZWF0GAogASgLMhsucXVvcmF0ZS52MS5TdHJlYW1IZWFydGJlYXRCCwoJX3N0b3BwaW5nQgsKCV9zZXNzaW9uc0ITChFfY2x1c3Rlcl9zZXNzaW9uc0IMCgpfcXVldWVkX21zIrECCg5TZXNzaW9uV2VsY29tZRISCgpzZXNzaW9uX2lkGAEgASgDEg4KBnR0bF9tcxgCIAEoAxIMCgRub2RlGAMgASgJEhcKD2xlYWRlcl9lbmRwb2ludBgEIAEoCRIQCghzZXNzaW9ucxgFIAEoBBIdChBjbHVzdGVyX3Nlc3Npb25zGAYgASgESACIAQESFwoKaGVhcnRiZWF0cxgHIAEoCEgBiAEBEhwKD3ZhbHVlX2J5dGVzX21heBgIIAEoBEgCiAEBEh4KEXJlcXVlc3RfYnl0ZXNfbWF4GAkgASgESAOIAQFCEwoRX2NsdXN0ZXJfc2Vzc2lvbnNCDQoLX2hlYXJ0YmVhdHNCEgoQX3ZhbHVlX2J5dGVzX21heEIUChJfcmVxdWVzdF9ieXRlc19tYXgi6AMKD09wZXJhdGlvblJlc3VsdBIQCghzZXF1ZW5jZRgBIAEoBBIiCgVlcnJvchgCIAEoCzIRLnF1b3JhdGUudjEuRXJyb3JIABImCgNwdXQYAyABKAsyFy5xdW9yYXRlLnYxLlB1dFJlc3BvbnNlSAASJgoDZ2V0GAQgASgLMhcucXVvcmF0ZS52MS5HZXRSZXNwb25zZUgAEiwKBmRlbGV0ZRgFIAEoCzIaLnF1b3JhdGUudjEuRGVsZXRlUmVzcG9uc2VIABImCgN0eG4YBiABKAsyFy5xdW9yYXRlLnYxLlR4blJlc3BvbnNlSAASKAoEbGlzdBgHIAEoCzIYLnF1b3JhdGUudjEuTGlzdFJlc3BvbnNlSAASMwoKa2VlcF9hbGl2ZRgIIAEoCzIdLnF1b3JhdGUudjEuS2VlcEFsaXZlUmVzcG9uc2VIABIqCgVncmFudBgJIAEoCzIZLnF1b3JhdGUudjEuR3JhbnRSZXNwb25zZUgAEiwKBnJldm9rZRgKIAEoCzIaLnF1b3JhdGUudjEuUmV2b2tlUmVzcG9uc2VIABI2Cgx0aW1lX3RvX2xpdmUYCyABKAsyHi5xdW9yYXRlLnYxLlRpbWVUb0xpdmVSZXNwb25zZUgAQggKBnJlc3VsdCpnCgdWZXJkaWN0EhcKE1ZFUkRJQ1RfVU5TUEVDSUZJRUQQABITCg9WRVJESUNUX0FQUExJRUQQARIXChNWRVJESUNUX05PVF9BUFBMSUVEEAISFQoRVkVSRElDVF9GT1JHT1RURU4QAzKZAQoOU2Vzc2lvblNlcnZpY2USQwoHQ29ubmVjdBIaLnF1b3JhdGUudjEuU2Vzc2lvblJlcXVlc3QaGC5xdW9yYXRlLnYxLlNlc3Npb25SZXBseSgBMAESQgoHT3V0Y29tZRIaLnF1b3JhdGUudjEuT3V0Y29tZVJlcXVlc3QaGy5xdW9yYXRlLnYxLk91dGNvbWVSZXNwb25zZWIGcHJvdG8z", [file_quorate_v1_kv, file_quorate_v1_lease, file_quorate_v1_types]);
+  fileDesc("ChhxdW9yYXRlL3YxL3Nlc3Npb24ucHJvdG8SCnF1b3JhdGUudjEiNgoOT3V0Y29tZVJlcXVlc3QSEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBCKIAQoPT3V0Y29tZVJlc3BvbnNlEiQKB3ZlcmRpY3QYASABKA4yEy5xdW9yYXRlLnYxLlZlcmRpY3QSKwoGcmVzdWx0GAIgASgLMhsucXVvcmF0ZS52MS5PcGVyYXRpb25SZXN1bHQSIgoHcmVmdXNhbBgDIAEoCzIRLnF1b3JhdGUudjEuRXJyb3IirQEKDlNlc3Npb25SZXF1ZXN0EicKBWhlbGxvGAEgASgLMhgucXVvcmF0ZS52MS5TZXNzaW9uSGVsbG8SFgoObG93ZXN0X3BlbmRpbmcYAiABKAQSKQoKb3BlcmF0aW9ucxgDIAMoCzIVLnF1b3JhdGUudjEuT3BlcmF0aW9uEg0KBWNsb3NlGAQgASgIEhQKB3N0YW5kYnkYBSABKAhIAIgBAUIKCghfc3RhbmRieSLPAQoMU2Vzc2lvbkhlbGxvEhIKCnNlc3Npb25faWQYASABKAMSDgoGdHRsX21zGAIgASgDEhIKCmhpc3RvcnlfaWQYAyABKAkSFQoNc2Vlbl9yZXZpc2lvbhgEIAEoAxImCgZjbGllbnQYBSABKAsyFi5xdW9yYXRlLnYxLkNsaWVudEluZm8SFwoKaGVhcnRiZWF0cxgGIAEoCEgAiAEBEhQKB2hvbGRfbXMYByABKA1IAYgBAUINCgtfaGVhcnRiZWF0c0IKCghfaG9sZF9tcyL/AwoJT3BlcmF0aW9uEhAKCHNlcXVlbmNlGAEgASgEEiUKA3B1dBgCIAEoCzIWLnF1b3JhdGUudjEuUHV0UmVxdWVzdEgAEiUKA2dldBgDIAEoCzIWLnF1b3JhdGUudjEuR2V0UmVxdWVzdEgAEisKBmRlbGV0ZRgEIAEoCzIZLnF1b3JhdGUudjEuRGVsZXRlUmVxdWVzdEgAEiUKA3R4bhgFIAEoCzIWLnF1b3JhdGUudjEuVHhuUmVxdWVzdEgAEicKBGxpc3QYBiABKAsyFy5xdW9yYXRlLnYxLkxpc3RSZXF1ZXN0SAASMgoKa2VlcF9hbGl2ZRgHIAEoCzIcLnF1b3JhdGUudjEuS2VlcEFsaXZlUmVxdWVzdEgAEikKBWdyYW50GAggASgLMhgucXVvcmF0ZS52MS5HcmFudFJlcXVlc3RIABIrCgZyZXZva2UYCSABKAsyGS5xdW9yYXRlLnYxLlJldm9rZVJlcXVlc3RIABI1Cgx0aW1lX3RvX2xpdmUYCiABKAsyHS5xdW9yYXRlLnYxLlRpbWVUb0xpdmVSZXF1ZXN0SAASJwoFdHJhY2UYCyABKAsyGC5xdW9yYXRlLnYxLlRyYWNlQ29udGV4dBISCgVhZnRlchgMIAEoBEgBiAEBQgsKCW9wZXJhdGlvbkIICgZfYWZ0ZXIiqAMKDFNlc3Npb25SZXBseRIrCgd3ZWxjb21lGAEgASgLMhoucXVvcmF0ZS52MS5TZXNzaW9uV2VsY29tZRIsCgdyZXN1bHRzGAIgAygLMhsucXVvcmF0ZS52MS5PcGVyYXRpb25SZXN1bHQSFwoPbGVhZGVyX2VuZHBvaW50GAMgASgJEhEKCWVuZHBvaW50cxgEIAMoCRISCgpoaXN0b3J5X2lkGAUgASgJEhUKCHN0b3BwaW5nGAYgASgISACIAQESFQoIc2Vzc2lvbnMYByABKARIAYgBARIdChBjbHVzdGVyX3Nlc3Npb25zGAggASgESAKIAQESFgoJcXVldWVkX21zGAkgASgNSAOIAQESLgoJaGVhcnRiZWF0GAogASgLMhsucXVvcmF0ZS52MS5TdHJlYW1IZWFydGJlYXQSKwoLc2l6ZV9saW1pdHMYCyABKAsyFi5xdW9yYXRlLnYxLlNpemVMaW1pdHNCCwoJX3N0b3BwaW5nQgsKCV9zZXNzaW9uc0ITChFfY2x1c3Rlcl9zZXNzaW9uc0IMCgpfcXVldWVkX21zIkAKClNpemVMaW1pdHMSFwoPdmFsdWVfYnl0ZXNfbWF4GAEgASgEEhkKEXJlcXVlc3RfYnl0ZXNfbWF4GAIgASgEIskBCg5TZXNzaW9uV2VsY29tZRISCgpzZXNzaW9uX2lkGAEgASgDEg4KBnR0bF9tcxgCIAEoAxIMCgRub2RlGAMgASgJEhcKD2xlYWRlcl9lbmRwb2ludBgEIAEoCRIQCghzZXNzaW9ucxgFIAEoBBIdChBjbHVzdGVyX3Nlc3Npb25zGAYgASgESACIAQESFwoKaGVhcnRiZWF0cxgHIAEoCEgBiAEBQhMKEV9jbHVzdGVyX3Nlc3Npb25zQg0KC19oZWFydGJlYXRzIugDCg9PcGVyYXRpb25SZXN1bHQSEAoIc2VxdWVuY2UYASABKAQSIgoFZXJyb3IYAiABKAsyES5xdW9yYXRlLnYxLkVycm9ySAASJgoDcHV0GAMgASgLMhcucXVvcmF0ZS52MS5QdXRSZXNwb25zZUgAEiYKA2dldBgEIAEoCzIXLnF1b3JhdGUudjEuR2V0UmVzcG9uc2VIABIsCgZkZWxldGUYBSABKAsyGi5xdW9yYXRlLnYxLkRlbGV0ZVJlc3BvbnNlSAASJgoDdHhuGAYgASgLMhcucXVvcmF0ZS52MS5UeG5SZXNwb25zZUgAEigKBGxpc3QYByABKAsyGC5xdW9yYXRlLnYxLkxpc3RSZXNwb25zZUgAEjMKCmtlZXBfYWxpdmUYCCABKAsyHS5xdW9yYXRlLnYxLktlZXBBbGl2ZVJlc3BvbnNlSAASKgoFZ3JhbnQYCSABKAsyGS5xdW9yYXRlLnYxLkdyYW50UmVzcG9uc2VIABIsCgZyZXZva2UYCiABKAsyGi5xdW9yYXRlLnYxLlJldm9rZVJlc3BvbnNlSAASNgoMdGltZV90b19saXZlGAsgASgLMh4ucXVvcmF0ZS52MS5UaW1lVG9MaXZlUmVzcG9uc2VIAEIICgZyZXN1bHQqZwoHVmVyZGljdBIXChNWRVJESUNUX1VOU1BFQ0lGSUVEEAASEwoPVkVSRElDVF9BUFBMSUVEEAESFwoTVkVSRElDVF9OT1RfQVBQTElFRBACEhUKEVZFUkRJQ1RfRk9SR09UVEVOEAMymQEKDlNlc3Npb25TZXJ2aWNlEkMKB0Nvbm5lY3QSGi5xdW9yYXRlLnYxLlNlc3Npb25SZXF1ZXN0GhgucXVvcmF0ZS52MS5TZXNzaW9uUmVwbHkoATABEkIKB091dGNvbWUSGi5xdW9yYXRlLnYxLk91dGNvbWVSZXF1ZXN0GhsucXVvcmF0ZS52MS5PdXRjb21lUmVzcG9uc2ViBnByb3RvMw", [file_quorate_v1_kv, file_quorate_v1_lease, file_quorate_v1_types]);
 
 /**
  * @generated from message quorate.v1.OutcomeRequest
@@ -383,6 +383,13 @@ export type SessionReply = Message<"quorate.v1.SessionReply"> & {
    * @generated from field: quorate.v1.StreamHeartbeat heartbeat = 10;
    */
   heartbeat?: StreamHeartbeat | undefined;
+
+  /**
+   * Sent with the welcome, and after a request if they have changed.
+   *
+   * @generated from field: quorate.v1.SizeLimits size_limits = 11;
+   */
+  sizeLimits?: SizeLimits | undefined;
 };
 
 /**
@@ -391,6 +398,34 @@ export type SessionReply = Message<"quorate.v1.SessionReply"> & {
  */
 export const SessionReplySchema: GenMessage<SessionReply> = /*@__PURE__*/
   messageDesc(file_quorate_v1_session, 5);
+
+/**
+ * The cluster refuses a larger operation. A client can refuse it first, and save an upload that delays its other requests.
+ *
+ * @generated from message quorate.v1.SizeLimits
+ */
+export type SizeLimits = Message<"quorate.v1.SizeLimits"> & {
+  /**
+   * The bytes of one value.
+   *
+   * @generated from field: uint64 value_bytes_max = 1;
+   */
+  valueBytesMax: bigint;
+
+  /**
+   * The bytes of all keys and values of one operation.
+   *
+   * @generated from field: uint64 request_bytes_max = 2;
+   */
+  requestBytesMax: bigint;
+};
+
+/**
+ * Describes the message quorate.v1.SizeLimits.
+ * Use `create(SizeLimitsSchema)` to create a new message.
+ */
+export const SizeLimitsSchema: GenMessage<SizeLimits> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_session, 6);
 
 /**
  * @generated from message quorate.v1.SessionWelcome
@@ -446,20 +481,6 @@ export type SessionWelcome = Message<"quorate.v1.SessionWelcome"> & {
    * @generated from field: optional bool heartbeats = 7;
    */
   heartbeats?: boolean | undefined;
-
-  /**
-   * The cluster refuses a larger value. A client can refuse it first, and save an upload that delays its other requests.
-   *
-   * @generated from field: optional uint64 value_bytes_max = 8;
-   */
-  valueBytesMax?: bigint | undefined;
-
-  /**
-   * The same for all keys and values of one operation.
-   *
-   * @generated from field: optional uint64 request_bytes_max = 9;
-   */
-  requestBytesMax?: bigint | undefined;
 };
 
 /**
@@ -467,7 +488,7 @@ export type SessionWelcome = Message<"quorate.v1.SessionWelcome"> & {
  * Use `create(SessionWelcomeSchema)` to create a new message.
  */
 export const SessionWelcomeSchema: GenMessage<SessionWelcome> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_session, 6);
+  messageDesc(file_quorate_v1_session, 7);
 
 /**
  * The result of the operation with the same sequence number.
@@ -575,7 +596,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
  * Use `create(OperationResultSchema)` to create a new message.
  */
 export const OperationResultSchema: GenMessage<OperationResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_session, 7);
+  messageDesc(file_quorate_v1_session, 8);
 
 /**
  * The outcome of a mutation.

@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { Operation, OperationResult, OutcomeRequest, OutcomeResponse, SessionHello, SessionReply, SessionRequest, SessionWelcome } from "./session_pb.js";
+import type { Operation, OperationResult, OutcomeRequest, OutcomeResponse, SessionHello, SessionReply, SessionRequest, SessionWelcome, SizeLimits } from "./session_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 import { readClientInfo, readError, readStreamHeartbeat, readTraceContext, writeClientInfo, writeError, writeStreamHeartbeat, writeTraceContext } from "./types_wire.js";
 import { readGrantRequest, readGrantResponse, readKeepAliveRequest, readKeepAliveResponse, readRevokeRequest, readRevokeResponse, readTimeToLiveRequest, readTimeToLiveResponse, writeGrantRequest, writeGrantResponse, writeKeepAliveRequest, writeKeepAliveResponse, writeRevokeRequest, writeRevokeResponse, writeTimeToLiveRequest, writeTimeToLiveResponse } from "./lease_wire.js";
@@ -332,6 +332,11 @@ export function readOperation(r: WireReader, end: number): Operation {
 
 export function writeSessionReply(w: WireWriter, m: Written<SessionReply>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.sizeLimits !== undefined) {
+    const end = w.length;
+    writeSizeLimits(w, m.sizeLimits);
+    w.lengthFrom(end, 90);
+  }
   if (m.heartbeat !== undefined) {
     const end = w.length;
     writeStreamHeartbeat(w, m.heartbeat);
@@ -412,6 +417,42 @@ export function readSessionReply(r: WireReader, end: number): SessionReply {
         if (m.heartbeat !== undefined) r.leave();
         m.heartbeat = readStreamHeartbeat(r, r.end(end));
         break;
+      case 90:
+        if (m.sizeLimits !== undefined) r.leave();
+        m.sizeLimits = readSizeLimits(r, r.end(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeSizeLimits(w: WireWriter, m: Written<SizeLimits>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.requestBytesMax != 0) {
+    w.uint64(m.requestBytesMax, 16);
+  }
+  if (m.valueBytesMax != 0) {
+    w.uint64(m.valueBytesMax, 8);
+  }
+}
+
+export function readSizeLimits(r: WireReader, end: number): SizeLimits {
+  const m: SizeLimits = {
+    $typeName: "quorate.v1.SizeLimits",
+    valueBytesMax: 0n,
+    requestBytesMax: 0n,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.valueBytesMax = r.uint64();
+        break;
+      case 16:
+        m.requestBytesMax = r.uint64();
+        break;
       default:
         r.leave();
     }
@@ -422,12 +463,6 @@ export function readSessionReply(r: WireReader, end: number): SessionReply {
 
 export function writeSessionWelcome(w: WireWriter, m: Written<SessionWelcome>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
-  if (m.requestBytesMax !== undefined) {
-    w.uint64(m.requestBytesMax, 72);
-  }
-  if (m.valueBytesMax !== undefined) {
-    w.uint64(m.valueBytesMax, 64);
-  }
   if (m.heartbeats !== undefined) {
     w.bool(m.heartbeats, 56);
   }
@@ -482,12 +517,6 @@ export function readSessionWelcome(r: WireReader, end: number): SessionWelcome {
         break;
       case 56:
         m.heartbeats = r.bool();
-        break;
-      case 64:
-        m.valueBytesMax = r.uint64();
-        break;
-      case 72:
-        m.requestBytesMax = r.uint64();
         break;
       default:
         r.leave();
