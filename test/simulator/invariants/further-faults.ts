@@ -1,4 +1,4 @@
-import { type ClientStatus, servableSinceMs } from "./progress.js";
+import { type ClientStatus, lostHandshakeMs, servableSinceMs } from "./progress.js";
 
 /**
  * The promise in docs/guarantees.md: a client is served within 3 s, even behind one address, and its waits are
@@ -9,6 +9,12 @@ export const SINGLE_FAULT_AFTER_MS = 11_000;
 /** Tells which faults began before a host's clients had got over the previous one. */
 export class FurtherFaults {
   readonly #latest = new Map<string, ClientStatus>();
+  readonly #stormMs: number;
+
+  /** `stormMs` is the time that nodes with slow handshakes need to accept all clients again. */
+  constructor(stormMs: number) {
+    this.#stormMs = stormMs;
+  }
 
   /** Returns the status with `isFurtherFault`. Call it for each host at each periodic check. */
   marked(status: ClientStatus): ClientStatus {
@@ -17,7 +23,7 @@ export class FurtherFaults {
     const follows = (isBalanced: boolean): boolean => {
       if (before === undefined || before.faultMs === 0) return false;
       const sinceMs = servableSinceMs(before, isBalanced) ?? status.faultMs;
-      return status.faultMs - sinceMs < SINGLE_FAULT_AFTER_MS;
+      return status.faultMs - sinceMs < SINGLE_FAULT_AFTER_MS + lostHandshakeMs(before, this.#stormMs);
     };
     const isFurtherFault = isSameFault
       ? before?.isFurtherFault

@@ -83,9 +83,7 @@ export function progressBounds({
         isFurtherFault ||
         plan?.path === "proxy" ||
         (plan?.path === "proxyPorts" && status.outageKind === "darkCluster");
-      // Only where handshakes are slow can a NAT forget those with all nodes midway.
-      const handshakeMs = status.outageKind === "forgetfulNat" && stormMs > 0 ? HANDSHAKE_MS : 0;
-      const promisedMs = (isPatient ? PATIENCE : 1) * PROMISED_MS + handshakeMs;
+      const promisedMs = (isPatient ? PATIENCE : 1) * PROMISED_MS + lostHandshakeMs(status, stormMs);
       return (promisedMs + addedMs) * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs + stormMs;
     },
     /** Time until a client reports that a session without renewals may have expired. */
@@ -134,6 +132,11 @@ export interface ClientStatus {
   readonly fleetSessions: number;
   /** Since when no node reachable by the client has had a path to a majority; undefined while one has. */
   readonly lostSinceMs: number | undefined;
+}
+
+/** Returns what the promise adds if a NAT forgets handshakes midway. That happens only where they are slow. */
+export function lostHandshakeMs({ outageKind }: ClientStatus, stormMs: number): number {
+  return outageKind === "forgetfulNat" && stormMs > 0 ? HANDSHAKE_MS : 0;
 }
 
 /** Returns the time from which the promised recovery time counts; undefined while nothing is promised. */

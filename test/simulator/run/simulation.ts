@@ -12,6 +12,7 @@ import { Clients } from "./clients.js";
 import { Convergence } from "./convergence.js";
 import { NotLive } from "./not-live.js";
 import type { SimulationOptions } from "./options.js";
+import { stormMs } from "./outage-theme.js";
 import type { SeedResult } from "./result.js";
 import type { RunParts } from "./run-parts.js";
 import { Stage } from "./stage.js";
@@ -28,13 +29,14 @@ export class Simulation {
   readonly #options: SimulationOptions;
   readonly #stage: Stage;
   readonly #administrator: Administrator;
-  readonly #furtherFaults = new FurtherFaults();
+  readonly #furtherFaults: FurtherFaults;
   readonly #nemesis: Nemesis;
   readonly #clients: Clients;
   readonly #convergence: Convergence;
 
   constructor(options: SimulationOptions) {
     this.#options = options;
+    this.#furtherFaults = new FurtherFaults(stormMs(options));
     this.#stage = new Stage(options);
     const { world, random, network, observer, cluster, lives, outageLog } = this.#stage;
     this.#administrator = new Administrator(world, cluster, random.fork(3), options, observer, (error) =>
