@@ -1,5 +1,6 @@
 import type { SimulatedNode } from "../cluster/simulated-node.js";
 import { SINGLE_FAULT_AFTER_MS } from "../invariants/further-faults.js";
+import { lostHandshakeMs } from "../invariants/progress.js";
 import { stormMs } from "../run/outage-theme.js";
 import { lagFor } from "./lag.js";
 import { between } from "./links.js";
@@ -86,9 +87,10 @@ export function outage(scene: Scene): boolean {
   const hit = total.has(name) || name === "forgetfulNat" ? nodes : zone;
   const untilMs = world.nowMs + durationMs + (total.has(name) ? REST_MS + stormMs(scene.options) : 0);
   const servableMs = world.nowMs + (total.has(name) ? durationMs : 0);
+  const lostMs = lostHandshakeMs({ outageKind: name }, stormMs(scene.options));
   const singleAtMs = random.chance(FURTHER_FAULT_SHARE)
     ? 0
-    : servableMs + ELECTION_MS + SINGLE_FAULT_AFTER_MS;
+    : servableMs + ELECTION_MS + SINGLE_FAULT_AFTER_MS + lostMs;
   freeAtMs.set(network, Math.max(untilMs + REST_MS, singleAtMs));
   scene.outageLog.began({ kind: name, nodes: namesOf(hit), hitsLeader: hit.includes(leader), untilMs });
   const clients = scene.clients().map(({ host }) => host);

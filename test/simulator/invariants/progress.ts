@@ -135,7 +135,7 @@ export interface ClientStatus {
 }
 
 /** Returns what the promise adds if a NAT forgets handshakes midway. That happens only where they are slow. */
-export function lostHandshakeMs({ outageKind }: ClientStatus, stormMs: number): number {
+export function lostHandshakeMs({ outageKind }: Pick<ClientStatus, "outageKind">, stormMs: number): number {
   return outageKind === "forgetfulNat" && stormMs > 0 ? HANDSHAKE_MS : 0;
 }
 
