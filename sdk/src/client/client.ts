@@ -391,7 +391,8 @@ export class QuorateClient extends Handle implements Quorate {
   #detach(lock: Lock, ttlMs: number, options: DetachedLockOptions): Promise<DetachedLock> {
     const { unary, closed } = this.#parts;
     return detachLock(this, lock, ttlMs, options, {
-      grant: (lease, leaseTtlMs) => grantLease(this.#routes.runner, leaseTtlMs, {}, lease),
+      grant: (lease, leaseTtlMs) =>
+        grantLease(this.#routes.runner, leaseTtlMs, { signal: options.signal }, lease),
       revoke: (lease) => revokeLease(unary, lease, {}),
       closed,
     });

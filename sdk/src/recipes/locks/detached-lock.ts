@@ -73,7 +73,7 @@ export async function detachLock(
     return { key: lock.key, token: lock.token, lease };
   } catch (error) {
     // The release stops with the session, and the entry may already belong to the lease, so revoke that too.
-    // A revocation must not overtake the grant, or hit somebody else's lease.
+    // If the grant was refused, a lease with this ID is somebody else's.
     const revoke = (): Promise<void> => abandon(lease, leases);
     const revoked = granted.then(revoke, (refusal) =>
       refusal instanceof OutcomeUnknown ? revoke() : undefined,
