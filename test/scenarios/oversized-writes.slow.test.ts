@@ -26,3 +26,19 @@ it("a session follows a raised limit", () =>
     },
     { flags: { "value-bytes-max": String(3 * MIB) } },
   ));
+
+it("after a change of leader, a session leaves the decision to its node until it has the limits again", () =>
+  scenario(async ({ cluster, connect, advance, until, countTraffic }) => {
+    const { leader, followers } = cluster;
+    const client = await connect({ at: followers[0], sessionTtlMs: 600_000 });
+    cluster.kill(leader);
+    await until(() => cluster.leader !== undefined && cluster.leader !== leader);
+    await advance(1_000);
+    const requestsOfPut = async () => {
+      const traffic = countTraffic();
+      await expect(client.put("/a", value(3))).rejects.toMatchObject({ code: "TOO_LARGE" });
+      await advance(100);
+      return traffic().requests;
+    };
+    expect([await requestsOfPut(), await requestsOfPut()]).toEqual([1, 0]);
+  }));

@@ -45,7 +45,7 @@ export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestT
  */
 export class OperationSender {
   readonly queue: OperationQueue;
-  /** Undefined until a node has reported them. */
+  /** Undefined while they are not known. */
   sizeLimits: SizeLimits | undefined;
   readonly #options: SenderOptions;
   #flushScheduled = false;

@@ -405,6 +405,8 @@ class SessionCall implements Client, WaitingStream {
     const members = memberEndpoints === this.#memberEndpoints ? [] : [...memberEndpoints];
     this.#leaderEndpoint = leaderEndpoint;
     this.#memberEndpoints = memberEndpoints;
+    // The client forgets the size limits at a change of leader.
+    if (leader !== "") this.#reportedValueBytesMax = 0;
     if (leader !== "" || members.length > 0)
       this.#replies.notify({ leaderEndpoint: leader, endpoints: members });
   }

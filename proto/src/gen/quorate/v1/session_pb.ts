@@ -385,7 +385,7 @@ export type SessionReply = Message<"quorate.v1.SessionReply"> & {
   heartbeat?: StreamHeartbeat | undefined;
 
   /**
-   * Sent with the welcome, and after a request if they have changed.
+   * Sent with the welcome, and after a request if they or the leader have changed. A new leader voids the earlier ones.
    *
    * @generated from field: quorate.v1.SizeLimits size_limits = 11;
    */
