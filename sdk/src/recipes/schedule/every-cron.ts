@@ -120,7 +120,7 @@ class HeldJob {
       if (at === undefined) return;
       if (at > now) {
         // Recheck the wall clock periodically, since it may be adjusted.
-        await pauseUnlessAborted(Math.min(bounds.clockRefreshMs, at.getTime() - Date.now()), wake);
+        await pauseUnlessAborted(Math.min(bounds.clockRefreshMs, at.getTime() - now.getTime()), wake);
         continue;
       }
       last = at;
