@@ -1,11 +1,14 @@
 import { bounds } from "../bounds.js";
 import type { FleetPacing } from "./fleet-pacing.js";
 
+const UNLIMITED = Number.POSITIVE_INFINITY;
+/** The share of a waiter's time for the node that was serving it. A smaller one makes slow nodes lose sessions. */
+const VERDICT_SHARE = 1 / 2;
 /**
- * Into how many waits a waiter's time is divided. A verdict takes two. Behind one address, several of the
- * following attempts may reach the same hung node.
+ * The shares for each further node. Behind one address, several attempts may reach the same hung node. What is left
+ * of a TTL shrinks with each attempt, so its share can be larger.
  */
-const WAITS_PER_DEADLINE = 5;
+const ATTEMPT_SHARES = { timeout: 1 / 5, ttl: 1 / 3 };
 
 /** The deadlines of whoever waits, in milliseconds. An application's watch has none. */
 export interface Waiter {
@@ -58,24 +61,26 @@ export interface Waits {
  *
  * 1. Each wait is its usual length times the factor, plus the time that the fleet needs.
  * 2. Whoever waits for one node keeps enough time to try another. So a wait that holds up the next node grows
- *    to at most a fifth of the waiter's timeout, or of what is left of its TTL.
+ *    to at most a share of the waiter's timeout, or of what is left of its TTL.
  *
  * Invariant: no wait is shorter than usual, or shrinks as the factor grows. So slower nodes never get more work.
  */
 export function waitsFor({ factor, wasPrompt, fleet, waiter = {} }: Situation): Waits {
-  const patientMs = (usualMs: number): number => factor * usualMs + fleet.reconnectWindowMs;
   const { dialHeadStartMs, redialMs, repeatMs, silenceTimeoutMs } = bounds;
-  const timeMs = timeOf(waiter);
+  const { timeoutMs = UNLIMITED } = waiter;
+  const ttlLeftMs = liveTtlMs(waiter);
+  const patientMs = (usualMs: number): number => factor * usualMs + fleet.reconnectWindowMs;
+  const attemptMaxMs = Math.min(ATTEMPT_SHARES.timeout * timeoutMs, ATTEMPT_SHARES.ttl * ttlLeftMs);
   // A verdict replaces a connection. If every call could hasten one, the handshakes would keep slow nodes
   // overloaded for good. A TTL cannot do that, because it ends.
-  const verdictTimeMs = wasPrompt ? timeMs : timeOf({ ttlLeftMs: waiter.ttlLeftMs });
+  const verdictMaxMs = VERDICT_SHARE * Math.min(wasPrompt ? timeoutMs : UNLIMITED, ttlLeftMs);
   return {
     factor,
     responseMs: silenceTimeoutMs + fleet.staggerMs,
-    verdictMs: 2 * limited(factor * silenceTimeoutMs, silenceTimeoutMs, verdictTimeMs),
-    headStartMs: limited(patientMs(dialHeadStartMs), dialHeadStartMs, timeMs),
-    unacceptedHeadStartMs: limited(dialHeadStartMs + fleet.reconnectWindowMs, dialHeadStartMs, timeMs),
-    redialMs: limited(patientMs(redialMs), redialMs, timeMs),
+    verdictMs: limited(factor * 2 * silenceTimeoutMs, 2 * silenceTimeoutMs, verdictMaxMs),
+    headStartMs: limited(patientMs(dialHeadStartMs), dialHeadStartMs, attemptMaxMs),
+    unacceptedHeadStartMs: limited(dialHeadStartMs + fleet.reconnectWindowMs, dialHeadStartMs, attemptMaxMs),
+    redialMs: limited(patientMs(redialMs), redialMs, attemptMaxMs),
     creationMs: factor * bounds.sessionCreationMs,
     repeatMs: patientMs(repeatMs),
     pingSilenceMs: patientMs(silenceTimeoutMs),
@@ -83,22 +88,21 @@ export function waitsFor({ factor, wasPrompt, fleet, waiter = {} }: Situation): 
   };
 }
 
-function limited(wantedMs: number, usualMs: number, timeMs: number): number {
-  return Math.max(usualMs, Math.min(wantedMs, timeMs / WAITS_PER_DEADLINE));
+function limited(wantedMs: number, usualMs: number, maxMs: number): number {
+  return Math.max(usualMs, Math.min(wantedMs, maxMs));
 }
 
-/** Returns the milliseconds that the waiter has. */
-function timeOf({ timeoutMs = Number.POSITIVE_INFINITY, ttlLeftMs = 0 }: Waiter): number {
-  return ttlLeftMs > 0 ? Math.min(timeoutMs, ttlLeftMs) : timeoutMs;
+function liveTtlMs({ ttlLeftMs = 0 }: Waiter): number {
+  return ttlLeftMs > 0 ? ttlLeftMs : UNLIMITED;
 }
 
 /** Returns the deadlines of several who wait together: the nearest of each kind. */
 export function mostUrgent(waiters: Iterable<Waiter>): Waiter {
-  let timeoutMs = Number.POSITIVE_INFINITY;
-  let ttlLeftMs = Number.POSITIVE_INFINITY;
+  let timeoutMs = UNLIMITED;
+  let ttlLeftMs = UNLIMITED;
   for (const waiter of waiters) {
     timeoutMs = Math.min(timeoutMs, waiter.timeoutMs ?? timeoutMs);
-    ttlLeftMs = Math.min(ttlLeftMs, timeOf({ ttlLeftMs: waiter.ttlLeftMs }));
+    ttlLeftMs = Math.min(ttlLeftMs, liveTtlMs(waiter));
   }
   return { timeoutMs, ttlLeftMs };
 }
