@@ -33,12 +33,16 @@ describe.each(["direct", "balancer"])("on the path %s", (path) => {
     scenario(async (scene) => {
       const { cluster, connect, advance } = scene;
       const errors = [];
+      let isCounting = false;
+      const counted = (call) => (isCounting ? call : call.catch(() => undefined));
       for (let i = 0; i < 6; i++) {
-        callSteadily(await connect({ path }), (client) => client.put(`/keys/${i}`, ""), errors);
-        callSteadily(await connect({ path, session: false }), (client) => client.get("/a"), errors);
+        callSteadily(await connect({ path }), (client) => counted(client.put(`/keys/${i}`, "")), errors);
+        callSteadily(await connect({ path, session: false }), (client) => counted(client.get("/a")), errors);
       }
       await advance(6_000);
       await restartAll(scene);
+      // An earlier call may have spent most of its timeout on the restart.
+      isCounting = true;
       await advance(gapMs);
       cluster.freeze(cluster.leader);
       await advance(12_000);
@@ -151,4 +155,18 @@ it("a client with a busy event loop does not stay patient after a restart", () =
     await Promise.all([writer.put("/a", ""), client.get("/a", { timeoutMs: 60_000 })]);
     await until(() => watch.revision, 10_000);
     expect(now() - ledMs).toBeLessThan(2_000);
+  }));
+
+it("connections that a NAT has forgotten do not delay the failover from a later fault", () =>
+  scenario(async ({ cluster, connect, advance, now }) => {
+    const client = await connect({ followLeader: false });
+    for (const name of cluster.names) await client.status(cluster.endpoint(name));
+    cluster.forget("clients", cluster.names);
+    await client.put("/a", "");
+    const { name } = await client.status();
+    await advance(1_000);
+    cluster.cut(name, "clients");
+    const faultMs = now();
+    await client.put("/a", "");
+    expect(now() - faultMs).toBeLessThan(2_000);
   }));
