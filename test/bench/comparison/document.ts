@@ -75,7 +75,7 @@ function aboutSecured(results: Results): string {
   const compared = <Item>(items: readonly Item[]): Item[] => items.filter((_, i) => i === 0 || i === etcd);
   const rows = (results.secured ?? []).map((row) => ({ ...row, outcomes: compared(row.outcomes) }));
   const table = throughput({ ...results, systems: compared(results.systems), rows });
-  return `${measuredOn(results)}, in the same run, with \`--secure\`.\n\n${markdownTable(table)}`;
+  return `${measuredOn(results)}, with \`--secure\`.\n\n${markdownTable(table)}`;
 }
 
 /** Formats each system's latency, CPU time and memory usage as Markdown. */
