@@ -46,21 +46,10 @@ describe("dials", () => {
     network.dialMs = 5_000;
     network.healthOf = (endpoint) => (endpoint === NODE ? "healthy" : "dark");
     const [accepted, unaccepted] = MEMBERS.map((each) => get(each));
-    connections.searchStopped([accepted, unaccepted], false);
+    connections.dropUnaccepted([accepted, unaccepted]);
     expect(unaccepted.closed.aborted).toBe(true);
     await run(6_000);
     expect(accepted.isReady).toBe(true);
-  });
-
-  it("keeps a failed call's unaccepted dial only until a later call has been served", () => {
-    const { network, connections, get } = owner();
-    network.healthOf = () => "dark";
-    const dialling = get(NODE);
-    connections.searchStopped([dialling], true);
-    connections.searchStopped([], true);
-    expect(dialling.closed.aborted).toBe(false);
-    connections.searchStopped([], false);
-    expect(dialling.closed.aborted).toBe(true);
   });
 
   it.each([

@@ -42,8 +42,8 @@ export const connectionMutations: readonly Mutation[] = [
   },
   outage("handshake-is-abandoned", "a search that ends closes the handshakes that it began", "CLIENT", {
     file: connections,
-    find: "isUnaccepted(each) && each.isUsable",
-    replace: "!each.isEstablished && each.isUsable",
+    find: "isUnaccepted(each) && !each.isUsed",
+    replace: "!each.isEstablished && !each.isUsed",
   }),
   outage(
     "each-of-several-endpoints-is-one-node",
