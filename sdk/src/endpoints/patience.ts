@@ -1,8 +1,6 @@
 import { bounds } from "../bounds.js";
 import { elapsedMs } from "../process/elapsed.js";
-
-/** The milliseconds in which a client usually gives up on a node: for a response, and then for any data. */
-const VERDICT_MS = 2 * bounds.silenceTimeoutMs;
+import { USUAL_VERDICT_MS } from "./waits.js";
 
 /**
  * The factor by which a client lengthens its waits for a node (`waitsFor`).
@@ -67,13 +65,13 @@ export class Patience {
   /** The longest waits are for a cluster that has served nobody for as long as they take. */
   get #intervalMinMs(): number {
     const { factor } = this;
-    return factor * (factor < bounds.servedPatienceMax ? bounds.dialHeadStartMs : VERDICT_MS);
+    return factor * (factor < bounds.servedPatienceMax ? bounds.dialHeadStartMs : USUAL_VERDICT_MS);
   }
 
   /** Returns undefined after a quiet period, which is at least as long as a verdict on a silent node takes. */
   #factorAt(atMs: number): number | undefined {
     if (this.#factor === undefined || this.#servedAtMs === undefined) return this.#factor;
-    const quietMs = Math.max(bounds.quietMs, this.#factor * VERDICT_MS);
+    const quietMs = Math.max(bounds.quietMs, this.#factor * USUAL_VERDICT_MS);
     return atMs - this.#servedAtMs >= quietMs ? undefined : this.#factor;
   }
 }

@@ -1,6 +1,9 @@
 import { bounds } from "../bounds.js";
 import type { FleetPacing } from "./fleet-pacing.js";
 
+/** The milliseconds in which a client usually gives up on a node: for a response, and then for any data. */
+export const USUAL_VERDICT_MS = 2 * bounds.silenceTimeoutMs;
+
 const UNLIMITED = Number.POSITIVE_INFINITY;
 /** The share of a waiter's time for the node that was serving it. A smaller one makes slow nodes lose sessions. */
 const VERDICT_SHARE = 1 / 2;
@@ -77,7 +80,7 @@ export function waitsFor({ factor, wasPrompt, fleet, waiter = {} }: Situation): 
   return {
     factor,
     responseMs: silenceTimeoutMs + fleet.staggerMs,
-    verdictMs: limited(factor * 2 * silenceTimeoutMs, 2 * silenceTimeoutMs, verdictMaxMs),
+    verdictMs: limited(factor * USUAL_VERDICT_MS, USUAL_VERDICT_MS, verdictMaxMs),
     headStartMs: limited(patientMs(dialHeadStartMs), dialHeadStartMs, attemptMaxMs),
     unacceptedHeadStartMs: limited(dialHeadStartMs + fleet.reconnectWindowMs, dialHeadStartMs, attemptMaxMs),
     redialMs: limited(patientMs(redialMs), redialMs, attemptMaxMs),
