@@ -55,7 +55,7 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
   ["backup", ["operations", "node", "state-machine", "storage", "bounds"]],
   ["repair", ["node", "storage", "state-machine", "codec", "raft", "options", "bounds"]],
   ["operations", ["node", "codec", "state-machine", "options", "bounds"]],
-  ["api/bounds", []],
+  ["api/bounds", ["options"]],
   ["api/grpc", ["api/bounds", "operations", "node", "state-machine", "transport", "bounds"]],
   [
     "api/native",

@@ -1,3 +1,5 @@
+import { TXN_OPERATIONS_HIGHEST } from "../options/server-options.js";
+
 const values = {
   /**
    * Range responses of at least this many bytes are encoded while they are sent, and never held in memory in
@@ -24,7 +26,7 @@ const values = {
    * Maximum number of messages in one list of a request: the highest `--txn-operations-max`. A transaction that
    * is far too long is thus refused before it is decoded.
    */
-  requestListMax: 16_384,
+  requestListMax: TXN_OPERATIONS_HIGHEST,
 
   /** Maximum number of operations in flight per session stream. */
   sessionInFlightMax: 65_536,

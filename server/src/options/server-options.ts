@@ -30,6 +30,9 @@ export const LEADER_PRIORITY_USUAL = 50;
 /** The highest `leaderPriority`, and its default in `leaderZone`. */
 const LEADER_PRIORITY_MAX = 100;
 
+/** The highest `--txn-operations-max`. */
+export const TXN_OPERATIONS_HIGHEST = 16_384;
+
 function readZone(given: string, flag: string): string {
   if (given === "" || isMemberName(given)) return given;
   throw new ConfigurationError(`${flag} must be ${MEMBER_NAME_FORM}; got "${given}"`);
@@ -392,7 +395,7 @@ export const optionDefinitions = {
     unit: "",
     default: 128,
     min: 128,
-    max: 16_384,
+    max: TXN_OPERATIONS_HIGHEST,
   }),
   diskSpaceMinBytes: integer({
     help: "Bytes that must stay free on the disk of the data directory",
