@@ -17,6 +17,7 @@ export const MEMBERS = ["10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"];
 class ScriptedCall extends EventEmitter {
   readonly endpoint: string;
   readonly #network: ScriptedNetwork;
+  #redelivery: NodeJS.Timeout | undefined;
 
   constructor(network: ScriptedNetwork, endpoint: string) {
     super();
@@ -24,13 +25,17 @@ class ScriptedCall extends EventEmitter {
     this.endpoint = endpoint;
   }
 
-  write({ hello, operations, close }: SessionRequest): boolean {
+  write(request: SessionRequest): boolean {
+    const { hello, operations, close } = request;
     const { healthOf, latencyMs, sessions, ttlMs, streams } = this.#network;
     const health = healthOf(this.endpoint);
     const reject = (code: ErrorCode): boolean =>
       this.emit("status", { code: status.UNAVAILABLE, details: health, metadata: trailer(code) });
     if (hello && health === "partitioned") setTimeout(reject, 500, ErrorCode.NO_QUORUM);
     if (hello && health === "foreign") setTimeout(reject, latencyMs, ErrorCode.HISTORY_CHANGED);
+    // As with TCP, a hello is not lost: the node reads it once it has recovered.
+    if (hello && (health === "hung" || health === "dark"))
+      this.#redelivery = setTimeout(() => this.write(request), 1_000);
     if (health !== "healthy" || close) return true;
     if (hello) streams.add(this);
     const counts = { sessions: BigInt(sessions), clusterSessions: BigInt(sessions) };
@@ -55,6 +60,7 @@ class ScriptedCall extends EventEmitter {
   }
 
   cancel(): void {
+    clearTimeout(this.#redelivery);
     this.#network.streams.delete(this);
   }
 }

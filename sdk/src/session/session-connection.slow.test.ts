@@ -175,9 +175,9 @@ it("leaves each node at most once in half a minute while the whole cluster is sl
 // Each move sends the pending operations again, so on a full link they would never complete.
 it("stays with its node while each renewal is about as slow as the previous one", async () => {
   const { network } = await opened({ ttlMs: 2_000, latencyMs: 400 });
-  const stream = network.current;
+  const hellos = vi.spyOn(network.streams, "add");
   await run(20_000);
-  expect(network.current).toBe(stream);
+  expect(hellos).not.toHaveBeenCalled();
 });
 
 it("resumes after an outage during which one endpoint belonged to another cluster", async () => {
