@@ -1,8 +1,10 @@
+import { fork } from "node:child_process";
+import { dirname, join } from "node:path";
 import { TcpProxy } from "@quorate/testing/network";
 import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually, sleep } from "../eventually.js";
-import { CliProcess, isAlive } from "./cli-run.js";
+import { CLI, CliProcess, isAlive } from "./cli-run.js";
 
 // Every command that runs a job ends it before its successor can start, without any option for that.
 
@@ -125,4 +127,14 @@ it("lock kills what a job leaves behind after SIGHUP, except a daemon in its own
   await eventually(() => !isAlive(left));
   expect(isAlive(daemon)).toBe(true);
   process.kill(daemon, "SIGKILL");
+});
+
+it("does not leave a waiting command of 0.7.0 holding its lock without a job, after an upgrade in place", async () => {
+  // This is how that release starts its job from the installed files. It then waits for a message or an exit.
+  const guardian = fork(join(dirname(CLI), "guardian.js"), ["5000", "group", "true"], { stdio: "ignore" });
+  try {
+    await eventually(() => guardian.exitCode !== null, "the guardian to exit");
+  } finally {
+    guardian.kill("SIGKILL");
+  }
 });

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
 import { type HeldCommand, type HeldOutcome, runHeldCommand as run } from "./held-command.js";
@@ -13,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Use the compiled file, because Node.js runs it directly. */
-const guardian = new URL("../../../dist/commands/lock/guardian.js", import.meta.url);
+const guardian = new URL("../../../dist/commands/lock/guardian-main.js", import.meta.url);
 const runHeldCommand = (held: HeldCommand): Promise<HeldOutcome> => run(held, guardian);
 
 const owned = new AbortController().signal;
@@ -67,6 +68,13 @@ describe("a command run under a lock", () => {
     await expect(runHeldCommand({ ...base, command: ["/nonexistent/command"] })).rejects.toMatchObject({
       exitCode: 127,
     });
+  });
+
+  it("asks for a restart if the guardian's program is no longer installed", async () => {
+    const removed = pathToFileURL(join(directory, "removed.js"));
+    await expect(run({ ...base, command: ["true"] }, removed)).rejects.toThrow(
+      /^true: its supervisor process could not start.*restart/,
+    );
   });
 
   it("does not start the command if the lock is already lost", async () => {

@@ -37,7 +37,11 @@ export interface HeldOutcome {
   readonly loss: Error | undefined;
 }
 
-const guardianUrl = new URL("./guardian.js", import.meta.url);
+/**
+ * A process that has waited for its lock may find another release's file here. Rename the file when its
+ * messages change, so that such a process fails, instead of holding the lock without a job.
+ */
+const guardianUrl = new URL("./guardian-main.js", import.meta.url);
 /** Signals that a terminal sends to its whole foreground process group on Ctrl-C, Ctrl-\\ and resize. */
 const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(["SIGINT", "SIGQUIT", "SIGWINCH"]);
 
@@ -138,9 +142,12 @@ class GuardedCommand {
       };
       const onError = (error: Error): void => reject(startFailure(program, "", error.message));
       // Emitted after the last message. The command may still run, so this process must kill it.
-      const onClose = (): void => {
+      const onClose = (code: number | null): void => {
         this.#processes?.signal("SIGKILL");
-        const words = "its supervisor process was killed, so the command was killed too";
+        const words =
+          code !== null && this.#processes === undefined
+            ? "its supervisor process could not start; if quorate was upgraded or moved, restart it"
+            : "its supervisor process was killed, so the command was killed too";
         reject(new CommandFailure(exitCode.failed, `${program}: ${words}`));
       };
       const release = (): void => {
