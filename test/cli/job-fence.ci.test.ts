@@ -51,6 +51,15 @@ it.each([
   expect((await quorate(["get", "/written"], env)).stdout).toContain(env.QUORATE_FENCE);
 });
 
+it("a job of semaphore writes while another client has held a permit for longer", async () => {
+  await using client = await cluster.connect();
+  await client.semaphore("/shared", 2);
+  const held = await quorate(["semaphore", "/shared", "--permits", "2", ...job]);
+  expect(held).toMatchObject({ code: 0, stderr: "" });
+  const late = await quorate(["put", "/written", "late"], { QUORATE_FENCE: held.stdout.trim() });
+  expect(late.code).toBe(5);
+});
+
 it("a job of cron writes under its fence", async () => {
   await using cron = new CliProcess(["cron", "/cron", "* * * * * *", ...job], {
     endpoints: cluster.endpoints,

@@ -1,3 +1,4 @@
+import { queueAt } from "@quorate/common/recipes/lock-queues";
 import type { MutationOptions } from "@quorate/sdk";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
@@ -34,5 +35,6 @@ export function readFence(
   if (key === undefined || token === undefined) {
     throw new CommandFailure(exitCode.usage, "--fence-key and --fence-token must be given together");
   }
-  return { fence: { key, token } };
+  // Every entry among a semaphore's holders has a permit, not only the oldest.
+  return { fence: { key, token, shared: queueAt(key).kind === "held" } };
 }
