@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { root } from "../simulator/build/bundle.js";
+import { connectApplication } from "./application.js";
 import type { Certificates } from "./certificates.js";
 import { checkCopy, copyVolumes, recoverTwice, restoreBackup, restoreSnapshot } from "./disasters.js";
 import {
@@ -151,6 +152,7 @@ export async function runScenario({
 
   if (mode !== "insecure") {
     await step("a stranger's pod calls every port", () => checkStranger(fresh, image, manual.directory));
+    await step("an application's credentials", () => connectApplication(fresh, manual));
   }
   await step("one pod deleted", () => restartOne(fresh));
   if (certificates !== undefined) {
