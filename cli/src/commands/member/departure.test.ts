@@ -63,5 +63,20 @@ it("keeps data that exists nowhere else", () => {
   const conflicting = sampleOf(healthy, healthy, { conflicting: true, unreadyReason: "a conflict" });
   expect(check(conflicting, { member: "n3", kind: "delete" })).toContain("the other members lack");
   expect(check(sampleOf(healthy), { member: "n1", kind: "delete" })).toContain("only 0 of 1 voters");
-  expect(check(sampleOf("down", healthy, healthy), { member: "n1" })).toBe("no leader responds");
+  expect(check(sampleOf("down", healthy, healthy), { member: "n1" })).toBe(
+    "no leader responds; n1: it does not respond",
+  );
+});
+
+it("says why a member does not respond, also if it is the leader", () => {
+  const refused = ({ members, nodes }: Sample): Sample => ({
+    members,
+    nodes: nodes.map((node) => (node.status ? node : { ...node, problem: "the token needs TLS" })),
+  });
+  expect(check(refused(sampleOf(healthy, healthy, "down")), {})).toContain(
+    "n3: it does not respond: the token needs TLS",
+  );
+  expect(check(refused(sampleOf("down", healthy, healthy)), {})).toBe(
+    "no leader responds; n1: it does not respond: the token needs TLS",
+  );
 });

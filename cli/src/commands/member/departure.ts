@@ -24,12 +24,16 @@ export type Sample = Pick<ClusterSurvey, "members" | "nodes">;
 export function obstaclesTo({ member, kind, voters }: Departure, earlier: Sample, now: Sample): string[] {
   const { members } = now;
   const leader = leaderIn(earlier);
-  if (leader === undefined || members.length === 0) return ["no leader responds"];
+  if (leader === undefined || members.length === 0) {
+    const silent = members.filter((each) => statusOf(each, now) === undefined);
+    return ["no leader responds", ...silent.map((each) => `${each.name}: ${silenceOf(each, now)}`)];
+  }
   const named = findMember(members, member);
   if (member !== undefined && named === undefined) return [`there is no member "${member}"`];
   const problems = new Map<MemberInfo, string>();
   for (const each of members) {
-    const problem = problemOf(statusOf(each, now), leader);
+    const status = statusOf(each, now);
+    const problem = status === undefined ? silenceOf(each, now) : problemOf(status, leader);
     if (problem !== undefined) problems.set(each, problem);
   }
   const voting = members.filter(({ learner }) => !learner);
@@ -76,8 +80,13 @@ function statusOf({ memberId }: MemberInfo, { nodes }: Sample): StatusInfo | und
   return nodes.find(({ status }) => status?.memberId === memberId)?.status;
 }
 
-function problemOf(status: StatusInfo | undefined, leader: StatusInfo): string | undefined {
-  if (status === undefined) return "it does not respond";
+/** The cause may be on the caller's side, such as its TLS settings. */
+function silenceOf(member: MemberInfo, { nodes }: Sample): string {
+  const cause = nodes.find(({ name }) => name === member.name)?.problem;
+  return cause ? `it does not respond: ${cause}` : "it does not respond";
+}
+
+function problemOf(status: StatusInfo, leader: StatusInfo): string | undefined {
   if (status.unreadyReason !== undefined) return status.unreadyReason;
   // A node that is ready may still follow another leader than the one that was asked.
   const follows = status.leaderId === leader.memberId && status.term === leader.term;
