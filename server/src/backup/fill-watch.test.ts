@@ -7,7 +7,9 @@ function fillings(keysAt, historiesAt = (_) => [], backupSecond = -1) {
   const watch = new FillWatch(at(0));
   return Array.from({ length: 3_600 }, (_, second) => second).filter((second) => {
     if (second === backupSecond) watch.backingUp(at(second), 1_000 * second);
-    return watch.observe(at(second), 1_000 * second);
+    const isFilled = watch.observe(at(second), 1_000 * second);
+    if (isFilled) watch.backingUp(at(second), 1_000 * second);
+    return isFilled;
   });
 }
 
@@ -23,6 +25,12 @@ it("notices a restore that adds few keys", () => {
 it("counts slow growth once for each doubling, and keys that come and go only once", () => {
   expect(fillings((second) => 10 + Math.floor(second / 30))).toEqual([340, 1_000, 2_320]);
   expect(fillings((second) => (second % 60 < 30 ? 0 : 100))).toEqual([40]);
+});
+
+it("does not use up the kept backups for a queue that gets a batch every minute", () => {
+  const batches = (seconds) => (second) => (second % 60 >= 30 && second % 60 < 30 + seconds ? 300 : 20);
+  expect(fillings(batches(3))).toEqual([]);
+  expect(fillings(batches(20))).toEqual([40]);
 });
 
 it("notices an import that refills the store, if a backup was made while it was emptied", () => {

@@ -36,7 +36,7 @@ export class FillWatch {
    * filling. A smaller loss is ignored, or else keys that come and go would use up the backups that are kept.
    */
   backingUp({ keyCount }: Contents, nowMs: number): void {
-    if (keyCount * backupBounds.backupEmptiedFactor >= this.#knownKeys) return;
+    if (!this.#isEmptied(keyCount)) return;
     this.#knownKeys = keyCount;
     this.#peak = { keys: keyCount, atMs: nowMs };
   }
@@ -57,8 +57,14 @@ export class FillWatch {
     this.#isFilling = !hasSettled;
     this.#latestMs = undefined;
     this.#knownKeys = this.#peak.keys;
+    // The keys have gone again, like a queue's batch. A backup now would make the next batch count too.
+    if (this.#isEmptied(keyCount)) return false;
     // File names have whole seconds, so a backup that begins now may be dated up to a second earlier.
     this.filledMs = nowMs - 1_000;
     return true;
+  }
+
+  #isEmptied(keyCount: number): boolean {
+    return keyCount * backupBounds.backupEmptiedFactor < this.#knownKeys;
   }
 }
