@@ -10,7 +10,7 @@ import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
 import { isCancellation } from "../ownership/cancellation.js";
 import type { WorkSource } from "../ownership/queue-client.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
-import type { Message } from "./message.js";
+import { type Message, reportedOutcome } from "./message.js";
 import type { ConsumeOptions } from "./options.js";
 
 /** The longest time before a message is delivered again, in milliseconds. */
@@ -120,6 +120,8 @@ async function processMessage({ message, counted }: Received, consuming: Consumi
       );
       return false;
     }
+    const outcome = reportedOutcome(message);
+    if (outcome !== undefined) return outcome === "done";
     report = retryTemporary(() => message.done({ timeoutMs }), message.signal);
     return true;
   } finally {

@@ -385,6 +385,19 @@ describe("a message queue", () => {
     expect([ready + delayed, taken, dead]).toEqual([1, 0, 0]);
   });
 
+  it("consume() accepts the outcome that its work has reported", async () => {
+    const mail = (await open(await startNode())).queue(path);
+    for (const text of ["1", "2"]) await mail.send(text);
+    const deliveries: string[] = [];
+    const work = async (_: AbortSignal, message: Message): Promise<void> => {
+      deliveries.push(message.text());
+      await (deliveries.length === 1 ? message.retry() : message.done());
+    };
+    const signal = AbortSignal.timeout(10_000);
+    await mail.consume(work, { countMax: 2, signal });
+    expect([signal.aborted, deliveries.sort()]).toEqual([false, ["1", "1", "2"]]);
+  });
+
   it("work that stops because of an abort does not count as failed", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);

@@ -22,6 +22,15 @@ interface Delivery {
   readonly isShuttingDown: () => boolean;
 }
 
+type Outcome = "done" | "retried";
+
+const outcomes = new WeakMap<Message, Outcome>();
+
+/** Returns the outcome that the cluster has recorded for a delivery, if its receiver has reported one. */
+export function reportedOutcome(message: Message): Outcome | undefined {
+  return outcomes.get(message);
+}
+
 /**
  * A delivered message. It belongs to this receiver until the receiver reports the outcome or its session
  * ends. Pass it as `fence` with every write for the message, so that the cluster rejects writes from a
@@ -133,7 +142,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   done(...args: [options?: CallOptions]): Promise<void> {
     const [options] = messageCalls.done(...args);
     noteRelease(this);
-    return inCall("message.done", this.#settle([], options));
+    return inCall("message.done", this.#settle("done", [], options));
   }
 
   /**
@@ -150,14 +159,14 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
     const counted = countedAttempts(this.#claim, this.#attemptsMax);
     if (counted >= this.#attemptsMax) {
       const letter = this.#paths.deadLetter(path);
-      return this.#settle([op.put(letter, this.value), op.put(`${letter}/reason`, reason)], call);
+      return this.#settle("retried", [op.put(letter, this.value), op.put(`${letter}/reason`, reason)], call);
     }
     const now = this.#clock.now();
     this.#retried = now;
     return now.then((nowMs) => {
       const history = { deliveries: attempt, interruptions: attempt - counted };
       const lane = this.#paths.laterLane({ dueMs: nowMs + delayMs, priority, ...history });
-      return this.#settle([op.put(lane, this.value, { sequential: true })], call);
+      return this.#settle("retried", [op.put(lane, this.value, { sequential: true })], call);
     });
   }
 
@@ -177,9 +186,10 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   /**
    * Deletes the message with everything below it, including its claim, and runs `then`, in one transaction.
    */
-  async #settle(then: readonly TxnOp[], options: CallOptions): Promise<void> {
+  async #settle(outcome: Outcome, then: readonly TxnOp[], options: CallOptions): Promise<void> {
     const spec = { then: [op.delete(this.path, { recursive: true }), ...then] };
     await this.#client.txn(spec, { ...options, fence: { key: this.key, token: this.token } });
+    outcomes.set(this, outcome);
     this.#end(new Closed(`${this.path}: dealt with`), Promise.resolve());
   }
 
