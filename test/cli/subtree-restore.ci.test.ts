@@ -59,6 +59,18 @@ it("a restored subtree repeats no ID, job or message, unless asked, and names wh
   expect(await nextId()).toBe(31);
 });
 
+it("an import that leaves messages out fails, because their originals may be deleted next", async () => {
+  await client.queue("/moving/mail").send("invoice");
+  const file = await saved(["export", "/moving"]);
+  await client.delete("/moving", { recursive: true });
+  expect(await quorate("import", file)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("--changed --recipes /"),
+  });
+  expect((await quorate("import", file, "--changed", "--recipes", "/")).code).toBe(0);
+  expect((await client.queue("/moving/mail").count()).ready).toBe(1);
+});
+
 it("a deleted job does not get its old last run back, but other times and numbers return", async () => {
   const time = "2027-01-01T03:00:00.000Z";
   for (const key of ["/jobs/nightly", "/jobs/nightly-since"]) await client.put(key, time);

@@ -27,7 +27,7 @@ export const importCommand = defineCommand({
   name: "import",
   summary: "Import keys from the output of `quorate export`",
   details:
-    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if such a number or time may be a setting, or if a copy with --to lacks the state of recipes.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if such state, numbers or times are among them.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
@@ -78,7 +78,7 @@ export const importCommand = defineCommand({
       "Copy a subtree of any size",
     ],
     [
-      "quorate export /app --endpoints a:7400 | quorate import --endpoints b:7400",
+      "quorate export /app --endpoints a:7400 | quorate import --recipes /app --endpoints b:7400",
       "Copy keys from one cluster to another",
     ],
   ],
@@ -136,18 +136,19 @@ export const importCommand = defineCommand({
       return `${verb} ${count(created + overwritten, "key")} of ${taken}, ${created} of them new${pruned}\n`;
     });
     if (dryRun) return;
-    // The originals of a copy are often deleted next, and their messages with them.
-    if (relocation !== undefined && left.keysFor("recipe") > 0) {
+    if (left.keysFor("progress") > 0) {
       throw new CommandFailure(
         exitCode.failed,
-        `import: the copy lacks ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. To copy them too, repeat the import with --changed --recipes ${shellWord(relocation.to)}`,
+        `import: left ${count(left.keysFor("progress"), "key")} that may hold either a setting or the progress of a recipe. All other keys are imported. For each setting, repeat the import with --changed --recipes KEY`,
       );
     }
-    if (left.keysFor("progress") === 0) return;
-    throw new CommandFailure(
-      exitCode.failed,
-      `import: left ${count(left.keysFor("progress"), "key")} that may hold either a setting or the progress of a recipe. All other keys are imported. For each setting, repeat the import with --changed --recipes KEY`,
-    );
+    // A file does not show whether it is a copy, whose originals are often deleted next.
+    if (left.keysFor("recipe") > 0) {
+      throw new CommandFailure(
+        exitCode.failed,
+        `import: left out ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. If this is a copy, or their work is still to be done, repeat the import with --changed --recipes ${shellWord(relocation?.to ?? "/")}`,
+      );
+    }
   },
 });
 
