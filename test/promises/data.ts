@@ -22,8 +22,8 @@ function valueJson(value: Uint8Array): unknown {
 
 function entryOf(entry: Entry | undefined): Json | undefined {
   if (entry === undefined) return undefined;
-  const { path, value, createRevision, modRevision, version, lease } = entry;
-  return { path, value: valueJson(value), createRevision, modRevision, version, lease };
+  const { path, value, createRevision, modRevision, version, lease, timeMs, ttlMs } = entry;
+  return { path, value: valueJson(value), createRevision, modRevision, version, lease, timeMs, ttlMs };
 }
 
 async function all<T, To>(items: AsyncIterable<T>, to: (item: T) => To): Promise<To[]> {
@@ -47,8 +47,8 @@ export async function contents(client: Quorate): Promise<Json> {
   const oldest = await oldestRevision(client);
   const events: Json[] = [];
   for await (const event of client.watch("/", { recursive: true, fromRevision: oldest, previous: true })) {
-    const { kind, path, revision, entry, previous } = event;
-    events.push({ kind, path, revision, entry: entryOf(entry), previous: entryOf(previous) });
+    const { kind, path, revision, timeMs, entry, previous } = event;
+    events.push({ kind, path, revision, timeMs, entry: entryOf(entry), previous: entryOf(previous) });
     if (path === "/last") break;
   }
   const walk = client.walk("/");
@@ -86,6 +86,7 @@ export async function contents(client: Quorate): Promise<Json> {
     historyOfVersions: await all(client.history("/versions/v"), version),
     asOfOldest: await all(client.walk("/", { revision: oldest }), entryOf),
     eventsSinceOldest: events,
+    continues: (await client.status()).continues ?? [],
     users: await client.auth.listUsers(),
     roles: await client.auth.listRoles(),
     members: (await client.members()).map(({ name, memberId, learner }) => ({ name, memberId, learner })),

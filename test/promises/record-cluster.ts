@@ -39,7 +39,7 @@ export async function recordCluster(version: string, checkout: string, work: str
   pack(folder, join(root, placeOf(version, CLUSTER_FILE)));
 }
 
-/** Grants leases, and writes under fences whose owner depends on the release. */
+/** Grants leases, overwrites an expiring key, and writes under fences whose owner depends on the release. */
 async function writeForever(client: Quorate, answers: Answers): Promise<never> {
   const plain = await client.lock("/locks/plain");
   const withStray = await client.lock("/locks/stray");
@@ -52,7 +52,9 @@ async function writeForever(client: Quorate, answers: Answers): Promise<never> {
   for (let round = 0; ; round++) {
     const lease = await client.lease(LEASE_TTL_MS);
     answers.leases.push(String(lease.id));
-    for (const [at, options] of [{ lease: lease.id }, ...fences.map((fence) => ({ fence }))].entries()) {
+    await client.put("/expiring", String(round), { ttlMs: LEASE_TTL_MS });
+    const writes = [{ lease: lease.id }, { ttlMs: LEASE_TTL_MS }, ...fences.map((fence) => ({ fence }))];
+    for (const [at, options] of writes.entries()) {
       const key = `/written/${round}-${at}`;
       try {
         answers.revisions[key] = (await client.put(key, key, options)).revision;

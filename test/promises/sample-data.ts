@@ -23,13 +23,14 @@ export async function writeSampleData(folder: string, version: string): Promise<
   await withNode(join(folder, "data"), FLAGS.split(" "), async (post, node) => {
     const token = await createAdministrator(node.endpoint);
     await using client = await connect(node.endpoint, { sessionTtlMs: DAY_MS, requestTimeoutMs: 60_000 });
+    await client.raiseRevision(1, { continues: ["0123456789abcdef"] });
     await writeKeys(client);
     const detachedLock = await writeRecipes(client);
     const webLocks = await writeWebLocks(client);
     const access = await writeThroughEtcd(post);
     await client.put("/last", "");
     for (const file of BACKUPS.files)
-      await runCommand("backup", "create", join(folder, file), ...node.target);
+      await runCommand("backup", "create", join(folder, file), "--token", token, ...node.target);
     await runCommand("snapshot", "save", join(folder, BACKUPS.physical), "--token", token, ...node.target);
 
     const kvs = [...(await allKeys(post)).values()];
@@ -52,7 +53,7 @@ export async function writeSampleData(folder: string, version: string): Promise<
   });
 }
 
-/** Returns the token that a physical backup with users requires. Authentication stays off. */
+/** Returns the token that a backup with users requires. Authentication stays off. */
 async function createAdministrator(endpoint: string): Promise<string> {
   await using anybody = await connect(endpoint, { session: false });
   const { token } = await anybody.auth.enable();
@@ -73,6 +74,8 @@ async function writeKeys(client: Quorate): Promise<void> {
   for (const value of ["small", "large".repeat(300)]) await client.put("/versions/v", value);
   await client.delete("/versions/v");
   await client.put("/versions/v", "again");
+  // The lease of the first value ends with it.
+  for (const value of ["first", "second"]) await client.put("/expiring/day", value, { ttlMs: DAY_MS });
   await client.quota.set("/tenants", { keysMax: 3, bytesMax: 1_000 });
   await client.put("/tenants/a", "within the quota");
   await client.auth.setRole("orders", {
@@ -88,6 +91,8 @@ async function writeRecipes(client: Quorate): Promise<unknown> {
   await client.semaphore("/semaphores/db", 5);
   await client.campaign("/leader/main", "worker-1");
   await client.queue("/queues/mail").send("a message");
+  const ran = new AbortController();
+  await client.everyCron("/jobs/often", "* * * * * *", () => ran.abort(), { signal: ran.signal });
   return await client.lockDetached("/locks/detached", DAY_MS);
 }
 
