@@ -25,7 +25,7 @@ FROM docker.io/library/node:${NODE_VERSION}-bookworm-slim
 LABEL org.opencontainers.image.title="Quorate" \
       org.opencontainers.image.description="A coordination service: the server, and the quorate command" \
       org.opencontainers.image.licenses="Apache-2.0" \
-      org.opencontainers.image.version="0.7.0"
+      org.opencontainers.image.version="0.8.0"
 # DNS lookups use this pool: a lookup of a stopped container may hang, and must not block the others. Temporary files, such as the copy
 # that `quorate inspect` reads, go to a directory that is writable even with a read-only root file system. glibc would keep a separate
 # arena of free memory for each thread.

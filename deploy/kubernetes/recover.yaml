@@ -19,7 +19,7 @@ spec:
   containers:
     - name: recover
       # As in the StatefulSet.
-      image: quorate:0.7.0
+      image: quorate:0.8.0
       # Under a quota, also as in the StatefulSet. No fixed limit suits every store.
       resources: {}
       args:

@@ -12,4 +12,4 @@ labels:
     includeSelectors: true
 images:
   - name: quorate
-    newTag: 0.7.0
+    newTag: 0.8.0
