@@ -71,6 +71,20 @@ it("an import that leaves messages out fails, because their originals may be del
   expect((await client.queue("/moving/mail").count()).ready).toBe(1);
 });
 
+it("--prune succeeds beside a queue, and never advises a command that deletes its messages", async () => {
+  await client.put("/tidy/gateway", "a");
+  const withoutMessages = await saved(["export", "/tidy"]);
+  await client.queue("/tidy/mail").send("invoice");
+  expect(await quorate("import", withoutMessages, "--prune", "/tidy")).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("/tidy/mail/"),
+  });
+  expect(await quorate("import", await saved(["export", "/tidy"]), "--prune", "/tidy")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("repeat the import without --prune"),
+  });
+});
+
 it("a deleted job does not get its old last run back, but other times and numbers return", async () => {
   const time = "2027-01-01T03:00:00.000Z";
   for (const key of ["/jobs/nightly", "/jobs/nightly-since"]) await client.put(key, time);

@@ -59,7 +59,7 @@ export const exampleRuns = ({
     instead: [["0123456789abcdef", history]],
     until: /\/app\/db/,
   },
-  "quorate export /app --endpoints a:7400 | quorate import --endpoints b:7400": {
+  "quorate export /app --endpoints a:7400 | quorate import --recipes /app --endpoints b:7400": {
     instead: [
       ["a:7400", endpoints],
       ["b:7400", endpoints],

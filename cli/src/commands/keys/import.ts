@@ -27,7 +27,7 @@ export const importCommand = defineCommand({
   name: "import",
   summary: "Import keys from the output of `quorate export`",
   details:
-    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if such state, numbers or times are among them.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if they include such state from the file, or such numbers or times.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
@@ -144,9 +144,11 @@ export const importCommand = defineCommand({
     }
     // A file does not show whether it is a copy, whose originals are often deleted next.
     if (left.keysFor("recipe") > 0) {
+      // With --recipes, --prune would delete the messages that were sent since the export.
+      const how = pruning === undefined ? "with" : "without --prune, and with";
       throw new CommandFailure(
         exitCode.failed,
-        `import: left out ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. If this is a copy, or their work is still to be done, repeat the import with --changed --recipes ${shellWord(relocation?.to ?? "/")}`,
+        `import: left out ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. If this is a copy, or their work is still to be done, repeat the import ${how} --changed --recipes ${shellWord(relocation?.to ?? "/")}`,
       );
     }
   },

@@ -76,6 +76,6 @@ async function reasonToKeep(client: Quorate, entry: Entry, rules: ImportRules): 
   }
   if (ttlMs !== undefined || rules.includesState(path)) return undefined;
   const text = entry.text();
-  if (isRecipeState(entry, text)) return "recipe";
+  if (isRecipeState(entry, text)) return "newerState";
   return progressOf(text) === undefined ? undefined : "progress";
 }
