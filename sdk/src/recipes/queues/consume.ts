@@ -99,6 +99,7 @@ async function processMessage({ message, counted }: Received, consuming: Consumi
   const timeoutMs = Number.POSITIVE_INFINITY;
   const stop = lazyAbortController(() => message.signal.aborted);
   const forget = abortWith(stop, [message.signal, stopped]);
+  const isAcknowledged = (): boolean => reportedOutcome(message) === "done";
   let report: Promise<void> | undefined;
   try {
     // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
@@ -107,12 +108,12 @@ async function processMessage({ message, counted }: Received, consuming: Consumi
       await work(stop.signal, message);
     } catch (error) {
       // The work was aborted and did not fail, so the message is redelivered immediately.
-      if (stop.signal.aborted && isCancellation(error, stop.signal)) return false;
+      if (stop.signal.aborted && isCancellation(error, stop.signal)) return isAcknowledged();
       const { path, value, attempt } = message;
       // Work may report an abort with an error of its own. Check first, since `onFailure` may stop the consumer.
       const isInterrupted = isShuttingDown();
       onFailure?.({ error, path, value, attempt });
-      if (isInterrupted) return false;
+      if (isInterrupted || reportedOutcome(message) !== undefined) return isAcknowledged();
       const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (counted - 1));
       report = retryTemporary(
         () => message.retry({ delayMs, reason: thrownText(error), timeoutMs }),
@@ -120,8 +121,7 @@ async function processMessage({ message, counted }: Received, consuming: Consumi
       );
       return false;
     }
-    const outcome = reportedOutcome(message);
-    if (outcome !== undefined) return outcome === "done";
+    if (reportedOutcome(message) !== undefined) return isAcknowledged();
     report = retryTemporary(() => message.done({ timeoutMs }), message.signal);
     return true;
   } finally {

@@ -398,6 +398,25 @@ describe("a message queue", () => {
     expect([signal.aborted, deliveries.sort()]).toEqual([false, ["1", "1", "2"]]);
   });
 
+  it.each([
+    ["an error", () => new Error("no receipt"), 1],
+    ["the reason of its signal", (signal: AbortSignal) => signal.reason, 0],
+  ])(
+    "consume() counts a message whose work acknowledges it, and then throws %s",
+    async (_, errorOf, failures) => {
+      const mail = (await open(await startNode())).queue(path);
+      for (const text of ["1", "2"]) await mail.send(text);
+      const seen = { deliveries: 0, failures: 0 };
+      const work = async (signal: AbortSignal, message: Message): Promise<void> => {
+        seen.deliveries += 1;
+        await message.done();
+        if (seen.deliveries === 1) throw errorOf(signal);
+      };
+      await mail.consume(work, { countMax: 1, onFailure: () => void (seen.failures += 1) });
+      expect(seen).toEqual({ deliveries: 1, failures });
+    },
+  );
+
   it("work that stops because of an abort does not count as failed", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
