@@ -170,3 +170,23 @@ it("connections that a NAT has forgotten do not delay the failover from a later 
     await client.put("/a", "");
     expect(now() - faultMs).toBeLessThan(2_000);
   }));
+
+it("a write without a session does not trust a lagging node that has renewed a lease", () =>
+  scenario(
+    async ({ cluster, connect, advance }) => {
+      const [first, second] = cluster.followers;
+      const clients = [];
+      for (let i = 0; i < 8; i++) {
+        const client = await connect({ at: first, followLeader: true, session: false });
+        await client.lease(10_000);
+        await client.status(cluster.endpoint(second));
+        clients.push(client);
+      }
+      await advance(500);
+      for (const name of [first, second]) cluster.lag(name);
+      // The first write is lost at the first node. Meanwhile, the lease moves to the second.
+      await Promise.allSettled(clients.map((client) => client.put("/a", "")));
+      await Promise.all(clients.map((client) => client.put("/a", "")));
+    },
+    { nodes: 5 },
+  ));

@@ -61,7 +61,7 @@ describe("dials", () => {
       const connection = get(endpoint);
       if (!connection.isReady) return;
       // A node without a quorum still serves some reads, during which another user searches.
-      connection.served(false);
+      connection.served("response");
       get(endpoint, traffic.renewals);
       connection.rejected(new NoQuorum("no leader"));
     });
@@ -135,7 +135,7 @@ describe("dials", () => {
     const { get } = owner();
     const callConnection = get(NODE, traffic.smallCalls);
     await run(1_000);
-    callConnection.served(true);
+    callConnection.served("quorum");
     expect(get(NODE, traffic.renewals) === callConnection).toBe(true);
     callConnection.hold(traffic.smallCalls);
     expect(get(NODE, traffic.renewals) === callConnection).toBe(false);
@@ -145,7 +145,7 @@ describe("dials", () => {
     const { get } = owner();
     const renewalConnection = get(NODE, traffic.renewals);
     await run(1_000);
-    renewalConnection.served(true);
+    renewalConnection.served("quorum");
     renewalConnection.hold(traffic.renewals);
     expect(get(NODE, traffic.smallCalls) === renewalConnection).toBe(true);
   });
@@ -157,7 +157,7 @@ describe("dials", () => {
     const { get } = owner();
     const callConnection = get(NODE, traffic.smallCalls);
     await run(1_000);
-    callConnection.served(true);
+    callConnection.served("quorum");
     callConnection.hold(traffic.smallCalls);
     vi.spyOn(channels, "channelReady").mockImplementation(handshake);
     get(NODE, traffic.renewals);
@@ -184,7 +184,7 @@ describe("dials", () => {
       const next = get(BALANCER);
       expect(next).not.toBe(rejected);
       await run(5);
-      next.served(true);
+      next.served("quorum");
       next.retire();
     }
   });
@@ -196,7 +196,7 @@ describe("dials", () => {
     });
     const recovered = get(BALANCER);
     recovered.hold(traffic.smallCalls);
-    recovered.served(true);
+    recovered.served("quorum");
     connections.pool.learnMembers([NODE]);
     await repeat(4_000, 500, () => connections.served(recovered, performance.now()));
     recovered.markSilent();

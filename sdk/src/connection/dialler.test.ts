@@ -80,7 +80,7 @@ it("sends one ping for all the searches that wait for a node", async () => {
 it("pings a connection before a mutation if a call has failed since its last response", async () => {
   const { pool, search, connect } = client();
   const kept = await connect();
-  for (const each of kept) each.served(true);
+  for (const each of kept) each.served("quorum");
   await run(5_000);
   dropPackets(kept[0]);
   pool.failed(NODES[4], performance.now());
