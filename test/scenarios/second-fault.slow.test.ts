@@ -190,3 +190,24 @@ it("a write without a session does not trust a lagging node that has renewed a l
     },
     { nodes: 5 },
   ));
+
+it("a read that an election has rejected does not then wait at a dead node behind a proxy", () =>
+  scenario(
+    async ({ cluster, connect, advance, until, now }) => {
+      const [first, second, ...others] = cluster.names;
+      const heals = others.map((name) => cluster.cut(name));
+      cluster.freeze([first, second]);
+      const reads = Array.from({ length: 24 }, async () => {
+        const client = await connect({ path: "proxyPorts", session: false });
+        await Promise.all([client.get("/a", { timeoutMs: 20_000 }), client.lease(60_000)]);
+      });
+      await advance(1_500);
+      for (const heal of heals) heal();
+      await until(() => others.includes(cluster.leader));
+      const ledMs = now();
+      await Promise.all(reads);
+      // The promise of two seconds is for one fault.
+      expect(now() - ledMs).toBeLessThan(3_000);
+    },
+    { nodes: 5 },
+  ));
