@@ -412,7 +412,10 @@ describe("a message queue", () => {
         await message.done();
         if (seen.deliveries === 1) throw errorOf(signal);
       };
-      await mail.consume(work, { countMax: 1, onFailure: () => void (seen.failures += 1) });
+      const onFailure = (): void => {
+        seen.failures += 1;
+      };
+      await mail.consume(work, { countMax: 1, onFailure });
       expect(seen).toEqual({ deliveries: 1, failures });
     },
   );
