@@ -264,7 +264,7 @@ describe("dials", () => {
         const connection = get(BALANCER);
         await run(5);
         expect(connection.isReady).toBe(true);
-        connection.served(showsQuorum);
+        connection.served(showsQuorum ? "quorum" : "response");
         vi.spyOn(connection, "isReady", "get").mockReturnValue(false);
         connection.rejected(new Unavailable("the connection was lost"));
       }

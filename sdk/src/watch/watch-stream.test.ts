@@ -86,7 +86,7 @@ it.each([
   await run(10);
   pool.suspect(stream.endpoint, performance.now());
   await run(10);
-  sessionConnection.served(hasShownQuorum);
+  sessionConnection.served(hasShownQuorum ? "quorum" : "response");
   // A ping now takes a second.
   network.dialMs = 1_000;
   pool.notify("failover");
