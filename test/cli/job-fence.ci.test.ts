@@ -60,6 +60,15 @@ it("a job of semaphore writes while another client has held a permit for longer"
   expect(late.code).toBe(5);
 });
 
+it("the token of a waiter fences nothing, even if the key looks like a semaphore's", async () => {
+  await using holder = await cluster.connect();
+  await using waiter = await cluster.connect();
+  await holder.lock("/orders/held");
+  const { revision } = await waiter.put("/orders/held", "", { sequential: true, lease: "session" });
+  const fence = ["--fence-key", "/orders/held", "--fence-token", `${revision}`];
+  expect((await quorate(["put", "/early", "x", ...fence])).code).toBe(5);
+});
+
 it("a job of cron writes under its fence", async () => {
   await using cron = new CliProcess(["cron", "/cron", "* * * * * *", ...job], {
     endpoints: cluster.endpoints,

@@ -1,4 +1,3 @@
-import { queueAt } from "@quorate/common/recipes/lock-queues";
 import type { MutationOptions } from "@quorate/sdk";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
@@ -25,16 +24,21 @@ export const fenceOptions = {
   },
 } as const satisfies Options;
 
+/** The values of the fence options, which the user gave or a job inherited. */
+export interface FenceArguments {
+  readonly fenceKey?: string | undefined;
+  readonly fenceToken?: string | undefined;
+  /** Whether the lock has several holders at once. No option sets this: only a job's own fence can be shared. */
+  readonly isFenceShared?: boolean | undefined;
+}
+
 /** Converts the fence options to SDK write options. Returns an empty object if no fence is given. */
-export function readFence(
-  key: string | undefined,
-  tokenText: string | undefined,
-): Pick<MutationOptions, "fence"> {
-  if (key === undefined && tokenText === undefined) return {};
-  const token = wholeNumber("fence-token", tokenText, 1);
+export function readFence(argv: FenceArguments): Pick<MutationOptions, "fence"> {
+  const { fenceKey: key, fenceToken, isFenceShared: shared } = argv;
+  if (key === undefined && fenceToken === undefined) return {};
+  const token = wholeNumber("fence-token", fenceToken, 1);
   if (key === undefined || token === undefined) {
     throw new CommandFailure(exitCode.usage, "--fence-key and --fence-token must be given together");
   }
-  // Every entry among a semaphore's holders has a permit, not only the oldest.
-  return { fence: { key, token, shared: queueAt(key).kind === "held" } };
+  return { fence: { key, token, shared } };
 }

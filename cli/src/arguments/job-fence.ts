@@ -8,8 +8,8 @@ import type { ArgumentValue, Options } from "./option.js";
 type Input = Readonly<Record<string, ArgumentValue>>;
 
 /** The variables that pass an ownership to a job. In nested jobs, the innermost replaces the others. */
-export function fenceVariables({ key, token }: Ownership): Record<string, string> {
-  return { QUORATE_FENCING_TOKEN: String(token), QUORATE_FENCE: `${token}:${key}` };
+export function fenceVariables({ key, token, shared }: Ownership): Record<string, string> {
+  return { QUORATE_FENCING_TOKEN: String(token), QUORATE_FENCE: `${shared ? "shared:" : ""}${token}:${key}` };
 }
 
 /**
@@ -30,7 +30,7 @@ export async function runWithJobFence(
   if (inherited === "" || options?.fenceKey === undefined || isExplicit || input.unfenced === true) {
     return run(input);
   }
-  const [, fenceToken, fenceKey] = /^([1-9]\d*):(.+)$/s.exec(inherited) ?? [];
+  const [, shared, fenceToken, fenceKey] = /^(shared:)?([1-9]\d*):(.+)$/s.exec(inherited) ?? [];
   if (fenceKey === undefined) {
     throw new CommandFailure(
       exitCode.usage,
@@ -38,7 +38,7 @@ export async function runWithJobFence(
     );
   }
   try {
-    await run({ ...input, fenceKey, fenceToken });
+    await run({ ...input, fenceKey, fenceToken, isFenceShared: shared !== undefined });
   } catch (error) {
     // Checking a fence takes the permission to list its key.
     if (

@@ -47,7 +47,7 @@ export const environment: readonly Row[] = [
   ],
   [
     "QUORATE_FENCE",
-    "set for the job of `quorate lock` and the like: the default of --fence-token and --fence-key, as TOKEN:KEY",
+    "set for the job of `quorate lock` and the like: the default of --fence-token and --fence-key, as TOKEN:KEY, or shared:TOKEN:KEY for a permit",
   ],
   [
     "QUORATE_PAGER",

@@ -33,7 +33,7 @@ const quotaSet = defineCommand({
     ],
   ],
   async run(argv, context) {
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     const keysMax = wholeNumber("keys", argv.keys, 1);
     const bytesMax = byteCount("bytes", argv.bytes);
     if (keysMax === undefined && bytesMax === undefined) {
@@ -96,7 +96,7 @@ const quotaRemove = defineCommand({
   },
   examples: [["quorate quota rm /tenants/a", "Remove a subtree's own limit"]],
   async run(argv, context) {
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     await withClient(context, { session: "none" }, (client) => client.quota.delete(argv.path, fenced));
     context.output.document({ path: argv.path, quota: null }, () => "");
   },

@@ -28,7 +28,7 @@ export const configPublish = defineCommand({
     ['quorate config publish /config/shop shop.yaml --note "for the sale"', "Publish a file with a note"],
   ],
   async run(argv, context) {
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     const bytes =
       argv.file === "-"
         ? await context.terminal.readInput()

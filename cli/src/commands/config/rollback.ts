@@ -18,7 +18,7 @@ export const configRollback = defineCommand({
   examples: [["quorate config rollback /config/shop 42", "Roll back to revision 42"]],
   async run({ path, ...argv }, context) {
     const from = wholeNumber("REVISION", argv.revision, 0) ?? 0;
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     const { revision } = await withClient(context, { session: "brief" }, async (client) => {
       const config = await openConfig(client, path);
       const versions = config.versions();

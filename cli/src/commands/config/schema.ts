@@ -23,8 +23,8 @@ export const configSchema = defineCommand({
     ["quorate config schema /config/shop shop.schema.json", "Prevent invalid documents from being published"],
     ["quorate config schema /config/shop", "Print it"],
   ],
-  async run({ path, file, remove, fenceKey, fenceToken }, context) {
-    const fenced = readFence(fenceKey, fenceToken);
+  async run({ path, file, remove, ...argv }, context) {
+    const fenced = readFence(argv);
     if (remove && file !== undefined) {
       throw new CommandFailure(exitCode.usage, "config schema: specify a file or --remove, not both");
     }

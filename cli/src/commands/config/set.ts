@@ -24,7 +24,7 @@ export const configSet = defineCommand({
     ],
   ],
   async run(argv, context) {
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     const text = argv.value === "-" ? textIn(await context.terminal.readInput(), "stdin") : argv.value;
     const what = argv.value === "-" ? "stdin" : "VALUE";
     const change = { [argv.name]: await parseDocument(what, text, (line) => context.terminal.error(line)) };

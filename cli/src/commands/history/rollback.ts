@@ -28,9 +28,9 @@ export const rollback = defineCommand({
       "Restore the value at revision 42; `quorate history` lists revisions",
     ],
   ],
-  async run({ key, to, fenceKey, fenceToken }, context) {
+  async run({ key, to, ...argv }, context) {
     const revision = wholeNumber("to", to, 1);
-    const fenced = readFence(fenceKey, fenceToken);
+    const fenced = readFence(argv);
     const done = await withClient(context, { session: "brief" }, async (client) => {
       const now = await client.get(key);
       const then = await versionBefore(client, key, now, revision);

@@ -42,7 +42,7 @@ export const del = defineCommand({
   async run(argv, context) {
     const { terminal, output, prefix } = context;
     const { key, recursive } = argv;
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     const ifModRevision = wholeNumber("if-mod-revision", argv.ifModRevision, 1);
     const keepsKey = !isSelected(prefix, key);
     if (prefix === "") {

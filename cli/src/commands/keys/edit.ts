@@ -32,8 +32,8 @@ export const edit = defineCommand({
     ["quorate edit /app/config", "Use the editor from the environment, or vi"],
     ['EDITOR="code --wait" quorate edit /app/config', "Use another editor"],
   ],
-  async run({ key, fenceKey, fenceToken }, context) {
-    const fenced = readFence(fenceKey, fenceToken);
+  async run({ key, ...argv }, context) {
+    const fenced = readFence(argv);
     const { env, canPrompt } = context.terminal;
     const chosen = env.VISUAL || env.EDITOR;
     if (!chosen && !canPrompt) {

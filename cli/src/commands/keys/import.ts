@@ -82,7 +82,7 @@ export const importCommand = defineCommand({
       "Copy keys from one cluster to another",
     ],
   ],
-  async run({ file, leased, slash, dryRun, prune, recipes = [], fenceKey, fenceToken, ...argv }, context) {
+  async run({ file, leased, slash, dryRun, prune, recipes = [], ...argv }, context) {
     if (prune !== undefined && file === "-") {
       throw new CommandFailure(
         exitCode.usage,
@@ -93,7 +93,7 @@ export const importCommand = defineCommand({
     const changed = argv.changed || prune !== undefined;
     const included = recipes.map((root) => subtreeOf(withoutSlash(root)));
     const includesState = (key: string): boolean => included.some((isWithin) => isWithin(key));
-    const rules = { changed, dryRun, leased, includesState, fenced: readFence(fenceKey, fenceToken) };
+    const rules = { changed, dryRun, leased, includesState, fenced: readFence(argv) };
     const pruning = prune === undefined ? undefined : new Pruning(withoutSlash(prune));
     const tally: Tally = {
       read: 0,

@@ -55,7 +55,7 @@ export const put = defineCommand({
   ],
   async run(argv, context) {
     const value = await readValue(argv.value, argv.file, context);
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     if (argv.ttl !== undefined && argv.lease !== undefined) {
       throw new CommandFailure(exitCode.usage, "put: give either --ttl or --lease, not both");
     }

@@ -39,8 +39,8 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
       ...fenceOptions,
     },
     examples: [[`quorate ${name} /app/blue /app/green`, `${verb} a subtree atomically`]],
-    async run({ from, to, overwrite, fenceKey, fenceToken }, context) {
-      const fenced = readFence(fenceKey, fenceToken);
+    async run({ from, to, overwrite, ...argv }, context) {
+      const fenced = readFence(argv);
       const { keys, revision } = await withClient(
         context,
         { session: "brief", uploads: true },

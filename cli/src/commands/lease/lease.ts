@@ -98,7 +98,7 @@ const leaseGrant = defineCommand({
   },
   examples: [["quorate lease grant 30s", "Grant a lease that expires in 30 seconds unless it is kept alive"]],
   async run(argv, context) {
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     const ttlMs = parseDurationMs("TTL", argv.ttl);
     // Use a session so that a retried request does not grant a second lease.
     const lease = await withClient(context, { session: "brief" }, (client) =>
@@ -117,7 +117,7 @@ const leaseRevoke = defineCommand({
   },
   examples: [["quorate lease revoke 42", "Revoke a lease, which deletes its keys atomically"]],
   async run(argv, context) {
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     const id = leaseId(argv.id);
     try {
       await withClient(context, { session: "brief" }, (client) => client.revokeLease(id, fenced));

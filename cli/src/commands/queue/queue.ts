@@ -32,7 +32,7 @@ const queueSend = defineCommand({
   async run(argv, context) {
     const priority = wholeNumber("priority", argv.priority, 0) ?? 0;
     const delayMs = argv.delay === undefined ? 0 : parseDurationMs("delay", argv.delay);
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     const message = argv.message === "-" ? await context.terminal.readInput() : argv.message;
     const { path } = await withClient(context, { session: "brief" }, (client) =>
       client.queue(argv.key).send(message, { priority, delayMs, ...fenced }),

@@ -51,7 +51,7 @@ export const txn = defineCommand({
     if (clauses.if.length + clauses.then.length + clauses.else.length === 0) {
       context.terminal.error("quorate: the transaction is empty, so it changes nothing");
     }
-    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const fenced = readFence(argv);
     const sdk = await import("@quorate/sdk");
     const spec = {
       compares: clauses.if.map((clause) => compareOf(clause, sdk)),
