@@ -80,7 +80,8 @@ async function runConsumer(queue: ConsumedQueue, consuming: Consuming): Promise<
       const receiving = queue.receive(stopped, isShuttingDown);
       const received = await consuming.warning.of(receiving);
       consuming.hasBegun = true;
-      isDone = await processMessage(received, consuming);
+      await processMessage(received, consuming);
+      isDone = reportedOutcome(received.message) === "done";
     } catch (error) {
       if (stopped.aborted) return;
       if (isFinal(error, !consuming.hasBegun)) throw error;
@@ -91,39 +92,37 @@ async function runConsumer(queue: ConsumedQueue, consuming: Consuming): Promise<
   }
 }
 
-/** Processes a message and reports the outcome. Resolves with whether the message was acknowledged. */
-async function processMessage({ message, counted }: Received, consuming: Consuming): Promise<boolean> {
+/** Processes a message and reports the outcome. */
+async function processMessage({ message, counted }: Received, consuming: Consuming): Promise<void> {
   const { work, stopped, isShuttingDown, failing } = consuming;
   const { retryDelayMs = 1_000, onFailure } = failing;
   // Use no timeout, because the message would be redelivered if its outcome were not reported.
   const timeoutMs = Number.POSITIVE_INFINITY;
   const stop = lazyAbortController(() => message.signal.aborted);
   const forget = abortWith(stop, [message.signal, stopped]);
-  const isAcknowledged = (): boolean => reportedOutcome(message) === "done";
   let report: Promise<void> | undefined;
   try {
     // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
-    if (stop.signal.aborted) return false;
+    if (stop.signal.aborted) return;
     try {
       await work(stop.signal, message);
     } catch (error) {
       // The work was aborted and did not fail, so the message is redelivered immediately.
-      if (stop.signal.aborted && isCancellation(error, stop.signal)) return isAcknowledged();
+      if (stop.signal.aborted && isCancellation(error, stop.signal)) return;
       const { path, value, attempt } = message;
       // Work may report an abort with an error of its own. Check first, since `onFailure` may stop the consumer.
       const isInterrupted = isShuttingDown();
       onFailure?.({ error, path, value, attempt });
-      if (isInterrupted || reportedOutcome(message) !== undefined) return isAcknowledged();
+      if (isInterrupted || reportedOutcome(message) !== undefined) return;
       const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (counted - 1));
       report = retryTemporary(
         () => message.retry({ delayMs, reason: thrownText(error), timeoutMs }),
         message.signal,
       );
-      return false;
+      return;
     }
-    if (reportedOutcome(message) !== undefined) return isAcknowledged();
+    if (reportedOutcome(message) !== undefined) return;
     report = retryTemporary(() => message.done({ timeoutMs }), message.signal);
-    return true;
   } finally {
     forget();
     // If the outcome could not be reported, release the message for redelivery.
