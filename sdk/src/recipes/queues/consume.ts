@@ -10,7 +10,7 @@ import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
 import { isCancellation } from "../ownership/cancellation.js";
 import type { WorkSource } from "../ownership/queue-client.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
-import { type Message, reportedOutcome } from "./message.js";
+import { isRetryRequested, type Message, reportedOutcome } from "./message.js";
 import type { ConsumeOptions } from "./options.js";
 
 /** The longest time before a message is delivered again, in milliseconds. */
@@ -75,19 +75,18 @@ async function runConsumer(queue: ConsumedQueue, consuming: Consuming): Promise<
   while (!stopped.aborted && consuming.left > 0) {
     // Decrement before receiving, so that concurrent consumers do not exceed `countMax`.
     consuming.left -= 1;
-    let isDone = false;
+    let received: Received | undefined;
     try {
       const receiving = queue.receive(stopped, isShuttingDown);
-      const received = await consuming.warning.of(receiving);
+      received = await consuming.warning.of(receiving);
       consuming.hasBegun = true;
       await processMessage(received, consuming);
-      isDone = reportedOutcome(received.message) === "done";
     } catch (error) {
       if (stopped.aborted) return;
       if (isFinal(error, !consuming.hasBegun)) throw error;
       await pause(RETRY_PAUSE_MS);
     } finally {
-      if (!isDone) consuming.left += 1;
+      if (received === undefined || reportedOutcome(received.message) !== "done") consuming.left += 1;
     }
   }
 }
@@ -121,7 +120,8 @@ async function processMessage({ message, counted }: Received, consuming: Consumi
       );
       return;
     }
-    if (reportedOutcome(message) !== undefined) return;
+    // An acknowledgement could overtake a retry that the work did not await, and delete the message.
+    if (reportedOutcome(message) !== undefined || isRetryRequested(message)) return;
     report = retryTemporary(() => message.done({ timeoutMs }), message.signal);
   } finally {
     forget();

@@ -420,6 +420,31 @@ describe("a message queue", () => {
     },
   );
 
+  it("consume() counts a message whose work does not await its acknowledgement", async () => {
+    const mail = (await open(await startNode())).queue(path);
+    for (const text of ["1", "2"]) await mail.send(text);
+    await mail.consume((_, message) => void message.done(), {
+      countMax: 1,
+      signal: AbortSignal.timeout(5_000),
+    });
+    expect((await mail.count()).ready).toBe(1);
+  });
+
+  it("consume() keeps a message whose work does not await its retry", async () => {
+    const node = await startNode();
+    await (await open(node)).queue(path).send("1");
+    // A new client must first ask for the cluster's time.
+    const mail = (await open(node)).queue(path);
+    const stop = new AbortController();
+    let retried: Promise<void> | undefined;
+    const work = (_: AbortSignal, message: Message): void => {
+      retried = message.retry({ delayMs: 60_000 }).finally(() => stop.abort());
+    };
+    await mail.consume(work, { signal: stop.signal });
+    await retried;
+    expect((await mail.count()).delayed).toBe(1);
+  });
+
   it("work that stops because of an abort does not count as failed", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);

@@ -31,6 +31,13 @@ export function reportedOutcome(message: Message): Outcome | undefined {
   return outcomes.get(message);
 }
 
+const retryRequests = new WeakSet<Message>();
+
+/** Whether the receiver has called `retry`, even if that call has not finished, or has failed. */
+export function isRetryRequested(message: Message): boolean {
+  return retryRequests.has(message);
+}
+
 /**
  * A delivered message. It belongs to this receiver until the receiver reports the outcome or its session
  * ends. Pass it as `fence` with every write for the message, so that the cluster rejects writes from a
@@ -155,6 +162,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
 
   #retry({ delayMs = 0, reason = "", ...call }: RetryOptions): Promise<void> {
     noteRelease(this);
+    retryRequests.add(this);
     const { attempt, priority, path } = this;
     const counted = countedAttempts(this.#claim, this.#attemptsMax);
     if (counted >= this.#attemptsMax) {
