@@ -71,7 +71,7 @@ it("an import that leaves messages out fails, because their originals may be del
   expect((await client.queue("/moving/mail").count()).ready).toBe(1);
 });
 
-it("--prune succeeds beside a queue, and never advises a command that deletes its messages", async () => {
+it("--prune succeeds beside a queue, and deletes no message or counter, even with --recipes", async () => {
   await client.put("/tidy/gateway", "a");
   const withoutMessages = await saved(["export", "/tidy"]);
   await client.queue("/tidy/mail").send("invoice");
@@ -79,10 +79,15 @@ it("--prune succeeds beside a queue, and never advises a command that deletes it
     code: 0,
     stderr: expect.stringContaining("/tidy/mail/"),
   });
-  expect(await quorate("import", await saved(["export", "/tidy"]), "--prune", "/tidy")).toMatchObject({
+  const withMessage = await saved(["export", "/tidy"]);
+  await client.queue("/tidy/mail").send("reminder");
+  await client.ids("/tidy/ids").next();
+  expect(await quorate("import", withMessage, "--prune", "/tidy", "--recipes", "/tidy")).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("repeat the import without --prune"),
+    stderr: expect.stringContaining("quorate del KEY"),
   });
+  expect((await client.queue("/tidy/mail").count()).ready).toBe(2);
+  expect(await client.get("/tidy/ids")).toBeDefined();
 });
 
 it("a deleted job does not get its old last run back, but other times and numbers return", async () => {

@@ -144,11 +144,15 @@ export const importCommand = defineCommand({
     }
     // A file does not show whether it is a copy, whose originals are often deleted next.
     if (left.keysFor("recipe") > 0) {
-      // With --recipes, --prune would delete the messages that were sent since the export.
-      const how = pruning === undefined ? "with" : "without --prune, and with";
       throw new CommandFailure(
         exitCode.failed,
-        `import: left out ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. If this is a copy, or their work is still to be done, repeat the import ${how} --changed --recipes ${shellWord(relocation?.to ?? "/")}`,
+        `import: left out ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. If this is a copy, or their work is still to be done, repeat the import with --changed --recipes ${shellWord(relocation?.to ?? "/")}`,
+      );
+    }
+    if (left.keysFor("newerProgress") > 0) {
+      throw new CommandFailure(
+        exitCode.failed,
+        `import: did not delete ${count(left.keysFor("newerProgress"), "key")} that may hold either a setting or the progress of a recipe. Everything else is done. Delete each setting with \`quorate del KEY\``,
       );
     }
   },

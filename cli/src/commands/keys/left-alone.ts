@@ -8,6 +8,7 @@ const explanations = {
   lease: "attached to a lease that has ended, or is a session or another cluster's; --leased imports them",
   client: "that --prune does not delete: locks, and keys of sessions or of other users' leases",
   newerState: "that --prune does not delete: the state of queues, locks, jobs or partitions",
+  newerProgress: "that --prune does not delete: a number or time, as `ids`, `everyCron` and `once` write it",
   recipe: "of queues, locks, jobs or partitions, so that no work is repeated; --recipes PATH includes them",
   progress:
     "whose number or time would go back. If `ids`, `everyCron` or `once` wrote it, that repeats IDs or work; otherwise, add --recipes KEY",

@@ -41,7 +41,7 @@ export class Pruning {
     }
     const { op } = await import("@quorate/sdk");
     let deleted = 0;
-    for await (const batch of splitIntoBatches(this.#surplus(client, rules, left))) {
+    for await (const batch of splitIntoBatches(this.#surplus(client, left))) {
       if (!rules.dryRun) await client.txn({ then: batch.map(({ key }) => op.delete(key)) }, rules.fenced);
       else if (!context.output.structured) {
         context.terminal.out(batch.map(({ key, value }) => `- ${key}: ${valueLine(value)}\n`).join(""));
@@ -54,13 +54,12 @@ export class Pruning {
 
   async *#surplus(
     client: Quorate,
-    rules: ImportRules,
     left: LeftAlone,
   ): AsyncGenerator<{ readonly key: string; readonly value: Uint8Array }> {
     for await (const entry of client.walk(this.#root)) {
       const { path: key, value } = entry;
       if (this.#saved.has(key)) continue;
-      const reason = await reasonToKeep(client, entry, rules);
+      const reason = await reasonToKeep(client, entry);
       if (reason === undefined) yield { key, value };
       else left.add(reason, key);
     }
@@ -68,14 +67,14 @@ export class Pruning {
 }
 
 /** Why a key that the export lacks is not deleted; undefined if it is. */
-async function reasonToKeep(client: Quorate, entry: Entry, rules: ImportRules): Promise<Reason | undefined> {
-  const { path, lease, ttlMs } = entry;
+async function reasonToKeep(client: Quorate, entry: Entry): Promise<Reason | undefined> {
+  const { lease, ttlMs } = entry;
   if (lease !== 0 && ttlMs === undefined) {
     const isPlain = !isRecipeState(entry, "") && (await readableLease(client, lease))?.session === false;
     return isPlain ? undefined : "client";
   }
-  if (ttlMs !== undefined || rules.includesState(path)) return undefined;
+  if (ttlMs !== undefined) return undefined;
   const text = entry.text();
   if (isRecipeState(entry, text)) return "newerState";
-  return progressOf(text) === undefined ? undefined : "progress";
+  return progressOf(text) === undefined ? undefined : "newerProgress";
 }
