@@ -445,6 +445,20 @@ describe("a message queue", () => {
     expect((await mail.count()).delayed).toBe(1);
   });
 
+  it("consume() keeps a message whose work ignores the failure of its retry", async () => {
+    const mail = (await open(await startNode())).queue(path);
+    await mail.send("1");
+    const attempts: number[] = [];
+    const work = async (_: AbortSignal, message: Message): Promise<void> => {
+      if (attempts.push(message.attempt) > 1) return;
+      try {
+        await message.retry({ delayMs: Number.NaN });
+      } catch {}
+    };
+    await mail.consume(work, { countMax: 1 });
+    expect(attempts).toEqual([1, 2]);
+  });
+
   it("work that stops because of an abort does not count as failed", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);

@@ -157,12 +157,12 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    * letter instead.
    */
   retry(...args: [options?: RetryOptions]): Promise<void> {
+    retryRequests.add(this);
     return inCall("message.retry", this.#retry(...messageCalls.retry(...args)));
   }
 
   #retry({ delayMs = 0, reason = "", ...call }: RetryOptions): Promise<void> {
     noteRelease(this);
-    retryRequests.add(this);
     const { attempt, priority, path } = this;
     const counted = countedAttempts(this.#claim, this.#attemptsMax);
     if (counted >= this.#attemptsMax) {
