@@ -36,7 +36,8 @@ export const importCommand = defineCommand({
       type: "string",
       value: "PATH",
       completes: "key",
-      describe: "Also delete the keys at and below this path that the file lacks; implies --changed",
+      describe:
+        "Also delete the keys at and below this path that the file lacks, except what may be the state of a recipe; implies --changed",
     },
     recipes: {
       type: "string",
