@@ -18,7 +18,14 @@ import {
 import { Installation } from "./installation.js";
 import { Manual } from "./manual.js";
 import { checkStranger } from "./stranger.js";
-import { changeVersion, repairRollout, runUnderQuota, upgradeDuringReplacement } from "./upgrades.js";
+import {
+  awaitLevel,
+  changeVersion,
+  repairRollout,
+  rollBackTooFar,
+  runUnderQuota,
+  upgradeDuringReplacement,
+} from "./upgrades.js";
 import { Workload } from "./workload.js";
 
 /**
@@ -105,18 +112,17 @@ export async function runScenario({
   };
 
   const upgradeCommand = ["upgrade", "quorate", chart, "--reuse-values", ...values(image)];
+  const acceptedUpgrade = [...upgradeCommand, ...(hasOwnSecrets ? [] : ["--set", "insecure=true"])];
   const upgrade = async (): Promise<void> => {
     if (!hasOwnSecrets) assert.throws(() => upgraded.helm(...upgradeCommand), /set insecure=true/);
-    await changeVersion(upgraded, image, [
-      ...upgradeCommand,
-      ...(hasOwnSecrets ? [] : ["--set", "insecure=true"]),
-    ]);
+    await changeVersion(upgraded, image, acceptedUpgrade);
   };
 
   await step("a namespace with a quota", async () => {
     using limited = new Installation(kubeconfig, `quorate-quota-${suffix}`);
     await runUnderQuota(limited, chart, (flags) => install(limited, flags));
   });
+  let isLevelRaised = false;
   await step("upgrade from the previous release", async () => {
     certificates?.issue(upgraded, 100);
     upgraded.apply("Secret", "root", { stringData: { token: rootToken } });
@@ -128,12 +134,20 @@ export async function runScenario({
       ...values(previousImage, ...(hasOwnSecrets ? ["tlsSecret=all-tls", "auth.existingSecret=root"] : [])),
     );
     await startClient(upgraded);
+    const previousLevel = await awaitLevel(upgraded);
     await upgrade();
+    isLevelRaised = (await awaitLevel(upgraded)) > previousLevel;
   });
-  await step("helm rollback to it", () =>
-    changeVersion(upgraded, previousImage, ["rollback", "quorate", "1"]),
-  );
-  await step("upgrade again", upgrade);
+  if (isLevelRaised) {
+    await step("a rollback that the feature level stops, and its repair", () =>
+      rollBackTooFar(upgraded, acceptedUpgrade),
+    );
+  } else {
+    await step("helm rollback to it", () =>
+      changeVersion(upgraded, previousImage, ["rollback", "quorate", "1"]),
+    );
+    await step("upgrade again", upgrade);
+  }
   await step("install beside it, and helm test", async () => {
     install(fresh);
     fresh.helm("test", "quorate");

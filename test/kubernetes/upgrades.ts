@@ -15,6 +15,31 @@ export async function changeVersion(
   for (const { spec } of installation.pods()) assert.equal(spec?.containers[0]?.image, image);
 }
 
+/** Waits until the cluster has the highest feature level of its release, and returns that level. */
+export function awaitLevel(installation: Installation): Promise<number> {
+  return retry(() => {
+    const { level, newest } = JSON.parse(installation.quorate("cluster", "level", "--output", "json"));
+    assert.equal(level, newest);
+    return level;
+  });
+}
+
+/**
+ * Rolls back to a release that does not support the cluster's feature level. That stops the rollout at the
+ * last pod, and `upgradeCommand` brings that pod back with its data.
+ */
+export async function rollBackTooFar(
+  installation: Installation,
+  upgradeCommand: readonly string[],
+): Promise<void> {
+  const ids = await awaitVoters(installation, 3);
+  installation.helm("rollback", "quorate", "1");
+  await retry(() => assert.match(installation.kubectl("logs", "quorate-2"), /use the version that wrote it/));
+  const stopped = installation.pods().slice(-1);
+  installation.helm(...upgradeCommand);
+  assert.deepEqual(await awaitVoters(installation, 3, stopped), ids);
+}
+
 function upgrade(installation: Installation, chart: string, values: string, ...flags: string[]): string {
   return installation.helm("upgrade", "quorate", chart, "--reuse-values", "--set", values, ...flags);
 }
