@@ -23,7 +23,7 @@ it.each([3_000, 10_000])("lets every session fail over from a frozen node within
   first.joined(fleet, ttlMs, 0);
   last.joined(fleet, ttlMs, 1);
   expect(
-    last.reconnectMs(ttlMs) + waitsFor({ factor: 1, wasPrompt: true, fleet: last }).headStartMs,
+    last.reconnectMs(ttlMs) + waitsFor({ factor: 1, hasMetSlowNode: false, fleet: last }).headStartMs,
   ).toBeLessThan((2 / 3) * fleet.ttlMs);
   expect(last.reconnectMs(0)).toBeLessThan(first.reconnectMs(ttlMs));
 });

@@ -28,6 +28,18 @@ it("takes the first timeout for a fault, and doubles with each further one up to
   expect(Array.from({ length: 8 }, () => timeOut(patience))).toEqual([1, 2, 4, 8, 16, 32, 32, 32]);
 });
 
+it("remembers a slow node until the next incident", () => {
+  const patience = afterTimeouts(3);
+  expect(patience.hasMetSlowNode).toBe(false);
+  patience.respondedLate();
+  timeOut(patience);
+  expect(patience.hasMetSlowNode).toBe(true);
+  patience.served(performance.now());
+  vi.advanceTimersByTime(10_000);
+  timeOut(patience);
+  expect(patience.hasMetSlowNode).toBe(false);
+});
+
 it("counts overlapping waits once", () => {
   const patience = afterTimeouts(0);
   const sinceMs = performance.now();

@@ -19,6 +19,20 @@ export class Patience {
   #timedOutAtMs = Number.NEGATIVE_INFINITY;
   /** When the client was first served after its latest timeout. */
   #servedAtMs: number | undefined;
+  #hasMetSlowNode = false;
+
+  /**
+   * Whether a node has responded late since the incident's first timeout. Nodes that are down or have no quorum
+   * cause timeouts too, so only this shows that the factor is due to load.
+   */
+  get hasMetSlowNode(): boolean {
+    return this.#hasMetSlowNode;
+  }
+
+  /** Called when a node has responded late, but before a verdict. */
+  respondedLate(): void {
+    this.#hasMetSlowNode = true;
+  }
 
   /**
    * Called when a wait or a round that began at `sinceMs` has achieved nothing. Those that overlap count
@@ -30,7 +44,10 @@ export class Patience {
     const previousAgoMs = elapsedMs(this.#timedOutAtMs);
     if (previousAgoMs < Math.max(nowMs - sinceMs, this.#intervalMinMs)) return;
     const before = this.#factorAt(sinceMs);
-    if (before === undefined) this.#beganAtMs = nowMs;
+    if (before === undefined) {
+      this.#beganAtMs = nowMs;
+      this.#hasMetSlowNode = false;
+    }
     this.#factor = before === undefined ? 1 : Math.min(2 * before, bounds.patienceMax);
     this.#timedOutAtMs = nowMs;
     this.#servedAtMs = undefined;

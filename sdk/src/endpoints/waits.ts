@@ -25,8 +25,8 @@ export interface Waiter {
 export interface Situation {
   /** The client's `Patience`: 1, unless repeated timeouts suggest that the nodes are slow. */
   readonly factor: number;
-  /** Whether the node's latest response came in the usual time, so that the factor may be outdated. */
-  readonly wasPrompt: boolean;
+  /** Whether a late response has confirmed the factor. Otherwise it may be left over from an outage. */
+  readonly hasMetSlowNode: boolean;
   /** The other sessions of a failed node may be ahead of this client. */
   readonly fleet: Pick<FleetPacing, "staggerMs" | "reconnectWindowMs">;
   readonly waiter?: Waiter | undefined;
@@ -68,15 +68,15 @@ export interface Waits {
  *
  * Invariant: no wait is shorter than usual, or shrinks as the factor grows. So slower nodes never get more work.
  */
-export function waitsFor({ factor, wasPrompt, fleet, waiter = {} }: Situation): Waits {
+export function waitsFor({ factor, hasMetSlowNode, fleet, waiter = {} }: Situation): Waits {
   const { dialHeadStartMs, redialMs, repeatMs, silenceTimeoutMs } = bounds;
   const { timeoutMs = UNLIMITED } = waiter;
   const ttlLeftMs = liveTtlMs(waiter);
   const patientMs = (usualMs: number): number => factor * usualMs + fleet.reconnectWindowMs;
   const attemptMaxMs = Math.min(ATTEMPT_SHARES.timeout * timeoutMs, ATTEMPT_SHARES.ttl * ttlLeftMs);
-  // A verdict replaces a connection. If every call could hasten one, the handshakes would keep slow nodes
-  // overloaded for good. A TTL cannot do that, because it ends.
-  const verdictMaxMs = VERDICT_SHARE * Math.min(wasPrompt ? timeoutMs : UNLIMITED, ttlLeftMs);
+  // A verdict replaces a connection. If deadlines could hasten one at slow nodes, the handshakes and hellos would
+  // keep those nodes overloaded for good.
+  const verdictMaxMs = hasMetSlowNode ? UNLIMITED : VERDICT_SHARE * Math.min(timeoutMs, ttlLeftMs);
   return {
     factor,
     responseMs: silenceTimeoutMs + fleet.staggerMs,
