@@ -22,8 +22,8 @@ export class Patience {
   #hasMetSlowNode = false;
 
   /**
-   * Whether a node has responded late since the incident's first timeout. Nodes that are down or have no quorum
-   * cause timeouts too, so only this shows that the factor is due to load.
+   * Whether a node has responded late since the latest incident began. Nodes that are down or have no quorum
+   * cause timeouts too, but no late responses. A link that is cut for a moment passes for a slow node.
    */
   get hasMetSlowNode(): boolean {
     return this.#hasMetSlowNode;

@@ -64,7 +64,8 @@ export interface Waits {
  *
  * 1. Each wait is its usual length times the factor, plus the time that the fleet needs.
  * 2. Whoever waits for one node keeps enough time to try another. So a wait that holds up the next node grows
- *    to at most a share of the waiter's timeout, or of what is left of its TTL.
+ *    to at most a share of the waiter's timeout, or of what is left of its TTL. Verdicts are exempt once a node
+ *    has proved slow.
  *
  * Invariant: no wait is shorter than usual, or shrinks as the factor grows. So slower nodes never get more work.
  */
