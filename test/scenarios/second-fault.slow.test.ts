@@ -106,6 +106,27 @@ it.each([
   }),
 );
 
+it("a NAT that forgets its connections after an outage costs no lock of a client that watches", () =>
+  scenario(async (scene) => {
+    const { cluster, connect, advance } = scene;
+    const held = [];
+    for (let i = 0; i < 12; i++) {
+      const holder = await connect({ followLeader: i % 2 === 0 });
+      holder.observe("/watched");
+      held.push(await holder.lock(`/locks/${i}`));
+      if (i % 4 < 2) callSteadily(holder, (client) => client.put(`/keys/${i}`, ""), []);
+      await advance(260);
+    }
+    await advance(5_000);
+    await loseQuorum(scene);
+    await advance(1_500);
+    const valid = held.filter(({ signal }) => !signal.aborted);
+    expect(valid.length).toBeGreaterThan(held.length / 2);
+    cluster.forget("clients", cluster.names);
+    await advance(15_000);
+    expect(valid.map(({ signal }) => signal.aborted)).not.toContain(true);
+  }));
+
 it("a lease does not wait for the search of a session with a longer TTL", () =>
   scenario(
     async (scene) => {

@@ -107,18 +107,6 @@ describe("dials", () => {
     expect(network.dials).toHaveLength(3);
   });
 
-  it("keeps the second connection to a silent node while it is patient", async () => {
-    const { connections, get } = owner();
-    const first = get(NODE, traffic.applicationWatches);
-    first.hold(traffic.applicationWatches);
-    await run(10);
-    const second = get(NODE, traffic.hellos);
-    await repeat(3_000, 1_000, () => connections.pool.patience.timedOut(performance.now()));
-    first.release(traffic.applicationWatches);
-    connections.markSilent(second, performance.now() - 500);
-    expect(get(NODE, traffic.hellos) === first).toBe(true);
-  });
-
   it("does not dial again for a renewal that a call has joined", async () => {
     const { network, connections, get } = owner();
     const connection = get(NODE, traffic.renewals);

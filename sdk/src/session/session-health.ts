@@ -55,6 +55,7 @@ export class SessionHealth extends ConnectionHealth {
       bytesBeforePing: () => (this.#isWelcomed || this.#isRejected ? undefined : stream.uploadBytes()),
       waiter: () => stream.waiter(),
       servedAtMs: () => this.#servedAtMs,
+      onSilent: (sinceMs) => connections.markSilent(connection, sinceMs),
       onChange: () => stream.onChange(),
     });
     this.#stream = stream;
