@@ -8,8 +8,8 @@ import type { SeedResult } from "./result.js";
 /** Default number of worker threads. */
 export const defaultWorkers = availableParallelism();
 
-/** Number of runs after which a worker is replaced, to free the memory that they leave behind. */
-const RUNS_PER_WORKER = 500;
+/** The heap size above which a worker is replaced, to free the memory that its runs have left behind. */
+const HEAP_BYTES_MAX = 2 ** 30;
 
 /**
  * A run creates many short-lived objects: a large young generation saves a tenth of the garbage collector's
@@ -54,18 +54,15 @@ export class Pool {
     };
     const one = async (): Promise<void> => {
       let worker: Worker | undefined;
-      let runs = 0;
       try {
         for (let seed = next(); seed !== undefined; seed = next()) {
-          if (worker === undefined || runs >= RUNS_PER_WORKER) {
+          if (worker === undefined || (await worker.getHeapStatistics()).used_heap_size > HEAP_BYTES_MAX) {
             await this.#retire(worker);
             worker =
               this.#probe === undefined
                 ? new Worker(this.#bundle, { resourceLimits })
                 : new ProbedWorker(this.#bundle, this.#probe.detailed, resourceLimits);
-            runs = 0;
           }
-          runs++;
           if (!told(await runOn(worker, seed, overrides))) going = false;
         }
         await this.#retire(worker);
