@@ -8,8 +8,8 @@ import type { SeedResult } from "./result.js";
 /** Default number of worker threads. */
 export const defaultWorkers = availableParallelism();
 
-/** The heap size above which a worker is replaced, to free the memory that its runs have left behind. */
-const HEAP_BYTES_MAX = 2 ** 30;
+/** The memory above which a worker is replaced, to free what its runs have left behind. */
+const WORKER_BYTES_MAX = 2 ** 30;
 
 /**
  * A run creates many short-lived objects: a large young generation saves a tenth of the garbage collector's
@@ -56,7 +56,7 @@ export class Pool {
       let worker: Worker | undefined;
       try {
         for (let seed = next(); seed !== undefined; seed = next()) {
-          if (worker === undefined || (await worker.getHeapStatistics()).used_heap_size > HEAP_BYTES_MAX) {
+          if (worker === undefined || (await bytesOf(worker)) > WORKER_BYTES_MAX) {
             await this.#retire(worker);
             worker =
               this.#probe === undefined
@@ -87,6 +87,11 @@ export class Pool {
       await worker.terminate();
     }
   }
+}
+
+async function bytesOf(worker: Worker): Promise<number> {
+  const statistics = await worker.getHeapStatistics();
+  return statistics.used_heap_size + statistics.external_memory;
 }
 
 function runOn(worker: Worker, seed: number, overrides: Overrides): Promise<SeedResult> {
