@@ -148,6 +148,43 @@ it("a call that needs no quorum gets past five connections that a NAT has forgot
     { nodes: 5 },
   ));
 
+it("a call that needs no quorum waits for only one of two frozen nodes", () =>
+  scenario(
+    async ({ cluster, connect, advance, now }) => {
+      const clients = [];
+      for (let i = 0; i < 20; i++) {
+        const client = await connect({ session: false, followLeader: false, path: "proxyPorts" });
+        await client.get("/a", { consistency: "serializable" });
+        clients.push(client);
+      }
+      await advance(1_000);
+      cluster.freeze(cluster.followers.slice(0, 2));
+      const beganMs = now();
+      await Promise.all(clients.map((client) => client.get("/a", { consistency: "serializable" })));
+      expect(now() - beganMs).toBeLessThan(2_000);
+    },
+    { nodes: 5 },
+  ));
+
+it("the first watch of a patient client does not wait at a frozen node behind a proxy", () =>
+  scenario(
+    async ({ cluster, connect, advance, until }) => {
+      await (await connect()).put("/a", "");
+      const clients = [];
+      for (let i = 0; i < 20; i++) clients.push(await connect({ session: false, path: "proxyPorts" }));
+      cluster.kill(cluster.names);
+      await Promise.allSettled(clients.map((client) => client.get("/a", { timeoutMs: 4_000 })));
+      cluster.start(cluster.names);
+      await until(() => cluster.leader);
+      await advance(500);
+      cluster.freeze(cluster.followers[0]);
+      const watches = clients.map((client) => client.observe("/a", { initial: true }));
+      await advance(2_000);
+      expect(watches.map(({ revision }) => revision)).not.toContain(0);
+    },
+    { nodes: 5 },
+  ));
+
 it.each([
   [8_000, 1_000],
   [40_000, 5_000],
