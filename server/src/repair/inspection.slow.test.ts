@@ -1,5 +1,4 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { expect, it } from "vitest";
 import { lockDirectory } from "../storage/directory-lock.js";
@@ -215,7 +214,7 @@ it("inspection of a directory in use reports only its identity", async () => {
 });
 
 it("inspection rejects a path that is not a directory or has no node data", () => {
-  expect(() => inspect(tmpdir())).toThrow("is not a data directory: pass the node's --data-dir");
+  expect(() => inspect(import.meta.dirname)).toThrow("is not a data directory: pass the node's --data-dir");
   expect(() => inspect("/nowhere/at/all")).toThrow("is not a directory: pass the node's --data-dir");
 });
 
