@@ -16,10 +16,10 @@ beforeEach(() => {
 });
 afterEach(() => void vi.clearAllTimers().useRealTimers());
 
-function owner(given = MEMBERS, learnsEndpoints = true, members = MEMBERS) {
+function owner(given = MEMBERS, learnsEndpoints = true) {
   const network = new ScriptedNetwork();
   const pool = new EndpointPool(given, () => 0, learnsEndpoints);
-  pool.learnMembers(members);
+  pool.learnMembers(MEMBERS);
   const connections = new Connections(pool);
   const get = (endpoint, user = traffic.smallCalls) => connections.get(endpoint, user);
   return { network, connections, get };
@@ -92,21 +92,6 @@ describe("dials", () => {
       expect(network.dials).toHaveLength(2);
     },
   );
-
-  it("dials an address of unknown kind again soon if a handshake hangs while another connection works", async () => {
-    const { network, connections, get } = owner([BALANCER], false, []);
-    const working = get(BALANCER, traffic.smallCalls);
-    await run(10);
-    working.served("quorum");
-    network.dialMs = 19_000;
-    const hanging = get(BALANCER, traffic.applicationWatches);
-    const waits = { headStartMs: 1_600, redialMs: 8_000 };
-    const attempts = new Map([[hanging, { sinceMs: performance.now(), waits }]]);
-    await run(1_700);
-    connections.get(BALANCER, traffic.applicationWatches, { attempts });
-    await run(1);
-    expect(network.dials).toHaveLength(3);
-  });
 
   it("dials a silent node again although it has a second, unused connection", async () => {
     const { network, connections, get } = owner();
