@@ -11,6 +11,11 @@ const all = (key: string) => ({ ...compare(key, "version", "greater", 0), subtre
 it.each<[string, ReturnType<typeof txn>, number]>([
   ["single keys", txn([compare("/a", "version", "equal", 1)], [range("/a"), put("/c"), del("/b")], []), 0],
   ["compares of subtrees", txn([all("/a"), all("/a"), all("/b")], [], []), 10],
+  [
+    "a compare that requires an empty subtree",
+    txn([{ ...compare("/a", "version", "equal", 0), subtree: true }], [], []),
+    1,
+  ],
   ["a list, by its limit", txn([], [range("/a/", { end: "/a0", limit: 2 })], []), 2],
   [
     "a list of the past, whatever its limit",

@@ -1,4 +1,4 @@
-import type { KeyRange, Range, Txn } from "../command.js";
+import type { Compare, KeyRange, Range, Txn } from "../command.js";
 import { subtreeEnd, subtreeStart } from "../keys/key.js";
 import type { Mvcc } from "../keys/mvcc.js";
 
@@ -9,16 +9,22 @@ import type { Mvcc } from "../keys/mvcc.js";
  */
 export function reachOf(mvcc: Mvcc, txn: Txn, max: number): number {
   let keys = 0;
-  for (const { key, end, subtree } of txn.compares) {
-    if (subtree) keys += mvcc.live.count(subtreeStart(key), subtreeEnd(key));
-    else keys += keysBetween(mvcc, { key, end }, 0);
-  }
+  for (const compare of txn.compares) keys += reachOfCompare(mvcc, compare);
   for (const operation of [...txn.then, ...txn.otherwise]) {
     if (keys > max) break;
     if (operation.kind === "txn") keys += reachOf(mvcc, operation, max - keys);
     else if (operation.kind === "range") keys += reachOfRange(mvcc, operation, max - keys);
   }
   return keys;
+}
+
+function reachOfCompare(mvcc: Mvcc, { key, end, subtree, relation, target }: Compare): number {
+  const all = subtree
+    ? mvcc.live.count(subtreeStart(key), subtreeEnd(key))
+    : keysBetween(mvcc, { key, end }, 0);
+  // No key has version 0, so such a compare fails at the first one.
+  const requiresNoKey = target.kind === "version" && target.number === 0 && relation === "equal";
+  return requiresNoKey ? Math.min(all, 1) : all;
 }
 
 function keysBetween(mvcc: Mvcc, { key, end }: KeyRange, revision: number): number {
