@@ -101,7 +101,8 @@ describe("dials", () => {
     const second = get(NODE, traffic.hellos);
     await run(1_000);
     first.release(traffic.applicationWatches);
-    connections.markSilent(second, performance.now() - 500);
+    second.markSilent();
+    connections.markNodeSilent(NODE, performance.now() - 500);
     expect([first, second]).not.toContain(get(NODE, traffic.hellos));
     await run(10);
     expect(network.dials).toHaveLength(3);

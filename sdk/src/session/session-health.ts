@@ -55,7 +55,7 @@ export class SessionHealth extends ConnectionHealth {
       bytesBeforePing: () => (this.#isWelcomed || this.#isRejected ? undefined : stream.uploadBytes()),
       waiter: () => stream.waiter(),
       servedAtMs: () => this.#servedAtMs,
-      onSilent: (sinceMs) => connections.markSilent(connection, sinceMs),
+      onSilent: (sinceMs) => connections.markNodeSilent(connection.endpoint, sinceMs),
       onChange: () => stream.onChange(),
     });
     this.#stream = stream;
