@@ -7,15 +7,15 @@ for (const key of ["/a", "/a-b", "/a/1", "/a/2", "/a/2/x", "/a/2/y", "/a/3", "/b
 const children = (directory: string, limit = 0) =>
   range(`${directory}/`, { end: `${directory}0`, limit, childrenOf: `${directory}/` });
 const all = (key: string) => ({ ...compare(key, "version", "greater", 0), subtree: true });
+const zero = (target) => ({ ...compare("/a", target, "equal", 0), subtree: true });
 
 it.each<[string, ReturnType<typeof txn>, number]>([
   ["single keys", txn([compare("/a", "version", "equal", 1)], [range("/a"), put("/c"), del("/b")], []), 0],
   ["compares of subtrees", txn([all("/a"), all("/a"), all("/b")], [], []), 10],
-  [
-    "a compare that requires an empty subtree",
-    txn([{ ...compare("/a", "version", "equal", 0), subtree: true }], [], []),
-    1,
-  ],
+  ["a subtree that must have no version", txn([zero("version")], [], []), 1],
+  ["a subtree that must have no createRevision", txn([zero("createRevision")], [], []), 1],
+  ["a subtree that must have no modRevision", txn([zero("modRevision")], [], []), 1],
+  ["a subtree that must have no lease", txn([zero("lease")], [], []), 5],
   ["a list, by its limit", txn([], [range("/a/", { end: "/a0", limit: 2 })], []), 2],
   [
     "a list of the past, whatever its limit",

@@ -22,8 +22,9 @@ function reachOfCompare(mvcc: Mvcc, { key, end, subtree, relation, target }: Com
   const all = subtree
     ? mvcc.live.count(subtreeStart(key), subtreeEnd(key))
     : keysBetween(mvcc, { key, end }, 0);
-  // No key has version 0, so such a compare fails at the first one.
-  const requiresNoKey = target.kind === "version" && target.number === 0 && relation === "equal";
+  // Only a missing key has a version or revision of 0, so such a compare fails at the first key.
+  const isOfCounter = target.kind !== "value" && target.kind !== "lease";
+  const requiresNoKey = isOfCounter && target.number === 0 && relation === "equal";
   return requiresNoKey ? Math.min(all, 1) : all;
 }
 
