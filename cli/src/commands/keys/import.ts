@@ -66,7 +66,7 @@ export const importCommand = defineCommand({
     dryRun: {
       type: "boolean",
       describe:
-        "Check the file, without writing; add --changed to compare it with the cluster, and list each key that would change or be left",
+        "Check the file, without writing; add --changed to compare it with the cluster, and list each key that would change",
     },
     ...fenceOptions,
   },
