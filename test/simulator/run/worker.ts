@@ -19,10 +19,23 @@ export interface RunRequest {
 }
 
 /**
+ * Empties the SDK's `processWide` sets. A simulated client that was never closed stays in them, and would keep its
+ * whole run in memory, with the nodes' disks.
+ */
+function forgetEarlierClients(): void {
+  for (const key of Object.getOwnPropertySymbols(globalThis)) {
+    if (!key.description?.startsWith("quorate.")) continue;
+    const value: unknown = Reflect.get(globalThis, key);
+    if (value instanceof Set) value.clear();
+  }
+}
+
+/**
  * Runs one seed to completion. Must be called directly from an event-loop callback, never from a promise
  * continuation.
  */
 export function runSeed({ seed, overrides }: RunRequest): SeedResult {
+  forgetEarlierClients();
   const options = drawOptions(seed, overrides);
   setClientBounds(options.clientBounds);
   return options.theme === "history" ? new HistoryRun(options).run() : new Simulation(options).run();
