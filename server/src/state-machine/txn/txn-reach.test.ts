@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
 import type { TxnOperation } from "../command.js";
-import { compare, del, put, range, TestMachine, txn } from "../machine.test-support.js";
+import { compare, del, put, range, subtreeOf, TestMachine, txn } from "../machine.test-support.js";
 
 const t = new TestMachine();
 for (const key of ["/a", "/a-b", "/a/1", "/a/2", "/a/2/x", "/a/2/y", "/a/3", "/b"]) t.run(put(key));
 const children = (directory: string, limit = 0) =>
   range(`${directory}/`, { end: `${directory}0`, limit, childrenOf: `${directory}/` });
-const all = (key: string) => ({ ...compare(key, "version", "greater", 0), subtree: true });
-const zero = (target) => ({ ...compare("/a", target, "equal", 0), subtree: true });
+const all = (key: string) => subtreeOf(compare(key, "version", "greater", 0));
+const zero = (target) => subtreeOf(compare("/a", target, "equal", 0));
 
 it.each<[string, ReturnType<typeof txn>, number]>([
   ["single keys", txn([compare("/a", "version", "equal", 1)], [range("/a"), put("/c"), del("/b")], []), 0],
