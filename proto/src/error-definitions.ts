@@ -293,7 +293,7 @@ export const errorDefinitions = {
     retry: "never",
     grpcStatus: undefined,
     exitCode: 1,
-    meaning: "the function of a scheduled job threw the error in `cause`",
+    meaning: "the function of a job or a partition threw the error in `cause`",
     remedy: undefined,
   },
   CLOSED: {

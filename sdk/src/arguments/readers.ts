@@ -1,5 +1,6 @@
 import { types } from "node:util";
 import { bounds } from "../bounds.js";
+import { throwUncaught } from "../process/uncaught.js";
 import { inCurrentContext } from "../process/work-context.js";
 import { BadArgument, badArgumentOf, unexpected } from "./bad-argument.js";
 import { isClass, shown } from "./shown.js";
@@ -218,9 +219,7 @@ export function listener<Event>(value: unknown): (event: Event) => void {
     try {
       given(event);
     } catch (error) {
-      queueMicrotask(() => {
-        throw error;
-      });
+      throwUncaught(error);
     }
   };
 }

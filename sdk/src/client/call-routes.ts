@@ -4,7 +4,7 @@ import type { ClusterClient } from "../cluster/cluster-client.js";
 import type { HistoryBinding } from "../endpoints/history-binding.js";
 import { callName } from "../errors/call-name.js";
 import { inCall } from "../errors/in-call.js";
-import { InvalidArgument, type QuorateError } from "../errors/quorate-error.js";
+import { Closed, InvalidArgument, type QuorateError } from "../errors/quorate-error.js";
 import { readHistory } from "../kv/history.js";
 import { KvClient } from "../kv/kv-client.js";
 import type { ListOptions, MutationOptions, ReadOptions } from "../kv/options.js";
@@ -70,7 +70,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
    */
   readonly departures: Departures;
   /** Runs the functions of `withLock` and the like, and fences their writes. */
-  readonly work = new RunningWork();
+  readonly work: RunningWork;
   readonly acrossSessions: CrossSessionReads;
   readonly #parts: RouteParts;
   readonly #unaryKv: KvClient;
@@ -81,6 +81,7 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     this.#parts = parts;
     this.#unaryKv = new KvClient(parts.unary);
     this.departures = new Departures(this.requestTimeoutMs, () => this.lastError !== undefined);
+    this.work = new RunningWork(() => this.session?.lapsed, parts.closed);
     this.acrossSessions = new CrossSessionReads(this, parts.sessions, parts.watches);
   }
 
@@ -90,6 +91,10 @@ export class CallRoutes implements ClientSessions, TransactionClient {
 
   get closed(): AbortSignal {
     return this.#parts.closed;
+  }
+
+  get ended(): AbortSignal {
+    return this.work.ended;
   }
 
   /** The most recent session, even if it has ended. Undefined only with `session: false`. */
@@ -104,7 +109,10 @@ export class CallRoutes implements ClientSessions, TransactionClient {
 
   // Keys
 
-  /** Routes a put, a delete or a transaction, which the lock of the calling function fences by default. */
+  /**
+   * Routes every write of keys that the application asks for, and gives it the implicit fence. A recipe keeps
+   * its own keys, such as a lock's entry, through a `SessionClient`.
+   */
   routeWrite<Options extends MutationOptions, Result>(
     action: string,
     options: Options,
@@ -164,6 +172,8 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     start: Start<SessionClient, Options, Result>,
   ): Promise<Result> {
     const sessions = this.#requireSessions(action);
+    // The session may still serve the writes of running functions, but it has no watches.
+    if (this.closed.aborted) return Promise.reject(new Closed("the client is closed"));
     // The wait for the next session would otherwise end after `requestTimeoutMs`.
     const waitsIndefinitely = sessions.isUnsettled && options.timeoutMs === undefined;
     const timed = waitsIndefinitely ? { ...options, timeoutMs: Number.POSITIVE_INFINITY } : options;

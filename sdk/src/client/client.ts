@@ -293,7 +293,7 @@ export class QuorateClient extends Handle implements Quorate {
       work: OwnedWork<Owned, Result>,
     ): Promise<Result> => {
       const lock = await this.#routes.routeAcquire("withLock", withWaitLimit(options), acquire);
-      return runOnce(lock, this.#routes.work.protect(work), { signal: options.signal, holdMaxMs });
+      return runOnce(this.#routes.work, lock, work, { signal: options.signal, holdMaxMs });
     };
     if (hasOneKey(args))
       return run((session, remaining) => Lock.acquire(session, args[0], remaining), args[1]);
@@ -306,7 +306,7 @@ export class QuorateClient extends Handle implements Quorate {
     ...args: [key: string, work: OwnedWork<Lock, Result>, options?: RunLockedOptions]
   ): Promise<Result | undefined> {
     const [key, , options] = clientCalls.runWhileLocked(...args);
-    return runWhileLocked(this.#routes, key, this.#routes.work.protect(args[1]), options);
+    return runWhileLocked(this.#routes, key, args[1], options);
   }
 
   async readLock(...args: Parameters<Quorate["readLock"]>): Promise<Lock> {
@@ -419,7 +419,7 @@ export class QuorateClient extends Handle implements Quorate {
     ...args: [key: string, name: string, work: OwnedWork<Leadership, Result>, options?: RunOptions]
   ): Promise<Result | undefined> {
     const [key, name, , options] = clientCalls.runWhileLeading(...args);
-    return runWhileLeading(this.#routes, key, name, this.#routes.work.protect(args[2]), options);
+    return runWhileLeading(this.#routes, key, name, args[2], options);
   }
 
   leader(...args: Parameters<Quorate["leader"]>): Promise<Leader | undefined> {
@@ -441,8 +441,7 @@ export class QuorateClient extends Handle implements Quorate {
 
   async partitions(...args: Parameters<Quorate["partitions"]>): Promise<PartitionWorker> {
     const [root, count, , options] = clientCalls.partitions(...args);
-    const work = this.#routes.work.protect(args[2]);
-    return PartitionWorker.join(this.#follower, this.#routes, root, count, work, options);
+    return PartitionWorker.join(this.#follower, this.#routes, root, count, args[2], options);
   }
 
   queue(...args: Parameters<Quorate["queue"]>): MessageQueue {

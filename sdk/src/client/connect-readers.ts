@@ -21,6 +21,7 @@ import { ENDPOINTS_MAX, parseEndpoints } from "../endpoints/endpoint-pool.js";
 import type { TlsOptions } from "../endpoints/tls-source.js";
 import { QuorateError, Unavailable } from "../errors/quorate-error.js";
 import type { ConnectOptions } from "../options/options.js";
+import { unrelated } from "../recipes/ownership/running-work.js";
 
 /** Validates the endpoints passed to `connect`. */
 export const endpoints: Reader<string[]> = (given) => {
@@ -115,7 +116,7 @@ const anyConnectOptions = optionsOf<ConnectOptions>({
   token: tokenSource,
   user: nonEmptyText,
   password: passwordSource,
-  onStateChange: listener,
+  onStateChange: (value) => listener(unrelated(callable<(change: unknown) => unknown>(value))),
 });
 
 /** The validator of the `connect` options. */

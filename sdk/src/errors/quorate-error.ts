@@ -174,7 +174,12 @@ export class InvalidDocument extends errorClass("INVALID_DOCUMENT") {
   }
 }
 
-/** The function of `everyCron` threw an error of its own, which is the `cause`. Only `onFailure` receives it. */
+/**
+ * The function of a job or a partition threw an error of its own. `onFailure` receives that as the `cause`.
+ *
+ * A job's or a consumer's function can also throw this error to give a reason. The cluster stores its message
+ * with the failure, but only the name and the code of any other error.
+ */
 export class JobFailed extends errorClass("JOB_FAILED") {
   override readonly outcome = "unknown";
 }

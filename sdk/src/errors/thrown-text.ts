@@ -1,35 +1,56 @@
 import { propertyOf } from "./property.js";
+import { JobFailed } from "./quorate-error.js";
 
-/** Maximum length, in UTF-16 units, of the error text stored with a failed message or run. */
+/** Maximum length of the text, in UTF-16 units. */
 const TEXT_UNITS_MAX = 1_000;
-
-/** The password in a URL. Errors of child processes and database drivers often quote one. */
-const urlPassword = /(:\/\/[^\s/:@]*:)[^\s/]+@/g;
-
-/** The password must end within this many units to be recognized. It bounds the work of the search. */
-const SEARCHED_UNITS_MAX = 4 * TEXT_UNITS_MAX;
 
 /** The causes that are followed. A chain may be circular. */
 const CAUSES_MAX = 3;
 
-/**
- * Converts a thrown value to a string that can be stored. Never throws, because a failure must be recorded
- * regardless of what was thrown.
- */
+/** The form of an error's name or code. Anything else is free text. */
+const identifier = /^[\w.-]{1,64}$/;
+
+/** Describes a thrown value for the process's own log. Never throws. */
 export function thrownText(error: unknown): string {
+  return withCauses(error, (each) => {
+    const message = propertyOf(each, "message");
+    const isPlain = Object.prototype.toString.call(each) === String(each);
+    return isPlain && typeof message === "string" ? message : String(each);
+  });
+}
+
+/**
+ * Describes a thrown value for the store, where other users can read it. A message may quote a password or a
+ * command line, so only names and codes are kept. The exception is JobFailed, which an application throws to
+ * give a reason. Never throws.
+ */
+export function storedReason(error: unknown): string {
+  return withCauses(error, (each) => {
+    if (each === error && each instanceof JobFailed) return each.message;
+    const [name, code] = [propertyOf(each, "name"), propertyOf(each, "code")];
+    const shownName = isIdentifier(name) ? name : "Error";
+    return isIdentifier(code) || typeof code === "number" ? `${shownName} (${code})` : shownName;
+  });
+}
+
+function isIdentifier(value: unknown): value is string {
+  return typeof value === "string" && identifier.test(value);
+}
+
+/** Adds the causes, because `fetch` and a connection to several addresses tell the reason only there. */
+function withCauses(thrown: unknown, describe: (error: unknown) => string): string {
   try {
-    const text = described(error, CAUSES_MAX).slice(0, SEARCHED_UNITS_MAX).replace(urlPassword, "$1***@");
-    return text.slice(0, TEXT_UNITS_MAX).toWellFormed();
+    const texts = [describe(thrown)];
+    for (let cause = causeOf(thrown); cause !== undefined; cause = causeOf(cause)) {
+      if (texts.push(describe(cause)) > CAUSES_MAX) break;
+    }
+    return texts.join(", caused by ").slice(0, TEXT_UNITS_MAX).toWellFormed();
   } catch {
     return "the work threw a value that cannot be converted to text";
   }
 }
 
-/** Adds the causes, because `fetch` and a connection to several addresses tell the reason only there. */
-function described(error: unknown, causes: number): string {
-  const [message, errors] = [propertyOf(error, "message"), propertyOf(error, "errors")];
-  const isPlain = Object.prototype.toString.call(error) === String(error);
-  const text = isPlain && typeof message === "string" ? message : String(error);
-  const cause: unknown = propertyOf(error, "cause") ?? (Array.isArray(errors) ? errors[0] : undefined);
-  return cause === undefined || causes === 0 ? text : `${text}, caused by ${described(cause, causes - 1)}`;
+function causeOf(error: unknown): unknown {
+  const errors = propertyOf(error, "errors");
+  return propertyOf(error, "cause") ?? (Array.isArray(errors) ? errors[0] : undefined);
 }

@@ -114,7 +114,7 @@ export const mutationOptions = optionsOf<MutationOptions>({
   ...callOptions.readers,
   fence: condition(
     (value) => (value === null ? noFence() : fence(value)),
-    "check that the lock was acquired, or pass null to write without a fence",
+    "check that the lock was acquired, or omit the option",
   ),
 });
 

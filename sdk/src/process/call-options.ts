@@ -20,9 +20,3 @@ export interface WithdrawOptions {
    */
   readonly withdraw?: AbortSignal | undefined;
 }
-
-/** Options of a mutation that deletes what a session owns. */
-export interface CleanupOptions {
-  /** Send it even while a closing client waits for its running functions, and rejects all other calls. */
-  readonly isCleanup?: boolean;
-}

@@ -1,8 +1,10 @@
+import { inContextOf } from "./work-context.js";
+
 /**
  * An AbortController whose signal calls `check` whenever its state is read. A plain signal is aborted by
  * timers, which run late after a long computation or a process pause, so work that reads `signal.aborted`
  * first would continue without its lock. `check` must abort the controller synchronously if needed; its
- * result is ignored.
+ * result is ignored. If the signal was given to a function under a lock, its listeners are part of that.
  */
 export function lazyAbortController(check: () => unknown): AbortController {
   const controller = new AbortController();
@@ -23,5 +25,5 @@ export function lazyAbortController(check: () => unknown): AbortController {
     reason: checkedGetter("reason"),
     throwIfAborted: { configurable: true, value: throwIfAborted },
   });
-  return controller;
+  return { signal, abort: (reason) => inContextOf(signal, () => controller.abort(reason)) };
 }

@@ -1,37 +1,48 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 
-/** One call of a function. Timers and streams that it created keep referring to it after it has settled. */
-interface Frame {
-  /** Undefined once the function has settled, unless the marker is kept. */
-  marker: object | undefined;
-  isSettled: boolean;
-}
-
 const NONE: readonly never[] = [];
 const storage = new AsyncLocalStorage<readonly Frame[]>();
+const listenerContexts = new WeakMap<AbortSignal, readonly Frame[]>();
 
 /**
- * Runs an application's function. Until it settles, `enclosingMarkers` includes `marker` in all code that it
- * starts.
- *
- * If the function rejects with an error that `keepsMarker` accepts, the tasks that it leaves behind keep the
- * marker. Another function that such a task runs does not inherit the marker.
+ * One call of an application's function. `enclosingMarkers` includes its marker in all code that it starts.
+ * Timers and streams that it created keep referring to it after it has settled.
  */
-export async function runMarked<Result>(
-  marker: object,
-  work: () => Result,
-  keepsMarker?: (error: unknown) => boolean,
-): Promise<Awaited<Result>> {
-  const frame: Frame = { marker, isSettled: false };
-  let isKept = false;
+export class Frame {
+  /** Undefined once the function has settled, unless the marker is kept. */
+  marker: object | undefined;
+  isSettled = false;
+  /** A task that a settled function has left behind does not pass its marker on to a new function. */
+  readonly #context: readonly Frame[] = [...unsettled(storage.getStore()), this];
+
+  constructor(marker: object) {
+    this.marker = marker;
+  }
+
+  /** Calls the function. A lazy promise that it returns starts its work inside the frame too. */
+  run<Result>(work: () => Result): Promise<Awaited<Result>> {
+    return storage.run(this.#context, async (): Promise<Awaited<Result>> => await work());
+  }
+
+  /** Makes the listeners of a signal part of the function; see `inContextOf`. */
+  adoptListeners(signal: AbortSignal): void {
+    listenerContexts.set(signal, this.#context);
+  }
+
+  /** With `keepsMarker`, the tasks that the function has left behind continue to see the marker. */
+  settle(keepsMarker = false): void {
+    this.isSettled = true;
+    if (!keepsMarker) this.marker = undefined;
+  }
+}
+
+/** Runs a function. Until it settles, `enclosingMarkers` includes `marker` in all code that it starts. */
+export async function runMarked<Result>(marker: object, work: () => Result): Promise<Awaited<Result>> {
+  const frame = new Frame(marker);
   try {
-    return await storage.run([...unsettled(storage.getStore()), frame], work);
-  } catch (error) {
-    isKept = keepsMarker?.(error) === true;
-    throw error;
+    return await frame.run(work);
   } finally {
-    frame.isSettled = true;
-    if (!isKept) frame.marker = undefined;
+    frame.settle();
   }
 }
 
@@ -48,6 +59,13 @@ export function enclosingMarkers(): readonly object[] {
 export function inCurrentContext<Event>(listener: (event: Event) => void): (event: Event) => void {
   const frames = unsettled(storage.getStore());
   return (event) => runIn(frames, () => listener(event));
+}
+
+/** Calls `abort` inside the function that has adopted the signal's listeners, if there is one. */
+export function inContextOf(signal: AbortSignal, abort: () => void): void {
+  const frames = listenerContexts.get(signal);
+  if (frames === undefined) abort();
+  else storage.run(frames, abort);
 }
 
 /** Runs code that belongs to no function, whichever one caused it to run. */

@@ -7,6 +7,7 @@ import { unlessAborted } from "../process/timeout.js";
 import type { CacheSource } from "../recipes/cache/subtree-feed.js";
 import { PersistentKey } from "../recipes/discovery/persistent-key.js";
 import type { SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
+import type { RunningWork } from "../recipes/ownership/running-work.js";
 import type { Session } from "../session/session.js";
 import type { CallBoundary } from "./call-boundary.js";
 
@@ -42,6 +43,7 @@ export class RegistrationSessions implements SessionSource {
   readonly closed: AbortSignal;
   readonly requestTimeoutMs: number;
   readonly departures: Departures;
+  readonly work: RunningWork;
   readonly #parts: RegistrationParts;
   /** The sessions that registrations used last; undefined until one has been opened for them. */
   #sessions: ClientSessions | undefined;
@@ -53,6 +55,7 @@ export class RegistrationSessions implements SessionSource {
     this.closed = parts.ownSessions.closed;
     this.requestTimeoutMs = parts.ownSessions.requestTimeoutMs;
     this.departures = parts.ownSessions.departures;
+    this.work = parts.ownSessions.work;
     parts.boundary.onFailure((error) => {
       if (this.#hasMoved) PersistentKey.releaseAll(this, error);
     });

@@ -117,7 +117,7 @@ export class SessionSuccession {
 
   /**
    * Closes the session, or cancels an attempt to open one. Never rejects. While `working` is pending, the
-   * session stays alive but takes no calls. If that resolves with false, it is left to expire.
+   * session is only retired. If that resolves with false, it is left to expire.
    */
   async close(working?: Promise<boolean>): Promise<void> {
     this.#closing.abort(new Closed("the client was closed"));

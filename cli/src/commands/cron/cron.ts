@@ -1,4 +1,4 @@
-import type { QuorateError } from "@quorate/sdk";
+import { JobFailed, type QuorateError } from "@quorate/sdk";
 import { fenceVariables } from "../../arguments/job-fence.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
@@ -62,17 +62,17 @@ export const cron = defineCommand({
               ownership,
               times,
               attachment,
-            });
+            }).catch(rethrowAsReason);
             if (loss !== undefined) {
               const stopped = `${command[0]} was stopped for ${due}: ${loss.message}`;
               // The SDK records a run that has lost its lock as interrupted.
-              if (!ownership.aborted) throw new Error(stopped);
+              if (!ownership.aborted) throw new JobFailed(stopped);
               terminal.error(`quorate: ${stopped}`);
             } else if (code !== exitCode.ok && !signal.aborted) {
-              throw new Error(`${command[0]} exited with ${code} for ${due}`);
+              throw new JobFailed(`${command[0]} exited with ${code} for ${due}`);
             }
           },
-          { signal, timezone: argv.timezone, onFailure },
+          { signal, drainMs: 0, timezone: argv.timezone, onFailure },
         ),
       ).catch(rethrowAsUsage),
     );
@@ -81,6 +81,11 @@ export const cron = defineCommand({
       throw new CommandFailure(exitCode.usage, `cron: "${argv.pattern}" matches no future time`);
   },
 });
+
+/** Lets the job's record say why the command could not be run. */
+function rethrowAsReason(error: unknown): never {
+  throw error instanceof CommandFailure ? new JobFailed(error.message) : error;
+}
 
 /** Rethrows the SDK's argument error with the name of this command in place of the SDK method. */
 function rethrowAsUsage(error: unknown): never {

@@ -1,4 +1,4 @@
-import type { Message, Quorate } from "@quorate/sdk";
+import { JobFailed, type Message, type Quorate } from "@quorate/sdk";
 import { fenceVariables } from "../../arguments/job-fence.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
@@ -67,11 +67,11 @@ export const queueConsume = defineCommand({
         );
         // The reason of the abort tells `consume` that the job has not failed.
         stop.throwIfAborted();
-        throw new Error(`stopped: ${why}`);
+        throw new JobFailed(`stopped: ${why}`);
       }
       if (code !== exitCode.ok) {
         context.terminal.error(`quorate: ${command[0]} exited with ${code} for ${message.path}`);
-        throw new Error(`exit code ${code}`);
+        throw new JobFailed(`exit code ${code}`);
       }
       count += 1;
     };
@@ -83,6 +83,9 @@ export const queueConsume = defineCommand({
           const ending = AbortSignal.any([signal, unusable.signal]);
           await client.queue(argv.key).consume((stop, message) => work(client, stop, message), {
             signal: ending,
+            drainMs: 0,
+            // `work` has printed the failure.
+            onFailure: () => undefined,
             concurrency,
             countMax,
           });

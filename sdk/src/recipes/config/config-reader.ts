@@ -3,7 +3,7 @@ import { valuesAfter } from "#common/recipes/config-publication";
 import { keptValues, readStoredState, type StoredState, type Values } from "#common/recipes/config-state";
 import { ConfigPaths } from "#common/recipes/configurations";
 import type { ReaderSnapshot } from "#common/recipes/reader-snapshots";
-import { type DocumentIssue, HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
+import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { notifyAll } from "../../process/notify-all.js";
 import { warn } from "../../process/warning.js";
@@ -118,8 +118,15 @@ export class ConfigReader<Of extends Schemas> {
       this.#acceptValid(stored, { documents, revision: stored.revision, history, values });
       return;
     }
-    this.#reportProblem(stored.revision, issues);
+    const message = `config ${this.#path}: the version at revision ${stored.revision} is not valid: ${issuesShown(issues)}`;
+    const problem = new InvalidDocument(message, issues, stored.revision);
+    const isUnreported = this.problemListeners.size === 0 && message !== this.problem?.message;
+    this.problem = problem;
+    notifyAll(this.problemListeners, problem);
     if (!this.#hasRead) await this.#useNewestValidVersion(stored, history);
+    // Without any valid state, `start` rejects with the problem.
+    if (isUnreported && this.#current !== undefined)
+      warn(problem.code, `${message}; an earlier one stays in use`);
   }
 
   #acceptValid(stored: StoredState, state: ReadState<Of>): void {
@@ -131,12 +138,6 @@ export class ConfigReader<Of extends Schemas> {
     this.problem = undefined;
     this.#warnOfDeletes(stored, state.documents);
     this.#setCurrent(state);
-  }
-
-  #reportProblem(revision: number, issues: readonly DocumentIssue[]): void {
-    const message = `config ${this.#path}: the version at revision ${revision} is not valid: ${issuesShown(issues)}`;
-    this.problem = new InvalidDocument(message, issues, revision);
-    notifyAll(this.problemListeners, this.problem);
   }
 
   /** A reader that starts at an invalid version takes an earlier one, unless its fallback is as new. */

@@ -172,7 +172,10 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     return () => this.#reader.changeListeners.delete(callback);
   }
 
-  /** Calls `listener` with every new `problem`; the returned function unsubscribes it. */
+  /**
+   * Calls `listener` with every new `problem`; the returned function unsubscribes it. Without a listener, a
+   * problem is a process warning.
+   */
   onProblem(...args: [listener: (problem: InvalidDocument) => void]): () => void {
     const [callback] = configCalls.onProblem(...args);
     this.#reader.problemListeners.add(callback);

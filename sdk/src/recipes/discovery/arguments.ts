@@ -1,6 +1,5 @@
 import { argument, call, options } from "../../arguments/call.js";
 import { fieldsOf, optionsOf } from "../../arguments/option-reader.js";
-import { callOptions } from "../../arguments/parameters.js";
 import {
   callable,
   duration,
@@ -15,6 +14,7 @@ import {
   textsByName,
 } from "../../arguments/readers.js";
 import { bounds } from "../../bounds.js";
+import { mutationOptions } from "../../kv/option-readers.js";
 import { cacheOptions, fallback } from "../cache/arguments.js";
 import type { ServiceInstance } from "./instance.js";
 import type { DiscoverOptions, InstanceUpdate, LeaveOptions, RegisterOptions } from "./options.js";
@@ -31,7 +31,7 @@ const pickOptions = optionsOf<PickOptions>({
 });
 const leaveOptions = optionsOf<LeaveOptions>({ drainMs: durationOrZero });
 export const registerOptions = optionsOf<RegisterOptions>({
-  ...callOptions.readers,
+  ...mutationOptions.readers,
   ...instanceUpdate.readers,
   id: pathSegment,
   check: callable,

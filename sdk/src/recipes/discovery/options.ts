@@ -1,4 +1,4 @@
-import type { CallOptions } from "../../process/call-options.js";
+import type { MutationOptions } from "../../kv/options.js";
 import type { CacheOptions, FallbackOptions } from "../cache/cache-options.js";
 import type { Check } from "./health-check.js";
 
@@ -15,8 +15,11 @@ export interface InstanceUpdate {
   readonly load?: number | undefined;
 }
 
-/** Options of `register`. `timeoutMs` and `signal` bound the call, not the registration. */
-export interface RegisterOptions extends CallOptions, InstanceUpdate {
+/**
+ * Options of `register`. `timeoutMs` and `signal` bound the call, not the registration. An explicit `fence`
+ * also applies to its later writes, and the registration ends when one of them is rejected.
+ */
+export interface RegisterOptions extends MutationOptions, InstanceUpdate {
   /**
    * An ID that is unique among the service's instances, without "/". If an ID is registered twice, the later
    * registration replaces the earlier one. Default: a random ID.

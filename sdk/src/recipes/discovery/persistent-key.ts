@@ -14,7 +14,8 @@ import { compare } from "../../kv/compare.js";
 import { CompareFailed } from "../../kv/compare-failed.js";
 import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
-import { onAbort } from "../../process/abort-listeners.js";
+import type { MutationOptions } from "../../kv/options.js";
+import { onAbort, onceAborted } from "../../process/abort-listeners.js";
 import { RejectionWarning } from "../../process/rejection-warning.js";
 import { pause, RETRY_PAUSE_MS, RejectionBackoff } from "../../process/retry.js";
 import { warn } from "../../process/warning.js";
@@ -27,6 +28,17 @@ interface Waiter {
   readonly version: number;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
+}
+
+/** What the key of a registration needs, and that of a worker does not. */
+interface KeyOptions {
+  /**
+   * Derives a value to write just before the key is released or the client is closed, by which watchers can
+   * tell that from an expiry.
+   */
+  readonly lastValue?: (value: string) => string;
+  /** Returns the fence of the first put or of a later one. The key is given up if that is stale. */
+  readonly fence?: (isFirst: boolean) => Pick<MutationOptions, "fence">;
 }
 
 /** How many of its sessions a key remembers. A recovered cluster can be a few sessions behind. */
@@ -65,7 +77,7 @@ export class PersistentKey {
   #modRevision: number | undefined;
   /** The latest sessions. The key may still be attached to one that has not expired on the servers. */
   #sessionIds: readonly number[] = [];
-  readonly #lastValue: ((value: string) => string) | undefined;
+  readonly #options: KeyOptions;
   /** The latest revision at which the key was seen to be deleted, or overwritten by another client. */
   #goneRevision = 0;
   /** Whether the same client has created a newer instance for this key. */
@@ -74,31 +86,41 @@ export class PersistentKey {
   #session: SessionClient | undefined;
   #wake: () => void = () => undefined;
 
-  /**
-   * `action` is the name of the SDK call, for error messages. `lastValue` derives a value to write just
-   * before the key is released or the client is closed, by which watchers can tell that from an expiry.
-   */
+  /** `action` is the name of the SDK call, for error messages. */
   constructor(
     sessions: SessionSource,
     action: string,
     path: string,
     value: string,
-    lastValue?: (value: string) => string,
+    options: KeyOptions = {},
   ) {
-    this.#lastValue = lastValue;
+    this.#options = options;
     this.#sessions = sessions;
     this.#action = action;
     this.#warning = new RejectionWarning(`${action} ${path}: the key cannot be written`);
     this.path = path;
     this.#value = value;
     onAbort(this.#leaving.signal, () => this.#wake());
+    const { closing } = sessions.work;
+    const forget = onceAborted(closing, () => this.#leaving.abort(closing.reason));
     const kept = keptBy.get(sessions) ?? new Map<string, PersistentKey>();
     keptBy.set(sessions, kept);
     const before = kept.get(path);
     kept.set(path, this);
     this.#ended = this.#keep(before === undefined ? undefined : before.#handOver()).finally(() => {
+      forget();
       if (kept.get(path) === this) kept.delete(path);
     });
+  }
+
+  /**
+   * A new instance ends the client's earlier one for its path before it writes, which a caller with a stale
+   * fence must not do. Rejects with Fenced in that case.
+   */
+  static async checkFence(sessions: SessionSource, path: string, options: MutationOptions): Promise<void> {
+    if (!options.fence || !keptBy.get(sessions)?.has(path)) return;
+    const client = await sessions.onSession("register", options);
+    await client.txn({}, options);
   }
 
   /** Deletes all keys of a client, and then aborts their signals with `reason`. */
@@ -190,7 +212,9 @@ export class PersistentKey {
       this.#end(signal.reason);
     } catch (error) {
       this.#end(signal.aborted ? signal.reason : error);
-      if (inherited !== undefined) await this.#deleteFrom(inherited);
+      if (inherited === undefined) return;
+      this.#writeLast(inherited);
+      await this.#deleteFrom(inherited);
     }
   }
 
@@ -208,7 +232,9 @@ export class PersistentKey {
     this.#sessionIds = [client.sessionId, ...this.#sessionIds].slice(0, SESSIONS_MAX);
     // The session may belong to a new history, whose revisions are lower.
     this.#goneRevision = 0;
-    const forget = onAbort(this.#sessions.closed, () => this.#writeLast(client));
+    const forget = onceAborted(this.#leaving.signal, () => {
+      if (!this.#isReplaced) this.#writeLast(client);
+    });
     const unsubscribe = client.onLapse(() => this.#wake());
     const watching = new AbortController();
     let watched = false;
@@ -246,7 +272,7 @@ export class PersistentKey {
 
   /** Does not wait, because the session applies the write before the delete or the close that follows. */
   #writeLast(client: SessionClient): void {
-    const value = this.#lastValue?.(this.#value);
+    const value = this.#options.lastValue?.(this.#value);
     if (value === undefined || (value === this.#value && this.#writtenVersion === this.#version)) return;
     const compares = [compare.lease(this.path).equals(client.sessionId)];
     const then = [op.put(this.path, value, { lease: "session" })];
@@ -259,7 +285,6 @@ export class PersistentKey {
   }
 
   #deleteFrom(client: SessionClient): Promise<void> {
-    this.#writeLast(client);
     return deleteFromSession(client, compare.lease(this.path).equals(client.sessionId), [
       op.delete(this.path),
     ]);
@@ -274,6 +299,7 @@ export class PersistentKey {
     try {
       const put = client.put(this.path, this.#value, {
         lease: "session",
+        ...this.#options.fence?.(this.#modRevision === undefined),
         ...(this.#modRevision === undefined ? {} : { ifModRevision: this.#modRevision }),
         // No timeout: a put that was abandoned with an unknown outcome could be applied after the delete.
         timeoutMs: Number.POSITIVE_INFINITY,
@@ -287,6 +313,7 @@ export class PersistentKey {
       if (!isLive(client)) return;
       // The session of an abandoned history is being closed.
       if (error instanceof Closed && !this.#sessions.closed.aborted) return pause(RETRY_PAUSE_MS);
+      if (error instanceof Fenced) return this.#leaving.abort(error);
       if (error instanceof CompareFailed) {
         const { current } = error;
         if (current !== undefined && !this.#isOwn(current)) {

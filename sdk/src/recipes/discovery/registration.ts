@@ -1,5 +1,6 @@
 import { parseObject } from "#common/json";
 import { inCall } from "../../errors/in-call.js";
+import type { MutationOptions } from "../../kv/options.js";
 import { onAbort, onceAborted } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
@@ -72,7 +73,15 @@ export class Registration extends Handle implements AsyncDisposable {
       },
     );
     const details = { address, metadata, weight, load, ...result };
-    const key = new PersistentKey(sessions, "register", `${service}/${id}`, instanceValue(details), draining);
+    const path = `${service}/${id}`;
+    const explicit = options.fence === undefined ? {} : { fence: options.fence };
+    const fence = (isFirst: boolean): Pick<MutationOptions, "fence"> =>
+      isFirst ? sessions.work.withFence("register", explicit) : explicit;
+    await inCall("register", PersistentKey.checkFence(sessions, path, { ...left(), ...fence(true) }));
+    const key = new PersistentKey(sessions, "register", path, instanceValue(details), {
+      lastValue: draining,
+      fence,
+    });
     try {
       await within(
         key.written(),
@@ -99,8 +108,8 @@ export class Registration extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Aborted once the registration has ended: the instance left, its client was closed, or its ID was
-   * registered again (Fenced). An expired session does not abort it. A new history does (HistoryChanged) if
+   * Aborted once the registration has ended: the instance left, its client was closed, its ID was
+   * registered again (Fenced), or its `fence` was stale (Fenced). An expired session does not abort it. A new history does (HistoryChanged) if
    * another call of the client has failed with that error, or if the client has the option `history`.
    */
   get signal(): AbortSignal {

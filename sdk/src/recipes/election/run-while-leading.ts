@@ -15,5 +15,5 @@ export function runWhileLeading<Result>(
   const warning = new RejectionWarning(`runWhileLeading ${key}: cannot campaign`);
   const lead = (client: SessionClient, waiting: AcquireOptions): Promise<Leadership> =>
     warning.of(Leadership.campaign(client, key, name, waiting));
-  return runWhileOwned(sessions, "runWhileLeading", lead, work, options);
+  return runWhileOwned(sessions, "runWhileLeading", lead, sessions.work.protect(work), options);
 }

@@ -5,7 +5,7 @@ import { Handle } from "../../process/handle.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { noteRelease } from "../ownership/running-work.js";
+import { noteRelease } from "../ownership/run.js";
 import { WaitAccount } from "../ownership/wait-account.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
 import { Lock } from "./lock.js";

@@ -12,7 +12,6 @@ import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
 import type { Leases } from "../../lease/leases.js";
 import type { CallOptions } from "../../process/call-options.js";
-import { outsideWork } from "../../process/work-context.js";
 import { etcdContenders } from "../ownership/etcd-contenders.js";
 import type { ReleaseRequestOptions } from "../ownership/options.js";
 import { isQueued, ownerOf, readQueuePages } from "../ownership/queue.js";
@@ -41,7 +40,7 @@ export async function requestRelease(
       // Skip the request if the owner's entry no longer exists.
       const compares = [compare.createRevision(path).equals(createRevision)];
       const then = [op.put(releaseRequestPath(path), note, { lease })];
-      return outsideWork(() => client.txn({ compares, then }, options));
+      return client.txn({ compares, then }, options);
     }),
   );
   return owners.length > 0;

@@ -14,5 +14,5 @@ export function runWhileLocked<Result>(
   const warning = new RejectionWarning(`runWhileLocked ${key}: cannot acquire the lock`);
   const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
     warning.of(Lock.acquire(client, key, { ...waiting, value }, "leadership"));
-  return runWhileOwned(sessions, "runWhileLocked", lock, work, options);
+  return runWhileOwned(sessions, "runWhileLocked", lock, sessions.work.protect(work), options);
 }

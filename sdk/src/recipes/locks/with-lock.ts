@@ -2,14 +2,13 @@ import { bounds } from "../../bounds.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
 import { OutcomeUnknown } from "../../errors/quorate-error.js";
 import { keysOf } from "../../kv/joint-fence.js";
-import { abortWith } from "../../process/abort-listeners.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { throwIfAborted } from "../../process/timeout.js";
 import { isCancellation } from "../ownership/cancellation.js";
 import type { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
 import type { WithLockOptions } from "../ownership/options.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
+import type { RunningWork } from "../ownership/running-work.js";
 import type { Lock } from "./lock.js";
 import { MultiLock } from "./multi-lock.js";
 
@@ -36,33 +35,44 @@ export function withWaitLimit<Options extends WithLockOptions>(options: Options)
 /**
  * Runs `work` once under a lock or several that were just acquired, and releases them; see `Quorate.withLock`.
  *
- * Invariant: this resolves only if no loss of a lock is known by the end of the release.
+ * Invariant: this resolves only if no loss of a lock is known by the end of the release, and `close` has not
+ * interrupted the work.
  */
 export async function runOnce<Owned extends Held | MultiLock, Result>(
+  running: RunningWork,
   lock: Owned,
   work: OwnedWork<Owned, Result>,
   { signal, holdMaxMs }: WithLockOptions,
 ): Promise<Result> {
   const holder = lock instanceof MultiLock ? jointHolder(lock) : Held.contenderOf(lock);
-  const { stop, forget } = workSignal(lock, signal);
+  const { closing } = running;
+  const run = running.begin(lock, { signal });
+  /** Resolves with the reason why the work could not rely on its lock, if there is one. */
+  const release = async (): Promise<unknown> => {
+    const closed = run.outcome === "interrupted" ? closing.reason : undefined;
+    const releasing = holder.finish();
+    // Stop whatever the work has left running.
+    run.abort(lock.signal.reason);
+    run.finish();
+    return (await releasing) ?? closed;
+  };
   let result: Result;
   let hasStarted = false;
   try {
-    // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
     throwIfAborted(`withLock ${keysOf(lock)}`, signal);
-    stop.throwIfAborted();
-    hasStarted = true;
-    result = await holder.supervise(() => work(stop, lock), holdMaxMs);
+    const start = (stop: AbortSignal): Result | Promise<Result> => {
+      hasStarted = true;
+      return work(stop, lock);
+    };
+    result = await holder.supervise(() => run.call(start), holdMaxMs);
   } catch (error) {
-    forget();
-    const loss = await holder.finish();
     // An error for the abort says less than the reason for it, unless it identifies a write in doubt.
-    const isAbort = isCancellation(error, stop) && !(error instanceof OutcomeUnknown);
+    const isAbort = isCancellation(error, run.signal) && !(error instanceof OutcomeUnknown);
+    const loss = await release();
     const failure = loss !== undefined && isAbort ? loss : error;
     throw hasStarted ? withUnknownOutcome(failure) : failure;
   }
-  forget();
-  const loss = await holder.finish();
+  const loss = await release();
   if (loss !== undefined) throw withUnknownOutcome(loss);
   return result;
 }
@@ -80,16 +90,4 @@ function jointHolder({ locks }: MultiLock): Pick<Contender, "supervise" | "finis
       return losses.find((loss) => loss !== undefined);
     },
   };
-}
-
-/** Combines the lock's signal with the caller's, if there is one. */
-function workSignal(
-  lock: Held | MultiLock,
-  signal: AbortSignal | undefined,
-): { readonly stop: AbortSignal; readonly forget: () => void } {
-  if (signal === undefined) return { stop: lock.signal, forget: () => undefined };
-  const both = lazyAbortController(() => lock.signal.aborted);
-  // Stay subscribed to the lock, so that the release stops whatever the work has left running.
-  abortWith(both, [lock.signal]);
-  return { stop: both.signal, forget: abortWith(both, [signal]) };
 }

@@ -8,6 +8,7 @@ import {
   type Reader,
   textValue,
 } from "../../arguments/readers.js";
+import { mutationOptions } from "../../kv/option-readers.js";
 import type {
   AcquireOptions,
   DetachedLockOptions,
@@ -31,7 +32,7 @@ export const lockOptions = optionsOf<LockOptions>({
   holdMaxMs: durationOrInfinity,
 });
 export const releaseRequestOptions = optionsOf<ReleaseRequestOptions>({
-  ...callOptions.readers,
+  ...mutationOptions.readers,
   note: textValue,
 });
 export const runOptions = optionsOf<RunOptions>({ signal: abortSignal, onFailure: listener });

@@ -16,20 +16,11 @@ const cancellationCodes: ReadonlySet<unknown> = new Set([
 const CAUSES_MAX = 8;
 
 /**
- * Whether aborted work ended in the standard way: with an error of the SDK, an AbortError or the signal's
- * reason. Such an end is never reported.
+ * Whether work only obeyed its aborted signal: it threw an error of the SDK, the signal's reason, or what a
+ * library throws for a cancellation. Such an end is never reported.
  */
-export function isCausedByAbort(thrown: unknown, { reason }: AbortSignal): boolean {
-  return errorsIn(thrown).every((error) => isStandard(error, reason));
-}
-
-/** Like {@link isCausedByAbort}, but also recognizes libraries' errors, by name, code and cause. */
 export function isCancellation(thrown: unknown, { reason }: AbortSignal): boolean {
-  return errorsIn(thrown).every((error) => isStandard(error, reason) || hasCancelledCause(error, reason));
-}
-
-function isStandard(error: unknown, reason: unknown): boolean {
-  return error === reason || error instanceof QuorateError || propertyOf(error, "name") === "AbortError";
+  return errorsIn(thrown).every((error) => error instanceof QuorateError || hasCancelledCause(error, reason));
 }
 
 function hasCancelledCause(thrown: unknown, reason: unknown): boolean {

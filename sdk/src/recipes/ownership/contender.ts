@@ -164,6 +164,11 @@ export class Contender implements Ownership {
     });
   }
 
+  /** Gives up the ownership as lost, because its work has not ended in time. */
+  forfeit(reason: QuorateError): void {
+    this.#end(reason);
+  }
+
   /**
    * Releases the ownership. Resolves when the entry is deleted or the session has ended, in which case the
    * entry is removed within the session's TTL. Rejects with OutcomeUnknown on timeout; the release then

@@ -51,7 +51,7 @@ export async function deleteFromSession(
   for (let mayBeDeleted = false; ;) {
     try {
       const timeoutMs = Number.POSITIVE_INFINITY;
-      const { succeeded } = await client.txn({ compares: [own], then }, { timeoutMs, isCleanup: true });
+      const { succeeded } = await client.txn({ compares: [own], then }, { timeoutMs });
       if (!succeeded && !mayBeDeleted) onMissing?.();
       return;
     } catch (error) {

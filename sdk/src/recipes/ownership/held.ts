@@ -1,7 +1,7 @@
 import type { Ownership } from "../../kv/options.js";
 import { Handle } from "../../process/handle.js";
 import type { Contender } from "./contender.js";
-import { noteRelease } from "./running-work.js";
+import { noteRelease } from "./run.js";
 
 /** The base class of locks and leaderships: an ownership that has been acquired and can be released. */
 export abstract class Held extends Handle implements Ownership, AsyncDisposable {

@@ -1,4 +1,5 @@
 import type { QuorateError } from "../../errors/quorate-error.js";
+import type { MutationOptions } from "../../kv/options.js";
 import type { CallOptions } from "../../process/call-options.js";
 
 /** Options of calls that wait for others: `lock`, `campaign`, `until`, `barrier` and the like. */
@@ -46,7 +47,7 @@ export interface DetachedLockOptions extends Omit<LockOptions, "holdMaxMs"> {
 }
 
 /** Options of `requestRelease`. */
-export interface ReleaseRequestOptions extends CallOptions {
+export interface ReleaseRequestOptions extends MutationOptions {
   /** A reason to show to the holder. Default: empty. */
   readonly note?: string | undefined;
 }
@@ -54,8 +55,8 @@ export interface ReleaseRequestOptions extends CallOptions {
 /** A run of the work that failed, without ending the call. */
 export interface RunFailure {
   /**
-   * The transient error that the work threw. If the work threw an error of its own after it had lost the
-   * ownership, this is Fenced, with that error as its `cause`. `everyCron` also reports all other errors.
+   * An error of the SDK that the work threw. Any other error is the `cause` of JobFailed or, if the ownership
+   * had been lost by then, of Fenced.
    */
   readonly error: QuorateError;
   /** The key of the lock, leadership or partition held during the failed run. */
@@ -67,9 +68,8 @@ export interface RunFailure {
 /** Callbacks for calls that restart their `work` function after a failure. */
 export interface RunListeners {
   /**
-   * Called when the work fails with a transient error, or with an error of its own after it has lost the
-   * ownership. An error from this callback becomes an uncaught exception. Default: emit a process warning
-   * (`process.emitWarning`), for transient errors only on the third consecutive failure.
+   * Called after each failure that does not end the call. An error from this callback becomes an uncaught
+   * exception. Default: emit a process warning.
    */
   readonly onFailure?: ((failure: RunFailure) => void) | undefined;
 }
@@ -85,3 +85,14 @@ export interface RunOptions extends RunListeners {
 
 /** Options of `runWhileLocked`. */
 export interface RunLockedOptions extends RunOptions, Pick<LockOptions, "value"> {}
+
+/** Options of the calls whose work has an end: `consume` and `everyCron`. */
+export interface DrainOptions {
+  /** Aborting this signal stops the call, as `close` does. It resolves once the running work has ended. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * Milliseconds that running work gets to finish after a stop, before its own signal is aborted. Work that
+   * ends after that has not succeeded. Default 5,000.
+   */
+  readonly drainMs?: number | undefined;
+}

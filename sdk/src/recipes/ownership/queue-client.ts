@@ -6,7 +6,7 @@ import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
 import type { RecipeTxn } from "../../kv/txn.js";
 import type { Leases } from "../../lease/leases.js";
 import type { ConnectionState } from "../../options/options.js";
-import type { CallOptions, CleanupOptions, WithdrawOptions } from "../../process/call-options.js";
+import type { CallOptions, WithdrawOptions } from "../../process/call-options.js";
 import type { Departures } from "../../process/departures.js";
 import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.js";
 import type { RunningWork } from "./running-work.js";
@@ -21,7 +21,7 @@ export interface ContenderReader extends Pick<Leases, "leaseStatus" | "leases"> 
 export interface QueueClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
-  txn(spec: RecipeTxn, options?: MutationOptions & WithdrawOptions & CleanupOptions): Promise<TxnOutcome>;
+  txn(spec: RecipeTxn, options?: MutationOptions & WithdrawOptions): Promise<TxnOutcome>;
   watch(path: string, options?: RecipeWatchOptions): Watch;
   /**
    * Checks the session's connection until the returned function is called. For a waiter that must read the
@@ -65,6 +65,7 @@ export interface SessionSource {
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;
   readonly departures: Departures;
+  readonly work: RunningWork;
   /** Why the session is not working or the next one cannot be opened; undefined if no error is known. */
   readonly lastError: QuorateError | undefined;
   /**
@@ -73,9 +74,4 @@ export interface SessionSource {
    * sessions are disabled, or on timeout or cancellation. `action` names the call in error messages.
    */
   onSession(action: string, options: CallOptions): Promise<SessionClient>;
-}
-
-/** Provides the current session to recipes that run an application's function. */
-export interface WorkSource extends SessionSource {
-  readonly work: RunningWork;
 }

@@ -1,31 +1,46 @@
 import { isRecoverable } from "../../errors/classification.js";
 import { propertyOf } from "../../errors/property.js";
-import { Fenced, FutureRevision, OwnershipLost, type QuorateError } from "../../errors/quorate-error.js";
+import {
+  Fenced,
+  FutureRevision,
+  JobFailed,
+  OwnershipLost,
+  QuorateError,
+} from "../../errors/quorate-error.js";
 import { errorsIn } from "../../errors/suppressed.js";
+import { thrownText } from "../../errors/thrown-text.js";
 import { isWaitTimeout } from "../../errors/wait-timeout.js";
 import { compare } from "../../kv/compare.js";
-import { isCancellation, isCausedByAbort } from "./cancellation.js";
+import { warn } from "../../process/warning.js";
+import { isCancellation } from "./cancellation.js";
 import { Held } from "./held.js";
 import { HoldExceeded } from "./hold-limit.js";
+import type { RunFailure } from "./options.js";
 import type { SessionClient } from "./queue-client.js";
+import { isLost } from "./run.js";
 
 /** A run of a long-running recipe's work that has thrown. */
-interface Run {
+interface FailedRun {
   readonly client: SessionClient;
   readonly owned: Held;
-  /** The signal that the work received. */
+  /** Aborted by a stop, and by the end of the ownership. */
   readonly signal: AbortSignal;
-  /** Whether the recipe's own signal is aborted. */
+  /** Whether the recipe has been asked to stop. */
   readonly isStopped: boolean;
-  /** Whether it was aborted because the ownership was assigned to another client. */
-  readonly isMoved: boolean;
+  /** Whether the recipe continues after the work's own errors too. */
+  readonly survivesErrors: boolean;
 }
 
-/** A failure that ends only its run. */
-export interface FailedRun {
-  readonly error: QuorateError;
-  /** Whether an outage caused it, as opposed to the work's own code after a loss. */
-  readonly isTransient: boolean;
+/** Returns what a listener gets for a value that a function threw. */
+export function runError(key: string, cause: unknown): QuorateError {
+  if (cause instanceof QuorateError && !(cause instanceof JobFailed)) return cause;
+  return new JobFailed(`${key}: the run failed: ${thrownText(cause)}`, { cause });
+}
+
+/** Reports a failure for which the application has no listener. `action` names the recipe's call. */
+export function warnOfFailure(action: string, { error, key }: Pick<RunFailure, "error" | "key">): void {
+  const run = error instanceof JobFailed ? "" : `${key}: the run failed: `;
+  warn(error.code, `${action} ${run}${error.message}`);
 }
 
 /**
@@ -35,16 +50,17 @@ export interface FailedRun {
  * Invariant: no error ends the recipe once the ownership is lost, since a library may turn an abort into
  * any error.
  */
-export async function failureOf(error: unknown, run: Run): Promise<FailedRun | undefined> {
-  const { client, owned, signal, isStopped, isMoved } = run;
-  if (isLost(owned) || isMoved) return afterLoss(error, run);
+export async function failureOf(error: unknown, run: FailedRun): Promise<QuorateError | undefined> {
+  const { client, owned, signal, isStopped, survivesErrors } = run;
+  if (isLost(owned.signal)) return afterLoss(error, run);
   if (isStopped && isCancellation(error, signal)) return undefined;
+  if (survivesErrors) return runError(owned.key, error);
   // Work that released the lock itself intended to stop, so it is not restarted.
   if (isStopped || owned.isReleased) throw error;
   const errors = errorsIn(error);
   const [first] = errors;
   if (errors.every(isRecoverable) && isRecoverable(first)) {
-    if (await isCausedByOutage(first, client, owned)) return { error: first, isTransient: true };
+    if (await isCausedByOutage(first, client, owned)) return first;
     throw error;
   }
   // The work may have seen the loss before this client did, for example through a fenced write.
@@ -52,18 +68,12 @@ export async function failureOf(error: unknown, run: Run): Promise<FailedRun | u
   return afterLoss(error, run);
 }
 
-/** Whether the ownership ended without its owner releasing it. */
-export function isLost({ signal, isReleased }: Held): boolean {
-  return signal.aborted && !isReleased;
-}
-
-function afterLoss(cause: unknown, { owned, signal }: Run): FailedRun | undefined {
-  if (cause instanceof HoldExceeded) return { error: cause, isTransient: false };
-  if (isCausedByAbort(cause, signal)) return undefined;
+function afterLoss(cause: unknown, { owned, signal }: FailedRun): QuorateError | undefined {
+  if (cause instanceof HoldExceeded) return cause;
+  if (isCancellation(cause, signal)) return undefined;
   const message = typeof cause === "string" ? cause : propertyOf(cause, "message");
   const detail = typeof message === "string" ? `: ${message}` : "";
-  const error = new Fenced(`${owned.key}: the work failed after the ownership was lost${detail}`, { cause });
-  return { error, isTransient: false };
+  return new Fenced(`${owned.key}: the work failed after the ownership was lost${detail}`, { cause });
 }
 
 /**

@@ -1,29 +1,26 @@
 import { attempt } from "../../errors/attempt.js";
 import { isAuthError, isFinal } from "../../errors/classification.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
-import { Fenced, SessionExpired } from "../../errors/quorate-error.js";
+import { Fenced, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
 import { abortWith } from "../../process/abort-listeners.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { pause, RETRY_PAUSE_MS, RestartPause } from "../../process/retry.js";
-import { warn } from "../../process/warning.js";
 import type { Held } from "./held.js";
 import { nextSession } from "./next-session.js";
-import type { AcquireOptions, RunFailure, RunOptions } from "./options.js";
+import type { AcquireOptions, RunOptions } from "./options.js";
 import type { SessionClient, SessionSource } from "./queue-client.js";
-import { type FailedRun, failureOf, isLost } from "./run-failure.js";
+import { isLost } from "./run.js";
+import { failureOf, warnOfFailure } from "./run-failure.js";
 
 /**
  * Work to run while holding a lock or leadership. Stop promptly when `signal` is aborted, because another
- * client may already be the owner. Until it settles, the ownership is the default `fence` of the writes that
- * it makes through the same client.
+ * client may already be the owner. Pass `owned` as the `fence` of each write. As a safety net, it is also the
+ * default for the writes that the work makes through the same client.
  */
 export type OwnedWork<Owned, Result> = (signal: AbortSignal, owned: Owned) => Result | Promise<Result>;
 
 /** Acquires a lock or leadership on the given session. */
 type Acquire<Owned> = (client: SessionClient, options: AcquireOptions) => Promise<Owned>;
-
-/** The number of consecutive failures that triggers a process warning if there is no listener. */
-const FAILURES_TO_WARN = 3;
 
 /** Options of {@link runWhileOwned}. */
 interface RunWhileOwnedOptions extends RunOptions {
@@ -32,15 +29,15 @@ interface RunWhileOwnedOptions extends RunOptions {
    * a misconfiguration. Default false.
    */
   readonly hasStoredData?: boolean;
-  /** Whether an abort of `signal` means that the ownership was reassigned, not that the caller stopped. */
-  readonly isReassigned?: () => boolean;
+  /** Whether the work also runs again after an error of its own. Default false. */
+  readonly survivesErrors?: boolean;
 }
 
 /**
  * Runs `work` after each acquisition, and acquires again after a loss, on a new session if necessary.
  * `action` names the call. Resolves with the result of `work` if it returns without having lost the ownership
- * (it may have released it). Resolves with undefined if `signal` was aborted between runs or made the work
- * fail. Rejects if the first attempt is denied permission or storage is full.
+ * (it may have released it). Resolves with undefined if `signal` or `close` stopped it between runs, or made
+ * the work fail. Rejects if the first attempt is denied permission or storage is full.
  *
  * Invariants: only one run of the work is in progress at a time, each with its own ownership and token. A run
  * returns before the next starts and before this call settles. An outage or a loss ends only the current run.
@@ -58,7 +55,9 @@ export async function runWhileOwned<Owned extends Held, Result>(
     return work(signal, owned);
   };
   try {
-    return await runUntilDone(sessions, action, acquire, run, options);
+    return await sessions.work.untilStopped(options.signal, ({ signal }) =>
+      runUntilDone(sessions, action, acquire, run, { ...options, signal }),
+    );
   } catch (error) {
     throw hasStarted ? withUnknownOutcome(error) : error;
   }
@@ -69,9 +68,10 @@ async function runUntilDone<Owned extends Held, Result>(
   action: string,
   acquire: Acquire<Owned>,
   work: OwnedWork<Owned, Result>,
-  options: RunWhileOwnedOptions,
+  options: RunWhileOwnedOptions & { readonly signal: AbortSignal },
 ): Promise<Result | undefined> {
-  const { signal = new AbortController().signal, hasStoredData = false, isReassigned, onFailure } = options;
+  const { signal, hasStoredData = false, survivesErrors = false } = options;
+  const { onFailure = (failure) => warnOfFailure(action, failure) } = options;
   const restart = new RestartPause();
   for (let hasOwned = false; !signal.aborted; hasOwned = true) {
     const begun = { hasOwned, hasStoredData: hasStoredData || hasOwned };
@@ -81,35 +81,24 @@ async function runUntilDone<Owned extends Held, Result>(
     const stop = lazyAbortController(() => owned.signal.aborted);
     const forget = abortWith(stop, [owned.signal, signal]);
     const begunAtMs = performance.now();
-    let failure: FailedRun | undefined;
+    let failure: QuorateError | undefined;
     try {
-      // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
       if (stop.signal.aborted) continue;
       const result = await work(stop.signal, owned);
-      if (signal.aborted || !isLost(owned)) return result;
+      if (signal.aborted || !isLost(owned.signal)) return result;
     } catch (error) {
       const isStopped = signal.aborted;
-      const isMoved = isStopped && isReassigned?.() === true;
-      failure = await failureOf(error, { client, owned, signal: stop.signal, isStopped, isMoved });
+      failure = await failureOf(error, { client, owned, signal: stop.signal, isStopped, survivesErrors });
     } finally {
       forget();
       // If the release times out, it continues in the background.
       await owned[Symbol.asyncDispose]().catch(() => undefined);
     }
     if (failure === undefined) continue;
-    const report = { error: failure.error, key: owned.key, attempt: restart.failed(begunAtMs) };
-    if (onFailure === undefined) warnOfFailure(action, report, failure.isTransient);
-    else onFailure(report);
+    onFailure({ error: failure, key: owned.key, attempt: restart.failed(begunAtMs) });
     await restart.wait(signal);
   }
   return undefined;
-}
-
-/** Reports a failure if there is no `onFailure` listener. Transient errors matter only if they recur. */
-function warnOfFailure(action: string, { error, key, attempt }: RunFailure, isTransient: boolean): void {
-  if (isTransient && attempt !== FAILURES_TO_WARN) return;
-  const repetition = isTransient ? `the work on ${key} has failed ${attempt} times in a row: ` : "";
-  warn(error.code, `${action}: ${repetition}${error.message}`);
 }
 
 /**

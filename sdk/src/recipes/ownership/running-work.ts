@@ -1,11 +1,21 @@
 import { duration } from "../../errors/duration.js";
-import { Closed, Fenced, OwnershipLost } from "../../errors/quorate-error.js";
+import { Closed, Fenced } from "../../errors/quorate-error.js";
 import { keysOf, locksOf } from "../../kv/joint-fence.js";
-import type { JointOwnership, MutationOptions, Ownership } from "../../kv/options.js";
-import { onceAborted } from "../../process/abort-listeners.js";
+import type { MutationOptions, Ownership } from "../../kv/options.js";
+import { abortWith, onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
+import { throwUncaught } from "../../process/uncaught.js";
 import { warn } from "../../process/warning.js";
-import { enclosingMarkers, runMarked } from "../../process/work-context.js";
+import { enclosingMarkers, outsideWork, runMarked } from "../../process/work-context.js";
+import {
+  enclosingRuns,
+  isSame,
+  type Owned,
+  REFUSAL_MS,
+  Run,
+  type RunRegistry,
+  type StopOptions,
+} from "./run.js";
 
 /**
  * How long a `close` that a function has called waits for that function. The caller is usually a SIGTERM
@@ -13,70 +23,97 @@ import { enclosingMarkers, runMarked } from "../../process/work-context.js";
  */
 const OWN_FUNCTION_WAIT_MS = 1_000;
 
-/** One or several locks, a leadership, a partition, a cron run or a message. */
-type Owned = (Ownership | JointOwnership) & {
-  /** Aborted once it has been released or may have been lost. */
-  readonly signal: AbortSignal;
-};
+const UNRELATED = {};
 
-/** One call of an application's function under a lock. */
-class Run {
-  readonly client: RunningWork;
-  readonly owned: Owned;
-  /** Whether the function has released the lock itself, and so means to continue without it. */
-  hasReleased = false;
-  hasCalledClose = false;
-  /** The releases of its locks that a closing client has postponed. */
-  readonly releases: (() => unknown)[] = [];
-
-  constructor(client: RunningWork, owned: Owned) {
-    this.client = client;
-    this.owned = owned;
-  }
+/** Wraps a listener that cannot belong to a function under a lock, so that no loss refuses its writes. */
+export function unrelated<Event>(listener: (event: Event) => unknown): (event: Event) => void {
+  return (event) => {
+    runMarked(UNRELATED, () => listener(event)).catch(throwUncaught);
+  };
 }
 
 /**
- * Runs the functions that an application passes to one client's `withLock` and the like. Invariants, until
- * such a function settles:
+ * The functions that one client runs under locks. Invariants, for a write without a `fence` option:
  *
- * 1. A write that it makes through that client is applied only while its lock is held, unless the write has a
- *    `fence` option or the function has released the lock itself.
- * 2. Closing the client does not release its lock.
+ * 1. If a function has started the write, it is applied only while that function holds its lock, unless the
+ *    function has released the lock itself.
+ * 2. Only success lifts that fence. After any other end, the writes of the tasks that the function has left
+ *    behind are refused for `REFUSAL_MS`.
+ * 3. A write that no function has started may come from a function's listener or stream. It is refused while
+ *    a function runs without its lock, for at most `REFUSAL_MS` after the loss.
  *
- * If the function rejects after a loss, the first invariant continues to hold for the tasks that it leaves
- * behind. Otherwise one refused write in a `Promise.all` would take the fence off all the others.
+ * Closing the client does not release the lock of a function before that has settled.
  */
-export class RunningWork {
-  /** The unsettled functions. Once the client is closing, only those that still had their locks then. */
+export class RunningWork implements RunRegistry {
+  readonly losses = new Map<Run, number>();
+  /** The runs that have not finished. After `retire`, only those that still had their locks then. */
   readonly #runs = new Set<Run>();
-  #isClosed = false;
+  readonly #checkClock: () => unknown;
+  readonly #closed: AbortSignal;
+  readonly #closing = new AbortController();
+  readonly #ended = new AbortController();
   /** Set if closing the client has to wait for functions. Ends that wait. */
   #onIdle: (() => void) | undefined;
   /** Begin the last wait of the calls of `close` that the functions have made themselves. */
   readonly #closers: (() => void)[] = [];
 
-  /** Calls `work`, which `owned` protects. */
-  async run<Result>(owned: Owned, work: () => Result): Promise<Awaited<Result>> {
-    const run = new Run(this, owned);
-    this.#runs.add(run);
-    try {
-      return await runMarked(
-        run,
-        work,
-        (error) => !run.hasReleased && (error instanceof OwnershipLost || this.#hasLost(run)),
-      );
-    } finally {
-      this.#runs.delete(run);
-      for (const release of run.releases) release();
-      if (this.#onIdle !== undefined) this.#wakeClosers();
-    }
+  /**
+   * `checkClock` aborts the signals of the locks whose session may have expired. The client aborts `closed`
+   * together with `retire`.
+   */
+  constructor(checkClock: () => unknown, closed: AbortSignal) {
+    this.#checkClock = checkClock;
+    this.#closed = closed;
   }
 
-  /** Returns a function that passes each call of `work` through `run`. */
+  /**
+   * Aborted when `close` stops what the calling code starts. That is at once, except inside a function that
+   * is allowed to finish, which may need further locks.
+   */
+  get closing(): AbortSignal {
+    return this.#enclosing().some(({ drainMs }) => drainMs > 0) ? this.#closed : this.#closing.signal;
+  }
+
+  /** Aborted once the client is closed, and serves no function any more. */
+  get ended(): AbortSignal {
+    return this.#ended.signal;
+  }
+
+  /** Prepares a call of a function that `owned` protects. */
+  begin(owned: Owned, options: StopOptions): Run {
+    const run = new Run(this, owned, this.closing, options);
+    this.#runs.add(run);
+    return run;
+  }
+
+  /** Wraps a function for a recipe that has no outcome to report. */
   protect<Given extends Owned, Result>(
     work: (signal: AbortSignal, owned: Given) => Result,
-  ): (signal: AbortSignal, owned: Given) => Promise<Awaited<Result>> {
-    return (signal, owned) => this.run(owned, () => work(signal, owned));
+  ): (stop: AbortSignal, owned: Given) => Promise<Awaited<Result>> {
+    return (stop, owned) => {
+      const run = this.begin(owned, { signal: stop });
+      return run.call((signal) => work(signal, owned)).finally(() => run.finish());
+    };
+  }
+
+  remove(run: Run): void {
+    this.#runs.delete(run);
+    if (this.#closing.signal.aborted) this.#wakeClosers();
+  }
+
+  /**
+   * Runs the loop of a recipe, whose `stop` is aborted by the application's `signal` or by `close`. Rejects with
+   * Closed if that was called before.
+   */
+  async untilStopped<Result>(
+    signal: AbortSignal | undefined,
+    loop: (stop: AbortController) => Promise<Result>,
+  ): Promise<Result> {
+    const { closing } = this;
+    if (closing.aborted) throw new Closed("the client is closed");
+    const stop = new AbortController();
+    const forget = abortWith(stop, signal === undefined ? [closing] : [signal, closing]);
+    return loop(stop).finally(forget);
   }
 
   /**
@@ -86,17 +123,43 @@ export class RunningWork {
   withFence<Options extends MutationOptions>(action: string, options: Options): Options {
     if (options.fence !== undefined) return options;
     let fence: Owned | undefined;
-    for (const run of enclosingMarkers()) {
-      if (!(run instanceof Run) || run.client !== this || run.hasReleased) continue;
-      const { signal } = run.owned;
-      if (signal.aborted) {
-        if (this.#isClosed) throw new Closed("the client is closed");
-        const message = `${action}: not applied, because the calling function no longer holds ${keysOf(run.owned)}; a write that does not need the lock can pass { fence: null }`;
-        throw new Fenced(message, { cause: signal.reason });
+    let isAttributed = false;
+    for (const marker of enclosingMarkers()) {
+      isAttributed ||= marker === UNRELATED;
+      if (!(marker instanceof Run) || marker.registry !== this || marker.isForgotten) continue;
+      isAttributed = true;
+      if (marker.hasReleased) continue;
+      if (!marker.isHeld) {
+        throw this.#refusal(action, marker, "the function that started this code no longer holds");
       }
-      fence = run.owned;
+      fence = marker.owned;
     }
-    return fence === undefined ? options : { ...options, fence };
+    if (fence !== undefined) return { ...options, fence };
+    if (!isAttributed) this.#refuseAfterLoss(action);
+    return options;
+  }
+
+  #refuseAfterLoss(action: string): void {
+    // A process that was paused may run a listener before the timer that would tell it of the loss.
+    if (this.#runs.size > 0) this.#checkClock();
+    if (this.losses.size === 0) return;
+    for (const [run, lostAtMs] of this.losses) {
+      if (performance.now() - lostAtMs < REFUSAL_MS) {
+        throw this.#refusal(
+          action,
+          run,
+          "it may come from a listener or stream of the function that has lost",
+        );
+      }
+      this.losses.delete(run);
+    }
+  }
+
+  #refusal(action: string, { owned }: Run, reason: string): Error {
+    if (this.#ended.signal.aborted) return new Closed("the client is closed");
+    const remedies = "pass { fence: lock } if the write needs a lock, or { fence: null } if it needs none";
+    const message = `${action}: not applied, because ${reason} ${keysOf(owned)}; ${remedies}`;
+    return new Fenced(message, { cause: owned.signal.reason });
   }
 
   /**
@@ -106,7 +169,7 @@ export class RunningWork {
   onEnclosingLoss(listener: (reason: unknown) => void): () => void {
     const forgets = this.#enclosing().map((run) =>
       onceAborted(run.owned.signal, () => {
-        if (this.#runs.has(run) && this.#hasLost(run)) listener(run.owned.signal.reason);
+        if (run.isRunning && !run.isHeld && !run.hasReleased) listener(run.owned.signal.reason);
       }),
     );
     return () => {
@@ -115,14 +178,30 @@ export class RunningWork {
   }
 
   /**
-   * Begins to close the client. Returns undefined if no function has a lock. Otherwise resolves with whether
-   * all of them have settled within `timeoutMs`.
+   * The first step of closing the client: stops all recipes and their functions. Returns undefined unless some
+   * of these are allowed to finish. The client must work as usual until the promise resolves.
    */
-  close(timeoutMs: number): Promise<boolean> | undefined {
-    this.#isClosed = true;
-    for (const run of this.#runs) if (run.owned.signal.aborted) this.#runs.delete(run);
-    if (this.#runs.size === 0) return undefined;
-    return new Promise((resolve) => {
+  stop(reason: Closed): Promise<unknown> | undefined {
+    outsideWork(() => this.#closing.abort(reason));
+    const draining = [...this.#runs].filter(({ signal, drainMs }) => drainMs > 0 && !signal.aborted);
+    return draining.length === 0 ? undefined : Promise.all(draining.map((run) => run.untilDrained()));
+  }
+
+  /**
+   * The second step, before the client ends its watches and waits. Returns undefined if no function has a
+   * lock. Otherwise resolves with whether all of them have finished within `timeoutMs`; they can read and
+   * write until then.
+   */
+  retire(reason: Closed, timeoutMs: number): Promise<boolean> | undefined {
+    for (const run of this.#runs) {
+      run.isKept = !run.owned.signal.aborted;
+      if (!run.isKept) this.#runs.delete(run);
+    }
+    if (this.#runs.size === 0) {
+      this.#ended.abort(reason);
+      return undefined;
+    }
+    return new Promise<boolean>((resolve) => {
       const deadline = new Deadline(timeoutMs, () => {
         const [first] = this.#runs;
         warn(
@@ -135,7 +214,8 @@ export class RunningWork {
         deadline.cancel();
         resolve(true);
       };
-    });
+      this.#wakeClosers();
+    }).finally(() => this.#ended.abort(reason));
   }
 
   /**
@@ -161,15 +241,13 @@ export class RunningWork {
 
   /**
    * Calls `release`, unless the client is closing and functions are running. A function's lock is then
-   * released when that function settles. Any other lock may be in use by one of them too, and ends with the
-   * session.
+   * released when that function has finished. Any other lock may be in use by one of them too, and ends with
+   * the session.
    */
-  releaseAfterUse({ key, token }: Ownership, release: () => Promise<void>): Promise<void> {
+  releaseAfterUse(lock: Ownership, release: () => Promise<void>): Promise<void> {
     if (this.#onIdle === undefined) return release();
     for (const run of this.#runs) {
-      if (locksOf(run.owned).some((lock) => lock.key === key && lock.token === token)) {
-        run.releases.push(release);
-      }
+      if (locksOf(run.owned).some((each) => isSame(each, lock))) run.releases.push(release);
     }
     return Promise.resolve();
   }
@@ -180,22 +258,8 @@ export class RunningWork {
     for (const closer of this.#closers.splice(0)) closer();
   }
 
-  /** The unsettled functions that started the calling code. */
+  /** The running functions of this client that started the calling code. */
   #enclosing(): Run[] {
-    return enclosingMarkers().filter((run): run is Run => run instanceof Run && this.#runs.has(run));
-  }
-
-  #hasLost({ owned, hasReleased }: Run): boolean {
-    return owned.signal.aborted && !hasReleased && !this.#isClosed;
-  }
-}
-
-/**
- * Called when the application releases `owned`. If its own function does so, that function's later writes
- * are not fenced. A release by other code takes the lock away from the function, like a loss.
- */
-export function noteRelease(owned: Ownership | JointOwnership): void {
-  for (const run of enclosingMarkers()) {
-    if (run instanceof Run && run.owned === owned) run.hasReleased = true;
+    return enclosingRuns().filter((run) => run.isRunning && this.#runs.has(run));
   }
 }

@@ -1,8 +1,10 @@
 import type { GroupPaths } from "#common/recipes/partition-groups";
-import type { QuorateError } from "../../errors/quorate-error.js";
+import { duration } from "../../errors/duration.js";
+import { Fenced, type QuorateError } from "../../errors/quorate-error.js";
 import { onceAborted, untilAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
 import { RejectionWarning } from "../../process/rejection-warning.js";
+import { Held } from "../ownership/held.js";
 import type { RunListeners } from "../ownership/options.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
@@ -17,9 +19,7 @@ export interface PartitionRunsOptions extends RunListeners {
   readonly id: string;
   readonly work: OwnedWork<Partition, unknown>;
   readonly drainMs: number;
-  /** Whether the application has asked the worker to leave the group. */
-  readonly isLeaving: () => boolean;
-  /** Called when the work throws a non-transient error, or no partition can be acquired any more. */
+  /** Called when no partition can be acquired any more. */
   readonly onOver: (reason: unknown) => void;
   /** Called when the owned or assigned partitions change, or a run ends. */
   readonly onChange: () => void;
@@ -79,7 +79,7 @@ export class PartitionRuns {
   }
 
   async #run(partition: number): Promise<void> {
-    const { sessions, paths, id, isLeaving, onFailure, onOver, onChange } = this.#options;
+    const { sessions, paths, id, onFailure, onOver, onChange } = this.#options;
     const stop = new AbortController();
     this.#runs.set(partition, stop);
     try {
@@ -95,7 +95,7 @@ export class PartitionRuns {
         (signal, owned) => this.#work(signal, owned),
         // The worker has already written its membership key, so a rejection does not indicate a
         // misconfiguration.
-        { signal: stop.signal, hasStoredData: true, isReassigned: () => !isLeaving(), onFailure },
+        { signal: stop.signal, hasStoredData: true, survivesErrors: true, onFailure },
       );
     } catch (error) {
       onOver(error);
@@ -110,16 +110,21 @@ export class PartitionRuns {
    * Runs the work for a partition. Resolves once the partition must be released and the work has either
    * returned or exceeded `drainMs`.
    */
-  async #work(signal: AbortSignal, partition: Partition): Promise<void> {
+  async #work(stop: AbortSignal, partition: Partition): Promise<void> {
     const { drainMs, sessions, work, onChange } = this.#options;
     this.#owned.set(partition.id, partition);
     onChange();
     try {
-      const ended = Promise.resolve(work(signal, partition));
-      const stopped = untilAborted(signal);
-      // The worker keeps the partition even if the work function returns early.
-      await Promise.all([Promise.race([ended, stopped]), stopped]);
-      await atMost(ended, drainMs, sessions.closed);
+      const ended = sessions.work.protect<Partition, Promise<void>>(async (signal) => {
+        await work(signal, partition);
+        // The worker keeps the partition even if the function returns early, so what it started stays fenced.
+        await untilAborted(signal);
+      })(stop, partition);
+      await Promise.race([ended, untilAborted(stop)]);
+      await atMost(ended, drainMs, sessions.closed, () => {
+        const late = `${partition.key}: the partition was released, because its work did not end within drainMs, ${duration(drainMs)}`;
+        Held.contenderOf(partition).forfeit(new Fenced(late));
+      });
     } finally {
       this.#owned.delete(partition.id);
       onChange();
@@ -127,10 +132,15 @@ export class PartitionRuns {
   }
 }
 
-/** Waits for `work` until `ms` elapses or `closed` is aborted. Does not cancel `work`. */
-function atMost(work: Promise<unknown>, ms: number, closed: AbortSignal): Promise<unknown> {
+/** Waits for `work` until `closed` is aborted, or until `ms` elapses and `onLate` is called. */
+function atMost(
+  work: Promise<unknown>,
+  ms: number,
+  closed: AbortSignal,
+  onLate: () => void,
+): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const deadline = new Deadline(ms, () => resolve(undefined));
+    const deadline = new Deadline(ms, () => resolve(onLate()));
     const end = (): void => {
       deadline.cancel();
       resolve(undefined);

@@ -70,7 +70,6 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
       drainMs,
       onFailure: listeners.onFailure,
       work: (signal, partition) => runMarked(this, () => work(signal, partition)),
-      isLeaving: () => this.#departure !== undefined,
       onOver: (reason) => this.#fail(reason),
       onChange: () => this.#changed(),
     });
@@ -136,8 +135,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
 
   /**
    * Aborted once the worker has left the group: `leave` was called, the client was closed, the history ID
-   * changed, another worker joined with the same ID (Fenced), or the work threw, in which case its error is
-   * the reason.
+   * changed, or another worker joined with the same ID (Fenced).
    */
   get signal(): AbortSignal {
     return this.#over.signal;
@@ -155,7 +153,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
 
   /**
    * Hands the partitions over to the other workers, and resolves once all are released. Rejects with the
-   * work's error if that stopped the worker. If the work itself calls this, it resolves immediately, because
+   * error that stopped the worker, if it could not acquire a partition. If the work itself calls this, it resolves immediately, because
    * the handover waits for the work to return.
    */
   leave(...args: []): Promise<void> {
@@ -223,7 +221,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
 
   #fail(reason: unknown): void {
     if (this.signal.aborted) return;
-    // A closed client or a changed history ID is not a failure of the work.
+    // A closed client or a changed history ID is not a failure of the worker.
     if (!(reason instanceof Closed || reason instanceof HistoryChanged)) this.#failure = { reason };
     this.#end(reason);
   }

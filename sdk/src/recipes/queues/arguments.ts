@@ -37,6 +37,7 @@ const retryOptions = optionsOf<RetryOptions>({
 });
 const consumeOptions = optionsOf<ConsumeOptions>({
   signal: abortSignal,
+  drainMs: durationOrZero,
   concurrency: upTo(bounds.queueConcurrencyMax),
   countMax: positiveNumber,
   retryDelayMs: duration,
@@ -50,7 +51,7 @@ export const queueCalls = {
   receive: call("queue.receive", options(acquireOptions)),
   consume: call("queue.consume", work, options(consumeOptions)),
   count: call("queue.count", options(callOptions)),
-  redrive: call("queue.redrive", options(callOptions)),
+  redrive: call("queue.redrive", options(mutationOptions)),
 };
 
 /** Argument validators for the methods of `Message`. */

@@ -53,8 +53,7 @@ export async function giveBack(client: QueueClient, claim: Claim, ending: Ending
   const compares = [compare.createRevision(own.path).equals(token)];
   const then = [op.delete(own.path, { recursive: true }), op.put(interruptionsOf(place.path), "")];
   try {
-    const options = { timeoutMs: Number.POSITIVE_INFINITY, isCleanup: true };
-    await client.txn({ compares, then, usesReserve: true }, options);
+    await client.txn({ compares, then, usesReserve: true }, { timeoutMs: Number.POSITIVE_INFINITY });
   } catch {
     // Even a full store accepts a delete. It is better to use up an attempt than to block the message.
     await leaveQueue(client, own);

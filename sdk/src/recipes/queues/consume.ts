@@ -1,17 +1,16 @@
 import { isFinal } from "../../errors/classification.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
 import { OutcomeUnknown, OwnershipLost, type QuorateError } from "../../errors/quorate-error.js";
-import { thrownText } from "../../errors/thrown-text.js";
-import { abortWith, onceAborted } from "../../process/abort-listeners.js";
-import type { Departures } from "../../process/departures.js";
-import { lazyAbortController } from "../../process/lazy-abort-controller.js";
+import { storedReason } from "../../errors/thrown-text.js";
+import { onceAborted } from "../../process/abort-listeners.js";
 import { RejectionWarning } from "../../process/rejection-warning.js";
 import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
-import { isCancellation } from "../ownership/cancellation.js";
-import type { WorkSource } from "../ownership/queue-client.js";
+import type { SessionSource } from "../ownership/queue-client.js";
+import { DRAIN_MS, type Run } from "../ownership/run.js";
+import { runError, warnOfFailure } from "../ownership/run-failure.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
 import { isRetryRequested, type Message, reportedOutcome } from "./message.js";
-import type { ConsumeOptions } from "./options.js";
+import type { ConsumeFailure, ConsumeOptions } from "./options.js";
 
 /** The longest time before a message is delivered again, in milliseconds. */
 const RETRY_DELAY_MAX_MS = 3_600_000;
@@ -25,19 +24,18 @@ export interface Received {
 /** A queue, as its consumers use it. */
 export interface ConsumedQueue {
   readonly path: string;
-  readonly sessions: WorkSource;
+  readonly sessions: SessionSource;
   /** Waits for a message. For `isShuttingDown`, see `Delivery`. */
   readonly receive: (signal: AbortSignal, isShuttingDown: () => boolean) => Promise<Received>;
 }
 
 /** State shared by the concurrent consumers of one `consume` call. */
 interface Consuming {
+  readonly queue: ConsumedQueue;
   readonly work: OwnedWork<Message, unknown>;
+  readonly options: ConsumeOptions;
   readonly stopped: AbortSignal;
   readonly isShuttingDown: () => boolean;
-  /** How to handle a message whose work threw. */
-  readonly failing: Pick<ConsumeOptions, "retryDelayMs" | "onFailure">;
-  readonly departures: Departures;
   readonly warning: RejectionWarning;
   /** Whether any consumer has received a message. */
   hasBegun: boolean;
@@ -45,33 +43,40 @@ interface Consuming {
   left: number;
 }
 
-/** Runs `handler` on the messages of a queue; see `MessageQueue.consume`. */
-export async function consume(
+/** Runs `work` on the messages of a queue; see `MessageQueue.consume`. */
+export function consume(
   queue: ConsumedQueue,
-  handler: OwnedWork<Message, unknown>,
-  { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY, ...failing }: ConsumeOptions,
+  work: OwnedWork<Message, unknown>,
+  options: ConsumeOptions,
 ): Promise<void> {
-  const { closed, departures, work } = queue.sessions;
-  const stop = new AbortController();
-  const forgetSignal = abortWith(stop, signal === undefined ? [] : [signal]);
-  // After such a loss, the writes of `work` would fail for one message after another.
-  const forgetLocks = work.onEnclosingLoss((reason) => stop.abort(reason));
-  const warning = new RejectionWarning(`queue.consume ${queue.path}: cannot receive messages`);
-  // A lost lock is no shutdown: the message's work may have caused it, for example by hanging.
-  const isShuttingDown = (): boolean =>
-    stop.signal.aborted ? !(stop.signal.reason instanceof OwnershipLost) : closed.aborted;
-  const shared = { stopped: stop.signal, isShuttingDown, failing, departures, warning };
-  const consuming = { ...shared, work: work.protect(handler), hasBegun: false, left: countMax };
-  const consumers = Array.from({ length: concurrency }, () => runConsumer(queue, consuming));
-  const ends = await Promise.allSettled(consumers);
-  forgetSignal();
-  forgetLocks();
-  const failed = ends.find((end) => end.status === "rejected");
-  if (failed !== undefined) throw consuming.hasBegun ? withUnknownOutcome(failed.reason) : failed.reason;
+  const { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY } = options;
+  const running = queue.sessions.work;
+  return running.untilStopped(signal, async (stop) => {
+    // After such a loss, the writes of `work` would fail for one message after another.
+    const forgetLocks = running.onEnclosingLoss((reason) => stop.abort(reason));
+    const warning = new RejectionWarning(`queue.consume ${queue.path}: cannot receive messages`);
+    const stopped = stop.signal;
+    // A lost lock is no shutdown: the message's work may have caused it, for example by hanging.
+    const isShuttingDown = (): boolean => stopped.aborted && !(stopped.reason instanceof OwnershipLost);
+    const consuming = {
+      queue,
+      work,
+      options,
+      stopped,
+      isShuttingDown,
+      warning,
+      hasBegun: false,
+      left: countMax,
+    };
+    const ends = await Promise.allSettled(Array.from({ length: concurrency }, () => runConsumer(consuming)));
+    forgetLocks();
+    const failed = ends.find((end) => end.status === "rejected");
+    if (failed !== undefined) throw consuming.hasBegun ? withUnknownOutcome(failed.reason) : failed.reason;
+  });
 }
 
-async function runConsumer(queue: ConsumedQueue, consuming: Consuming): Promise<void> {
-  const { stopped, isShuttingDown } = consuming;
+async function runConsumer(consuming: Consuming): Promise<void> {
+  const { queue, stopped, isShuttingDown } = consuming;
   while (!stopped.aborted && consuming.left > 0) {
     // Decrement before receiving, so that concurrent consumers do not exceed `countMax`.
     consuming.left -= 1;
@@ -92,56 +97,69 @@ async function runConsumer(queue: ConsumedQueue, consuming: Consuming): Promise<
 }
 
 /** Processes a message and reports the outcome. */
-async function processMessage({ message, counted }: Received, consuming: Consuming): Promise<void> {
-  const { work, stopped, isShuttingDown, failing } = consuming;
-  const { retryDelayMs = 1_000, onFailure } = failing;
-  // Use no timeout, because the message would be redelivered if its outcome were not reported.
-  const timeoutMs = Number.POSITIVE_INFINITY;
-  const stop = lazyAbortController(() => message.signal.aborted);
-  const forget = abortWith(stop, [message.signal, stopped]);
-  let report: Promise<void> | undefined;
+async function processMessage(received: Received, consuming: Consuming): Promise<void> {
+  const { queue, work, options, stopped } = consuming;
+  const { message } = received;
+  const run = queue.sessions.work.begin(message, { signal: stopped, drainMs: options.drainMs ?? DRAIN_MS });
   try {
-    // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
-    if (stop.signal.aborted) return;
-    try {
-      await work(stop.signal, message);
-    } catch (error) {
-      // The work was aborted and did not fail, so the message is redelivered immediately.
-      if (stop.signal.aborted && isCancellation(error, stop.signal)) return;
-      const { path, value, attempt } = message;
-      // Work may report an abort with an error of its own. Check first, since `onFailure` may stop the consumer.
-      const isInterrupted = isShuttingDown();
-      onFailure?.({ error, path, value, attempt });
-      if (isInterrupted || reportedOutcome(message) !== undefined) return;
-      const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (counted - 1));
-      report = retryTemporary(
-        () => message.retry({ delayMs, reason: thrownText(error), timeoutMs }),
-        message.signal,
+    const report = await run
+      .call((signal) => work(signal, message))
+      .then(
+        () => reportOfReturn(run, message),
+        (error: unknown) => reportOfError(run, received, error, consuming),
       );
-      return;
-    }
-    // An acknowledgement could overtake a retry that the work did not await, and delete the message.
-    if (reportedOutcome(message) !== undefined || isRetryRequested(message)) return;
-    report = retryTemporary(() => message.done({ timeoutMs }), message.signal);
+    // Without an outcome, or if it could not be reported, release the message for redelivery.
+    const release = (): Promise<void> => message[Symbol.asyncDispose]();
+    if (report === undefined) await release();
+    else await untilReported(retryTemporary(report, message.signal).finally(release), consuming);
   } finally {
-    forget();
-    // If the outcome could not be reported, release the message for redelivery.
-    const releaseMessage = (): Promise<void> => message[Symbol.asyncDispose]();
-    await (report === undefined
-      ? releaseMessage()
-      : untilReported(report.finally(releaseMessage), consuming));
+    run.finish();
   }
+}
+
+/** Sends an outcome. It has no timeout, because the message would be redelivered without it. */
+type Report = () => Promise<void>;
+
+function reportOfReturn(run: Run, message: Message): Report | undefined {
+  // An acknowledgement could overtake a retry that the work did not await, and delete the message.
+  const isDecided = reportedOutcome(message) !== undefined || isRetryRequested(message);
+  if (isDecided || run.outcome !== "succeeded") return undefined;
+  return () => message.done({ timeoutMs: Number.POSITIVE_INFINITY });
+}
+
+function reportOfError(
+  run: Run,
+  { message, counted }: Received,
+  error: unknown,
+  { options }: Consuming,
+): Report | undefined {
+  if (run.outcome !== "failed") return undefined;
+  const { retryDelayMs = 1_000, onFailure = warnOfMessage } = options;
+  const { path, value, attempt } = message;
+  // Work may report an abort with an error of its own, and its message is then returned at once.
+  const isInterrupted = run.signal.aborted;
+  onFailure({ error, path, value, attempt });
+  if (isInterrupted || reportedOutcome(message) !== undefined) return undefined;
+  const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (counted - 1));
+  return () => message.retry({ delayMs, reason: storedReason(error), timeoutMs: Number.POSITIVE_INFINITY });
+}
+
+function warnOfMessage({ error, path }: ConsumeFailure): void {
+  warnOfFailure("queue.consume", { error: runError(path, error), key: path });
 }
 
 /**
  * Waits for an outcome to be reported. Once the consumer is stopped, the wait is limited to the release
  * timeout, so that a program can shut down during an outage. The report then continues in the background.
  */
-function untilReported(report: Promise<void>, { stopped, departures }: Consuming): Promise<void> {
+function untilReported(report: Promise<void>, { queue, stopped }: Consuming): Promise<void> {
   return new Promise((resolve, reject) => {
     const late = (): QuorateError =>
       new OutcomeUnknown("queue.consume: the outcome is being reported in the background");
-    const forget = onceAborted(stopped, () => void departures.wait(report, late).catch(reject));
+    const forget = onceAborted(
+      stopped,
+      () => void queue.sessions.departures.wait(report, late).catch(reject),
+    );
     report.then(resolve, reject).finally(forget);
   });
 }

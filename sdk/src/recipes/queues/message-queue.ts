@@ -15,7 +15,7 @@ import { Handle } from "../../process/handle.js";
 import { pause, RETRY_PAUSE_MS } from "../../process/retry.js";
 import { timeLeft } from "../../process/time-left.js";
 import type { AcquireOptions } from "../ownership/options.js";
-import type { QueueClient, WorkSource } from "../ownership/queue-client.js";
+import type { QueueClient, SessionSource } from "../ownership/queue-client.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
 import { whileWaiting } from "../ownership/waiting.js";
 import { queueCalls } from "./arguments.js";
@@ -50,7 +50,7 @@ export interface MessageClient extends MeasuringClient {
  */
 export class MessageQueue extends Handle {
   readonly #client: MessageClient;
-  readonly #sessions: WorkSource;
+  readonly #sessions: SessionSource;
   /** Due times use the servers' clocks, so that a wrong clock on the sender does not affect delivery. */
   readonly #clock: ClusterClock;
   readonly #paths: QueuePaths;
@@ -61,7 +61,7 @@ export class MessageQueue extends Handle {
 
   constructor(
     client: MessageClient,
-    sessions: WorkSource,
+    sessions: SessionSource,
     clock: ClusterClock,
     root: string,
     options: QueueOptions,
@@ -165,14 +165,13 @@ export class MessageQueue extends Handle {
   }
 
   /**
-   * Runs `work` on one message at a time. If `work` returns, the message is acknowledged, even if its signal
-   * was aborted; so unfinished work must throw, for example with `signal.throwIfAborted()`. If `work` throws,
-   * the message is redelivered later. If it throws after `signal` was aborted or the client was closed, that is
-   * a shutdown; see `attemptsMax`. Resolves after `countMax` messages, or when `signal` is aborted
-   * and the current work has returned. If no node responds at that point, the last outcome is reported in the
-   * background. Rejects if the client is closed, or if permission is denied or storage is full before the
-   * first message is received (receiving writes two keys). If that happens later, the call waits and emits a
-   * process warning. Inside the function of a lock, it also stops when that lock is lost.
+   * Runs `work` on one message at a time, and acknowledges the message if `work` returns. If `work` throws, the
+   * message is redelivered later. If it ends after its signal was aborted, the message is returned at once,
+   * unless `work` has called `done`; see `drainMs` and `attemptsMax`. Resolves after `countMax` messages, or
+   * after `signal` or `close` has stopped it and the current work has ended. If no node responds at that point,
+   * the last outcome is reported in the background. Rejects if permission is denied or storage is full before
+   * the first message is received (receiving writes two keys). If that happens later, the call waits and emits
+   * a process warning. Inside the function of a lock, it also stops when that lock is lost.
    */
   async consume(...args: [work: OwnedWork<Message, unknown>, options?: ConsumeOptions]): Promise<void> {
     const [, options] = queueCalls.consume(...args);
@@ -201,11 +200,11 @@ export class MessageQueue extends Handle {
    * Returns all dead letters to the queue, as new messages with the same priorities. Resolves with their
    * number.
    */
-  async redrive(...args: [options?: CallOptions]): Promise<number> {
+  async redrive(...args: [options?: MutationOptions]): Promise<number> {
     return inCall("queue.redrive", this.#redrive(...queueCalls.redrive(...args)));
   }
 
-  async #redrive(options: CallOptions): Promise<number> {
+  async #redrive(options: MutationOptions): Promise<number> {
     const left = timeLeft(options);
     const { dead } = this.#paths;
     let count = 0;

@@ -1,7 +1,7 @@
 import { claimOf, type QueuePaths } from "#common/recipes/message-queues";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { inCall } from "../../errors/in-call.js";
-import { Closed, OutcomeUnknown, type QuorateError } from "../../errors/quorate-error.js";
+import { Closed, OutcomeUnknown, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
 import { op } from "../../kv/op.js";
 import type { Ownership } from "../../kv/options.js";
 import type { TxnOp } from "../../kv/txn.js";
@@ -9,7 +9,7 @@ import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { noteRelease } from "../ownership/running-work.js";
+import { noteRelease } from "../ownership/run.js";
 import { messageCalls } from "./arguments.js";
 import { type Claim, countedAttempts, giveBack } from "./claim.js";
 import type { RetryOptions } from "./options.js";
@@ -121,7 +121,9 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   get signal(): AbortSignal {
     // Check the session's clock, so that a paused process sees the loss before its timers fire.
     if (this.#client.lapsed && !this.#lost.signal.aborted) {
-      this.#end(new Closed(`${this.path}: the session may have expired, and the message may be redelivered`));
+      this.#end(
+        new SessionExpired(`${this.path}: the session may have expired, and the message may be redelivered`),
+      );
     }
     return this.#lost.signal;
   }

@@ -1,5 +1,6 @@
 import type { MutationOptions } from "../../kv/options.js";
 import type { CallOptions } from "../../process/call-options.js";
+import type { DrainOptions } from "../ownership/options.js";
 
 /** Options of `queue`. */
 export interface QueueOptions {
@@ -51,9 +52,7 @@ export interface ConsumeFailure {
 }
 
 /** Options of `consume`. */
-export interface ConsumeOptions {
-  /** Aborting this signal aborts the work's own signal, waits for the work, and resolves the call. */
-  readonly signal?: AbortSignal | undefined;
+export interface ConsumeOptions extends DrainOptions {
   /** The number of messages to process concurrently, from 1 to 1,000. Default 1. */
   readonly concurrency?: number | undefined;
   /** Resolve after this many messages have been processed successfully. Default: no limit. */
@@ -65,7 +64,7 @@ export interface ConsumeOptions {
   readonly retryDelayMs?: number | undefined;
   /**
    * Called for each message whose work threw, before the message is returned to the queue. An error from this
-   * callback becomes an uncaught exception. Default: none.
+   * callback becomes an uncaught exception. Default: emit a process warning.
    */
   readonly onFailure?: ((failure: ConsumeFailure) => void) | undefined;
 }

@@ -1,6 +1,6 @@
 import { BadArgument } from "../../arguments/bad-argument.js";
 import { optionsOf } from "../../arguments/option-reader.js";
-import { durationOrInfinity, nonEmptyText } from "../../arguments/readers.js";
+import { durationOrInfinity, durationOrZero, nonEmptyText } from "../../arguments/readers.js";
 import { runOptions } from "../ownership/arguments.js";
 import { CronSchedule } from "./cron-schedule.js";
 import type { CronOptions } from "./options.js";
@@ -27,5 +27,6 @@ function validated(text: string, read: (text: string) => unknown): string {
 export const cronOptions = optionsOf<CronOptions>({
   ...runOptions.readers,
   timezone,
+  drainMs: durationOrZero,
   holdMaxMs: durationOrInfinity,
 });

@@ -1,7 +1,6 @@
 import { type JobRun, jobRequestPath } from "#common/recipes/job-record";
 import { bounds } from "../../bounds.js";
-import { JobFailed, QuorateError } from "../../errors/quorate-error.js";
-import { thrownText } from "../../errors/thrown-text.js";
+import { storedReason } from "../../errors/thrown-text.js";
 import type { Ownership } from "../../kv/options.js";
 import type { ClientInfo } from "../../options/client-info.js";
 import { abortWith } from "../../process/abort-listeners.js";
@@ -10,13 +9,13 @@ import { pauseUnlessAborted } from "../../process/retry.js";
 import { warn } from "../../process/warning.js";
 import { type ConditionClient, untilHolds } from "../barriers/until.js";
 import { Lock } from "../locks/lock.js";
-import { isCancellation } from "../ownership/cancellation.js";
 import { Held } from "../ownership/held.js";
 import { HoldExceeded } from "../ownership/hold-limit.js";
 import { beginHold } from "../ownership/hold-observer.js";
-import type { AcquireOptions, RunFailure } from "../ownership/options.js";
-import type { SessionClient, WorkSource } from "../ownership/queue-client.js";
-import { isLost } from "../ownership/run-failure.js";
+import type { AcquireOptions } from "../ownership/options.js";
+import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
+import { DRAIN_MS, isLost, type Run } from "../ownership/run.js";
+import { runError, warnOfFailure } from "../ownership/run-failure.js";
 import { runWhileOwned } from "../ownership/run-while-owned.js";
 import type { CronSchedule } from "./cron-schedule.js";
 import { JobKeys, type JobKeysParts, type JobStore } from "./job-keys.js";
@@ -29,7 +28,7 @@ import type { CronOptions } from "./options.js";
  */
 const CLOCKS_DIFFER_MAX_MS = 600_000;
 
-/** One run of the work. It fences the writes of the function, and other code can pass it as `fence`. */
+/** One run of the work. Pass it as the `fence` of the run's writes. */
 export interface CronRun extends Ownership {
   /** The scheduled time of this run or, for `quorate cron run`, the time at which it starts. */
   readonly at: Date;
@@ -38,14 +37,14 @@ export interface CronRun extends Ownership {
 }
 
 /**
- * The work to run at each scheduled time. The signal is aborted when the job is stopped, or when another
- * process may take it over.
+ * The work to run at each scheduled time. The signal is aborted `drainMs` after the job is stopped, or when
+ * another process may take it over.
  */
 export type CronWork = (signal: AbortSignal, run: CronRun) => unknown;
 
 /** What a job needs of its client. */
 export interface JobClient {
-  readonly sessions: WorkSource;
+  readonly sessions: SessionSource;
   readonly store: JobStore;
   readonly conditions: ConditionClient;
   /** The description of this process, unless the application withholds it. */
@@ -144,81 +143,66 @@ class HeldJob {
     return signal;
   }
 
-  async #runScheduled(keys: JobKeys, at: Date, through: Date): Promise<void> {
-    const run = { due: at.toISOString(), ...this.#newRun() };
-    await keys.beginScheduled(run, through);
-    await this.#run(keys, run, at);
+  #runScheduled(keys: JobKeys, at: Date, through: Date): Promise<void> {
+    const record = { due: at.toISOString(), ...this.#newRecord() };
+    return this.#run(keys, record, at, () => keys.beginScheduled(record, through).then(() => true));
   }
 
   async #runRequested(keys: JobKeys): Promise<void> {
     const request = await keys.readRequest();
     if (request === undefined) return;
-    const run = { requestedBy: request.user || undefined, ...this.#newRun() };
-    if (await keys.beginRequested(run, request)) await this.#run(keys, run, new Date(run.startedAt));
+    const record = { requestedBy: request.user || undefined, ...this.#newRecord() };
+    await this.#run(keys, record, new Date(record.startedAt), () => keys.beginRequested(record, request));
   }
 
-  #newRun(): JobRun {
+  #newRecord(): JobRun {
     const { lock, info = {} } = this.#parts;
     return { startedAt: nowText(), outcome: "running", token: lock.token, client: info };
   }
 
-  /** Calls the work, and records and reports its outcome. Rejects only if the lock is lost. */
-  async #run(keys: JobKeys, run: JobRun, at: Date): Promise<void> {
-    const { lock, stop } = this.#parts;
-    let thrown: { readonly error: unknown } | undefined;
+  /** `recordStart` resolves with whether the run takes place. A closing client waits for both records. */
+  async #run(keys: JobKeys, record: JobRun, at: Date, recordStart: () => Promise<boolean>): Promise<void> {
+    const { sessions, lock, stop, drainMs = DRAIN_MS } = this.#parts;
+    const run = sessions.work.begin(lock, { signal: stop, drainMs });
     try {
-      if (!stop.aborted) await this.#callWork(at);
-    } catch (error) {
-      thrown = { error };
+      if (await recordStart()) await this.#callAndRecord(keys, record, at, run);
+    } finally {
+      run.finish();
     }
-    const ending = this.#endingOf(thrown);
-    const recorded = keys.end({ ...run, endedAt: nowText(), ...ending });
-    if (isLost(lock)) {
+  }
+
+  /** Calls the work, and records and reports its outcome. Rejects only if the lock is lost. */
+  async #callAndRecord(keys: JobKeys, record: JobRun, at: Date, run: Run): Promise<void> {
+    const { key, lock, onFailure = (failure) => warnOfFailure("everyCron", failure) } = this.#parts;
+    let error: unknown;
+    await this.#callWork(at, run).catch((thrown: unknown) => {
+      error = thrown;
+    });
+    const ending = endingOf(run, error);
+    const recorded = keys.end({ ...record, endedAt: nowText(), ...ending });
+    if (isLost(lock.signal)) {
       // The session may be gone too, and the next attempt to acquire the lock need not wait for this write.
       recorded.catch(() => undefined);
-      if (thrown !== undefined) throw thrown.error;
+      if (ending.outcome === "failed") throw error;
       return;
     }
     await recorded;
     this.#publishSuccess(keys);
-    if (ending.outcome !== "failed") this.#failures = 0;
-    else this.#report(thrown?.error);
+    this.#failures = ending.outcome === "failed" ? this.#failures + 1 : 0;
+    if (this.#failures > 0) onFailure({ error: runError(key, error), key, attempt: this.#failures });
   }
 
-  async #callWork(at: Date): Promise<void> {
-    const { sessions, key, work, holdMaxMs, lock, stop } = this.#parts;
+  async #callWork(at: Date, run: Run): Promise<void> {
+    const { key, work, holdMaxMs, lock } = this.#parts;
     // The signal is not enumerable, so that a run stays plain data.
-    const run = { key, token: lock.token, at, signal: lock.signal };
-    Object.defineProperty(run, "signal", { enumerable: false });
+    const given = { key, token: lock.token, at, signal: lock.signal };
+    Object.defineProperty(given, "signal", { enumerable: false });
     const reportEnd = beginHold("job-run");
     try {
-      await Held.contenderOf(lock).supervise(() => sessions.work.run(lock, () => work(stop, run)), holdMaxMs);
+      await Held.contenderOf(lock).supervise(() => run.call((signal) => work(signal, given)), holdMaxMs);
     } finally {
       reportEnd?.(undefined);
     }
-  }
-
-  /** Work that returns after its signal was aborted may have left something undone. */
-  #endingOf(thrown: { readonly error: unknown } | undefined): Pick<JobRun, "outcome" | "reason"> {
-    const { lock, stop } = this.#parts;
-    if (thrown !== undefined) {
-      const { error } = thrown;
-      const hasObeyed = stop.aborted && isCancellation(error, stop) && !(error instanceof HoldExceeded);
-      if (!hasObeyed) return { outcome: "failed", reason: thrownText(error) };
-    }
-    if (!stop.aborted) return { outcome: "succeeded" };
-    const reason = isLost(lock) ? thrownText(lock.signal.reason) : "its process asked it to stop";
-    return { outcome: "interrupted", reason };
-  }
-
-  #report(cause: unknown): void {
-    const { key, onFailure = warnOfFailure } = this.#parts;
-    this.#failures += 1;
-    const error =
-      cause instanceof QuorateError
-        ? cause
-        : new JobFailed(`${key}: the run failed: ${thrownText(cause)}`, { cause });
-    onFailure({ error, key, attempt: this.#failures });
   }
 
   #publishSuccess({ lastSuccess }: JobKeys): void {
@@ -230,9 +214,21 @@ function nowText(): string {
   return new Date(Date.now()).toISOString();
 }
 
-function warnOfFailure({ error, key }: RunFailure): void {
-  const run = error instanceof JobFailed ? "" : `${key}: the run failed: `;
-  warn(error.code, `everyCron ${run}${error.message}`);
+/** What the job's record says about the end of a run. */
+function endingOf({ outcome, owned }: Run, error: unknown): Pick<JobRun, "outcome" | "reason"> {
+  // The messages about a lost lock are the SDK's own, and so are safe to store.
+  if (error instanceof HoldExceeded) return { outcome: "failed", reason: String(error) };
+  switch (outcome) {
+    case "succeeded":
+      return { outcome };
+    case "failed":
+      return { outcome, reason: storedReason(error) };
+    case "interrupted":
+      return {
+        outcome,
+        reason: isLost(owned.signal) ? String(owned.signal.reason) : "its process asked it to stop",
+      };
+  }
 }
 
 /**

@@ -130,7 +130,7 @@ function cancellationSignal(
 ): { readonly stop: AbortSignal; readonly forget: () => void } {
   const stop = new AbortController();
   const forgets = [
-    onceAborted(client.closed, () => stop.abort(new Closed("transact: the client was closed"))),
+    onceAborted(client.ended, () => stop.abort(new Closed("transact: the client was closed"))),
     signal === undefined
       ? () => undefined
       : onceAborted(signal, () => stop.abort(new Cancelled("transact: aborted", { cause: signal.reason }))),

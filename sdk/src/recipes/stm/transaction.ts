@@ -19,8 +19,8 @@ export interface TransactionClient {
   txn(spec: TxnSpec, options: MutationOptions): Promise<TxnOutcome>;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;
-  /** Aborted once the client is closed. */
-  readonly closed: AbortSignal;
+  /** Aborted once the client is closed, and serves no function any more. */
+  readonly ended: AbortSignal;
   /** Queues the client's transactions that use the same keys. */
   readonly transactionQueues: TransactionQueues;
 }

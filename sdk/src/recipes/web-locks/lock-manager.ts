@@ -23,11 +23,18 @@ export class WebLock extends Held {
   readonly name: string;
   /** The mode that was requested. */
   readonly mode: WebLockMode;
+  readonly #signal: AbortSignal;
 
-  constructor(contender: Contender, name: string, mode: WebLockMode) {
+  constructor(contender: Contender, signal: AbortSignal, name: string, mode: WebLockMode) {
     super(contender);
+    this.#signal = signal;
     this.name = name;
     this.mode = mode;
+  }
+
+  /** Aborted once the lock has been released or may have been lost, or the client is being closed. */
+  override get signal(): AbortSignal {
+    return this.#signal;
   }
 }
 
@@ -119,8 +126,9 @@ export class LockManager {
       this.#track(contender.finish());
       throw signal.reason;
     }
-    const lock = new WebLock(contender, name, mode);
-    return runCallback(lock, () => this.#client.work.run(lock, () => callback(lock)));
+    return runCallback(this.#client.work, contender, (stop) =>
+      callback(new WebLock(contender, stop, name, mode)),
+    );
   }
 
   /** Returns the held locks and pending requests of all clients, after this manager's earlier calls. */

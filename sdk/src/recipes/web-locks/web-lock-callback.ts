@@ -3,8 +3,11 @@ import { duration } from "../../errors/duration.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { warn } from "../../process/warning.js";
+import { Lock } from "../locks/lock.js";
 import { runOnce } from "../locks/with-lock.js";
-import { Held } from "../ownership/held.js";
+import type { Contender } from "../ownership/contender.js";
+import { isLost } from "../ownership/run.js";
+import type { RunningWork } from "../ownership/running-work.js";
 
 /**
  * How long a callback may outlast its lock without a warning, in milliseconds. It exceeds the default
@@ -19,14 +22,17 @@ const LOST_CALLBACK_GRACE_MS = 6_000;
  * in a callback that never settles, and learns of a loss only from this rejection. The exception is the
  * program's own `close()`, which keeps the lock for the callback. A rejection would crash a clean shutdown.
  */
-export function runCallback(lock: Held, callback: () => unknown): Promise<unknown> {
-  const contender = Held.contenderOf(lock);
+export function runCallback(
+  running: RunningWork,
+  contender: Contender,
+  callback: (signal: AbortSignal) => unknown,
+): Promise<unknown> {
   if (contender.loss !== undefined) return Promise.reject(contender.loss);
   let isRunning = false;
-  const run = async (): Promise<unknown> => {
+  const run = async (signal: AbortSignal): Promise<unknown> => {
     isRunning = true;
     try {
-      return await callback();
+      return await callback(signal);
     } finally {
       isRunning = false;
     }
@@ -35,15 +41,15 @@ export function runCallback(lock: Held, callback: () => unknown): Promise<unknow
     if (!isRunning) return;
     warn(
       "QUORATE_WEB_LOCK_LOST",
-      `${queueAt(lock.key).key}: the lock was lost ${duration(LOST_CALLBACK_GRACE_MS)} ago, but its callback has not settled, and another client may hold the lock; when request rejects, stop the callback's work or exit`,
+      `${queueAt(contender.key).key}: the lock was lost ${duration(LOST_CALLBACK_GRACE_MS)} ago, but its callback has not settled, and another client may hold the lock; when request rejects, stop the callback's work or exit`,
     );
   };
   return new Promise((resolve, reject) => {
-    onAbort(lock.signal, () => {
-      if (contender.isReleased || contender.loss?.code === "CLOSED") return;
+    onAbort(contender.signal, () => {
+      if (!isLost(contender.signal)) return;
       reject(withUnknownOutcome(contender.loss));
       setTimeout(warnIfRunning, LOST_CALLBACK_GRACE_MS).unref();
     });
-    runOnce(lock, run, {}).then(resolve, reject);
+    runOnce(running, new Lock(contender), run, {}).then(resolve, reject);
   });
 }
