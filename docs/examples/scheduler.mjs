@@ -65,7 +65,7 @@ async function addJob(job, leadership, pause) {
   await callStore("PUT", leadership, schedule);
   console.log(`${name} saved: ${schedule}`);
 
-  await quorate.put("/tutorial/last-job", job);
+  await quorate.put("/tutorial/last-job", job, { fence: leadership });
   console.log(`${name} announced: ${job}`);
 }
 

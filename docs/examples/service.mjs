@@ -53,12 +53,9 @@ const registration = await quorate
   .register("/services/shop", address, { timeoutMs: Infinity, signal: stop.signal })
   .catch(fail);
 registration?.signal.addEventListener("abort", () => fail(registration.signal.reason));
-const leading = quorate
-  .runWhileLeading("/elections/shop", address, lead, { signal: stop.signal })
-  .catch(fail);
+quorate.runWhileLeading("/elections/shop", address, lead).catch(fail);
 
 await stopping;
 await registration?.leave({ drainMs: 2_000 }).catch((error) => console.error(`not deregistered: ${error}`));
 await new Promise((resolve) => server.close(resolve));
-await leading;
 await quorate.close();

@@ -4,14 +4,14 @@
 // the environment, that write overwrites a newer number, and the verdict is `illegal`.
 import { setTimeout as sleep } from "node:timers/promises";
 
-const writeOptions = process.env.FENCE === "off" ? { fence: null } : {};
+const isFenced = process.env.FENCE !== "off";
 
 function takeTicket(quorate, desk, signal) {
   const path = `/jepsen/tickets/last/${desk}`;
-  const count = async () => {
+  const count = async (_signal, lock) => {
     const ticket = Number((await quorate.get(path))?.text() ?? 0) + 1;
     await sleep(150); // prints the ticket
-    await quorate.put(path, String(ticket), writeOptions);
+    await quorate.put(path, String(ticket), { fence: isFenced ? lock : null });
     return ticket;
   };
   return quorate.withLock(`/jepsen/tickets/locks/${desk}`, count, { signal });

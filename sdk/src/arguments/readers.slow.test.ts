@@ -179,7 +179,7 @@ describe("argument validation", () => {
   it.each([
     [() => put("/a", "b", { ifModRevision: undefined }), "write `entry?.modRevision ?? 0`"],
     [() => clientCalls.delete("/a", { ifModRevision: undefined }), "options.ifModRevision: undefined would"],
-    [() => put("/a", "b", { fence: undefined }), "pass null to write without a fence"],
+    [() => put("/a", "b", { fence: undefined }), "or omit the option"],
     [() => txn({ fence: undefined }), "spec.fence: undefined would"],
     [() => txn({ compares: undefined }), "spec.compares: undefined would"],
     [() => op.txn({ compares: undefined }), "compares: undefined would"],

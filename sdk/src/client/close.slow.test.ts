@@ -33,10 +33,15 @@ const isPending = (promise, ms) => Promise.race([promise.then(() => false), slee
 describe("close", () => {
   it.each(workRecipes)(
     "aborts the function of %s, and keeps its lock until it has ended",
-    async (_, begin) => {
+    async (name, begin) => {
       const { client, isHeld, start } = await setUp();
       const { signal, owned, finish } = await start(begin);
       const closes = [client.close(), client[Symbol.asyncDispose]()];
+      if (name === "everyCron" || name === "consume") {
+        const aborted = untilAborted(signal);
+        expect(await isPending(aborted, 4_900)).toBe(true);
+        expect(await isPending(aborted, 200)).toBe(false);
+      }
       expect(signal.reason).toMatchObject({ code: "CLOSED" });
       expect(await isPending(Promise.race(closes), 9_000)).toBe(true);
       expect(await isHeld(owned)).toBe(true);
@@ -91,7 +96,7 @@ describe("close", () => {
     expect(await Promise.all(held.map(isHeld))).toEqual([false, false, false, false]);
   });
 
-  it("ends the calls and watches that a function waits for, and rejects its later ones", async () => {
+  it("ends the calls and watches that a function waits for, and lets it take no further lock", async () => {
     const { client, other } = await setUp();
     await other.lock("/busy");
     let codes: string[] = [];
@@ -105,13 +110,81 @@ describe("close", () => {
       ];
       entered.open();
       codes = await Promise.all(waits.map(codeOf));
-      codes.push(await codeOf(client.put("/data", "1")), await codeOf(client.withLock("/m", () => 1)));
+      codes.push(await codeOf(client.lock("/m")), await codeOf(client.withLock("/m", () => 1)));
     });
     const ended = codeOf(running);
     await entered.opened;
     await sleep(500);
     expect(await isPending(client.close(), 1_000)).toBe(false);
     expect([...codes, await ended]).toEqual(Array(7).fill("CLOSED"));
+  });
+
+  it("lets an aborted function read and write until it has ended", async () => {
+    const { client, other } = await setUp();
+    const entered = gate();
+    const leading = client.runWhileLeading("/e", "a", async (signal, fence) => {
+      entered.open();
+      await untilAborted(signal);
+      await sleep(100);
+      await client.transact(async (tx) => tx.put("/id", String(await client.ids("/ids").next())), { fence });
+      await client.queue("/q").send(String((await client.get("/id"))?.text()));
+    });
+    await entered.opened;
+    await Promise.all([client.close(), leading]);
+    expect((await other.queue("/q").receive({ timeoutMs: 1_000 })).text()).toBe("1");
+    expect(await codeOf(client.put("/late", "1"))).toBe("CLOSED");
+  });
+
+  it("gives a consumer's function a working client, but stops everything else at once", async () => {
+    const { client, other, isHeld, start } = await setUp();
+    const leader = await start((client, work) => client.runWhileLeading("/e", "a", work));
+    await client.register("/services/api", "a:1");
+    const queue = client.queue("/q");
+    for (const text of ["1", "2"]) await queue.send(text);
+    const [entered, mayGoOn] = [gate(), gate()];
+    const consuming = queue.consume(() =>
+      client.withLock("/outer", async (signal) => {
+        entered.open();
+        await mayGoOn.opened;
+        await client.withLock("/inner", () => client.put("/mail", String(signal.aborted)));
+        await client.until("/mail", (entry) => entry !== undefined);
+      }),
+    );
+    await entered.opened;
+    const closing = client.close();
+    expect(leader.signal.aborted).toBe(true);
+    leader.finish();
+    await sleep(500);
+    expect([await isHeld(leader.owned), (await other.list("/services/api")).nodes]).toEqual([false, []]);
+    expect(await codeOf(client.withLock("/new", () => 1))).toBe("CLOSED");
+    mayGoOn.open();
+    await Promise.all([closing, consuming]);
+    expect((await other.get("/mail"))?.text()).toBe("false");
+    expect(await other.queue("/q").count()).toMatchObject({ ready: 1, taken: 0 });
+  });
+
+  it("acknowledges a message whose function calls `done` after its signal was aborted", async () => {
+    const { client, other } = await setUp();
+    await client.queue("/q").send("1");
+    await client.queue("/q").consume(async (signal, message) => {
+      void client.close();
+      await untilAborted(signal);
+      await sleep(100);
+      await message.done();
+    });
+    await client.close();
+    expect(await other.queue("/q").count()).toMatchObject({ ready: 0, taken: 0 });
+  });
+
+  it("can be called again by a listener of a signal that it aborts", async () => {
+    const { client, isHeld, start } = await setUp();
+    const { signal, owned, finish } = await start();
+    client.sessionSignal.addEventListener("abort", () => void client.close());
+    signal.addEventListener("abort", () => void client.close());
+    const closing = client.close();
+    finish();
+    expect(await isPending(closing, 2_000)).toBe(false);
+    expect(await isHeld(owned)).toBe(false);
   });
 
   it("does not wait for a function that has lost its lock", async () => {

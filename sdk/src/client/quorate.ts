@@ -178,13 +178,14 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    */
   lease(ttlMs: number, options?: MutationOptions): Promise<Lease>;
   /**
-   * Waits for a mutex, runs `work` at most once while holding it, and releases it whatever happens. Until
-   * `work` settles, the lock is the default `fence` of the writes that it makes through this client. Resolves
+   * Waits for a mutex, runs `work` at most once while holding it, and releases it whatever happens. Pass the
+   * lock as the `fence` of each write; it is also the default for those that `work` makes itself. Resolves
    * with the result of `work`, or rejects with its error. Rejects with DeadlineExceeded, without running
    * `work`, if the lock is not acquired within `timeoutMs`, 30 s by default. If the lock was or may have been
    * lost, aborts the signal of `work`, waits for `work`, and rejects with Fenced or SessionExpired even if
-   * `work` has returned. After `holdMaxMs`, it does not wait for `work`. Once `work` has started, every
-   * QuorateError has the outcome `unknown`. For shared and exclusive work, use `lockManager`.
+   * `work` has returned; after `close`, it rejects with Closed. After `holdMaxMs`, it does not wait for
+   * `work`. Once `work` has started, every QuorateError has the outcome `unknown`. For shared and exclusive
+   * work, use `lockManager`.
    */
   withLock<Result>(key: string, work: OwnedWork<Lock, Result>, options?: WithLockOptions): Promise<Result>;
   /**
@@ -291,12 +292,12 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * Campaigns under `name` and runs `work` while this client is the leader. If leadership is lost, the client
    * aborts the signal of `work`, waits for `work` to return, campaigns again (on a new session if necessary)
    * and restarts `work` when it wins. Another client may become the leader soon after the signal is aborted.
-   * The loop continues until `signal` is aborted or `work` returns while it is still the leader. If an outage
-   * fails `work`, for example with NoQuorum or OutcomeUnknown, `onFailure` is called and `work` restarts
-   * after a delay. Once the leadership is lost, any error ends only that run. Resolves with the result of
-   * `work`, or with undefined if it was stopped first. Rejects with any other error from `work`, including a
-   * timeout of its own `until` or `lock` and a stale fence of another lock.
-   * Also rejects with Closed, HistoryChanged or, with `reopenSession: false`, SessionExpired.
+   * The loop continues until `signal` or `close` stops it, or `work` returns while it is still the leader. If
+   * an outage fails `work`, for example with NoQuorum or OutcomeUnknown, `onFailure` is called and `work`
+   * restarts after a delay. Once the leadership is lost, any error ends only that run. Resolves with the
+   * result of `work`, or with undefined if it was stopped first or the client was closed. Rejects with any
+   * other error from `work`, including a timeout of its own `until` or `lock` and a stale fence of another
+   * lock. Also rejects with HistoryChanged or, with `reopenSession: false`, SessionExpired.
    */
   runWhileLeading<Result>(
     key: string,
@@ -330,9 +331,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * Joins a group of workers that share `partitions` partitions, and runs `work` for each partition while it
    * is assigned to this worker. When a partition moves, the signal of `work` is aborted, and the next worker
    * starts only after `work` has returned. All workers must pass the same number of partitions; during a
-   * rollout that changes the number, the greater one applies. Resolves once this worker has joined. After a
-   * transient error `work` restarts, as with `runWhileLeading`. Any other error stops the worker, unless the
-   * partition was lost or is being moved.
+   * rollout that changes the number, the greater one applies. Resolves once this worker has joined. If
+   * `work` throws, `onFailure` is called, and it runs again after a delay that grows to 5 s.
    */
   partitions(
     key: string,
@@ -343,9 +343,9 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   /**
    * Runs `work` on a cron schedule. Of all processes that call this with the same key, at most one runs it
    * for each scheduled time; processes may join and leave. Resolves when the pattern has no more matching
-   * times, or when `signal` is aborted and the current run has finished. An error from `work` is recorded
-   * and passed to `onFailure`, and the schedule continues. Rejects with Closed, HistoryChanged or, with
-   * `reopenSession: false`, SessionExpired.
+   * times, or when `signal` or `close` has stopped it and the current run has finished; see `drainMs`. A
+   * failure is recorded and passed to `onFailure`, and the schedule continues. Rejects with HistoryChanged or,
+   * with `reopenSession: false`, SessionExpired.
    */
   everyCron(key: string, pattern: string, work: CronWork, options?: CronOptions): Promise<void>;
   /** Returns a queue of messages below a path. The cluster is not contacted until you use it. */
@@ -364,9 +364,10 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * Closes the session, which deletes its keys and releases its locks, and closes all watches. Later calls and
    * loops over a watch throw Closed. Never rejects.
    *
-   * It first aborts the signals of the functions that run under `withLock` or the like, and waits for them
-   * for at most `sessionTtlMs`. If one has not ended by then, the session is left to expire. A function that
-   * calls `close` waits only for the others, and keeps its lock until it ends.
+   * It first stops the functions that run under `withLock` or the like, and waits for them. Those of consumers
+   * and jobs get their `drainMs` to finish, and the signals of the others are aborted at once. All of them can
+   * read and write until they end. If one has not ended after a further `sessionTtlMs`, the session is left to
+   * expire. A function that calls `close` waits only for the others, and keeps its lock until it ends.
    */
   close(): Promise<void>;
 }

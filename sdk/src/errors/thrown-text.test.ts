@@ -1,12 +1,22 @@
 import { expect, it } from "vitest";
-import { thrownText } from "./thrown-text.js";
+import { JobFailed } from "./quorate-error.js";
+import { storedReason, thrownText } from "./thrown-text.js";
 
-it("hides the passwords of URLs", () => {
-  const error = new Error("Command failed: pg_dump postgres://shop:s3@cret@db:5432/shop redis://:pw@cache");
-  expect(thrownText(error)).toBe(
-    "Error: Command failed: pg_dump postgres://shop:***@db:5432/shop redis://:***@cache",
-  );
-  expect(thrownText("http://db:5432/users/ann@example.com")).toBe("http://db:5432/users/ann@example.com");
+it.each([
+  [new Error("password=s3cret"), "Error"],
+  [Object.assign(new Error("Command failed: pg_dump s3cret"), { code: 1, reason: "s3cret" }), "Error (1)"],
+  [Object.assign(new Error(), { name: "the s3cret is", code: "a s3cret" }), "Error"],
+  ["s3cret", "Error"],
+  [
+    new TypeError("s3cret", { cause: Object.assign(new Error("s3cret"), { code: "ECONNREFUSED" }) }),
+    "TypeError, caused by Error (ECONNREFUSED)",
+  ],
+  [
+    new JobFailed("the dump failed", { cause: new RangeError("s3cret") }),
+    "the dump failed, caused by RangeError",
+  ],
+])("stores only names, codes and the reason that the application gave: case %#", (error, stored) => {
+  expect(storedReason(error)).toBe(stored);
 });
 
 it("returns bounded and well-formed text for any value", () => {

@@ -1,6 +1,7 @@
 import { OpenFeature, ProviderEvents } from "@openfeature/server-sdk";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
+import { expectWarnings } from "../../../test/warnings.js";
 import { scriptedCluster } from "../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../test-support/scripted-node.js";
 import { connect } from "../client/connect.js";
@@ -99,6 +100,7 @@ describe("feature flags", () => {
   });
 
   it("keeps the last valid flags and reports stale when invalid flags are written", async () => {
+    expectWarnings("INVALID_DOCUMENT");
     const config = await quorate.config("/flags", flagSchemas);
     await OpenFeature.setProviderAndWait(new QuorateProvider(quorate, "/flags"));
     const client = OpenFeature.getClient();
@@ -123,6 +125,7 @@ describe("feature flags", () => {
   });
 
   it("the provider starts as stale if the stored flags are invalid", async () => {
+    expectWarnings("INVALID_DOCUMENT");
     const config = await quorate.config("/flags", flagSchemas);
     await config.publish({ flags: { flags: { dark: rollout(100) } } });
     await quorate.put("/flags/flags", '{ "flags": { "dark": { "state": "PERHAPS" } } }');

@@ -98,9 +98,9 @@ export interface NotInTxn {
 /** Options of a mutation. */
 export interface MutationOptions extends CallOptions {
   /**
-   * Apply the mutation only while this lock or leadership is held; otherwise it fails with FENCED. For a
-   * write of keys inside the function of `withLock` or the like, the default is that function's lock. `null`
-   * means no fence. Undefined is rejected, because `tryLock` returns it when the lock is taken. The
+   * Apply the mutation only while this lock or leadership is held; otherwise it fails with FENCED. `null`
+   * means no fence. As a safety net, a write of keys inside the function of `withLock` or the like gets that
+   * function's lock by default. Undefined is rejected, because `tryLock` returns it when the lock is taken. The
    * result of `lockAll` can fence writes of keys, but not calls on leases or quotas.
    */
   readonly fence?: Ownership | JointOwnership | null;

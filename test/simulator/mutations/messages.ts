@@ -12,7 +12,7 @@ export const messageMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/queues/consume.ts",
-        find: "message.retry({ delayMs, reason: reasonOf(error), timeoutMs })",
+        find: "message.retry({ delayMs, reason: storedReason(error), timeoutMs: Number.POSITIVE_INFINITY })",
         replace: "message.done()",
       },
     ],

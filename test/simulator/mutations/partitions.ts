@@ -9,7 +9,7 @@ export const partitionMutations: readonly Mutation[] = [
     wrong: "a partition is handed over while the work on it goes on",
     violates: ["PARTITION"],
     theme: "sharedWork",
-    edits: [{ file: runs, find: "      await atMost(ended, drainMs, sessions.closed);\n", replace: "" }],
+    edits: [{ file: runs, find: "await atMost(ended, drainMs,", replace: "void atMost(ended, drainMs," }],
   },
   {
     name: "partition-taken-from-its-owner",
@@ -49,6 +49,7 @@ export const partitionMutations: readonly Mutation[] = [
         find: "abortWith(stop, [owned.signal, signal])",
         replace: "abortWith(stop, [signal])",
       },
+      { file: "sdk/src/recipes/ownership/run.ts", find: "    this.abort(signal.reason);\n", replace: "" },
     ],
   },
   {

@@ -3,6 +3,7 @@ import * as v from "valibot";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { configBounds } from "#common/recipes/configurations";
 import { eventually, eventuallyPasses } from "../../../../test/eventually.js";
+import { collectWarnings, expectWarnings } from "../../../../test/warnings.js";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import type { ScriptedNode } from "../../../test-support/scripted-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
@@ -300,7 +301,22 @@ describe("a configuration", () => {
     expect(config.diff(config.revision - 5)).toEqual([{ path: ["limits", "requests"], from: 19, to: 24 }]);
   });
 
+  it("warns once of a rejected version, unless there is a listener", async () => {
+    const warnings = collectWarnings();
+    const { config, client } = await published();
+    const reject = async (text) => {
+      const { revision } = await client.put("/c/limits", text);
+      await eventually(() => config.problem?.revision === revision);
+    };
+    await reject("{}");
+    expect(warnings.codes()).toEqual(["INVALID_DOCUMENT"]);
+    config.onProblem(() => undefined);
+    await reject("[]");
+    expect(warnings.codes()).toEqual(["INVALID_DOCUMENT"]);
+  });
+
   it("a config opens with the last valid version if the current one is invalid, and fails if there is none", async () => {
+    expectWarnings("INVALID_DOCUMENT");
     const { config, client } = await published();
     await config.publish({ limits: { requests: 6 } });
     await client.put("/c/limits", "{}");

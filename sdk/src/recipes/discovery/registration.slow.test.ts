@@ -209,7 +209,7 @@ describe("a registration", () => {
     });
     const stop = new AbortController();
     const aborted = client.register(service, "b:80", { signal: stop.signal });
-    await eventually(() => held.length === 2);
+    await eventually(() => held.filter(({ operation }) => operation.case === "put").length === 2);
     stop.abort();
     await expect(aborted).rejects.toMatchObject({ code: "CANCELLED" });
     // Let the node serve the puts when the client resends them.
@@ -413,4 +413,53 @@ it("recreates a key whose recreation and second delete were compacted before its
   node.watches.refusal = undefined;
   await eventually(() => node.store.entries.has(path));
   expect(signal.aborted).toBe(false);
+});
+
+describe("the fence of a registration", () => {
+  const primary = { id: "primary" };
+
+  it("also covers its later writes, and ends it when one is rejected", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const fence = await client.campaign("/e", "a");
+    const registration = await client.register(service, "a:80", { ...primary, fence });
+    await registration.update({ load: 1 });
+    await fence.resign();
+    await expect(registration.update({ load: 2 })).rejects.toMatchObject({ code: "FENCED" });
+    expect([registration.signal.reason.code, registered(node)]).toEqual(["FENCED", []]);
+  });
+
+  it("keeps a former leader from registering again on its next session", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
+    const node = await startNode();
+    const client = await open(node);
+    const fence = await client.campaign("/e", "a");
+    const { signal } = await client.register(service, "a:80", { ...primary, fence });
+    await expire(node, client);
+    await eventually(() => signal.aborted);
+    expect([signal.reason.code, registered(node)]).toEqual(["FENCED", []]);
+  });
+
+  it("covers only the first write if it is implicit", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const registration = await client.withLock("/l", () => client.register(service, "a:80"));
+    await registration.update({ load: 1 });
+    expect(registered(node)).toEqual([registration.path]);
+  });
+
+  it("protects a later registration of the same client", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const stale = await client.campaign("/e", "a");
+    await stale.resign();
+    const current = await client.register(service, "new:80", {
+      ...primary,
+      fence: await client.campaign("/e", "a"),
+    });
+    await expect(client.register(service, "old:80", { ...primary, fence: stale })).rejects.toMatchObject({
+      code: "FENCED",
+    });
+    expect([current.signal.aborted, registered(node).includes(current.path)]).toEqual([false, true]);
+  });
 });

@@ -26,8 +26,9 @@ type ReleaseRequestClient = Pick<QueueClient, "list" | "txn"> & Pick<Leases, "le
 export async function requestRelease(
   client: ReleaseRequestClient,
   key: string,
-  { note = "", ...options }: ReleaseRequestOptions,
+  { note = "", ...mutation }: ReleaseRequestOptions,
 ): Promise<boolean> {
+  const { fence: _, ...options } = mutation;
   const owners: Entry[] = [];
   for (const owner of await ownersOf(client, key, options)) {
     const remainingMs = await detachedRemainingMs(owner, () => client.leaseStatus(owner.lease, options));
@@ -40,7 +41,7 @@ export async function requestRelease(
       // Skip the request if the owner's entry no longer exists.
       const compares = [compare.createRevision(path).equals(createRevision)];
       const then = [op.put(releaseRequestPath(path), note, { lease })];
-      return client.txn({ compares, then }, options);
+      return client.txn({ compares, then }, mutation);
     }),
   );
   return owners.length > 0;

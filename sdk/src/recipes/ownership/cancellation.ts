@@ -16,14 +16,15 @@ const cancellationCodes: ReadonlySet<unknown> = new Set([
 const CAUSES_MAX = 8;
 
 /**
- * Whether work only obeyed its aborted signal: it threw an error of the SDK, the signal's reason, or what a
- * library throws for a cancellation. Such an end is never reported.
+ * Whether work only obeyed its aborted signal. Any error of the SDK counts, since calls fail in many ways once
+ * a lock is lost. Such an end is never reported.
  */
-export function isCancellation(thrown: unknown, { reason }: AbortSignal): boolean {
-  return errorsIn(thrown).every((error) => error instanceof QuorateError || hasCancelledCause(error, reason));
+export function isCancellation(thrown: unknown, signal: AbortSignal): boolean {
+  return errorsIn(thrown).every((error) => error instanceof QuorateError || isCausedByAbort(error, signal));
 }
 
-function hasCancelledCause(thrown: unknown, reason: unknown): boolean {
+/** Whether an error or one of its causes is the signal's reason, or what a library throws for an abort. */
+export function isCausedByAbort(thrown: unknown, { reason }: AbortSignal): boolean {
   let error = thrown;
   for (let depth = 0; depth <= CAUSES_MAX && error !== undefined; depth += 1) {
     const name = propertyOf(error, "name");

@@ -16,7 +16,7 @@ const reset = new Error("socket hang up");
 
 it.each<[string, unknown, boolean]>([
   ["an AbortError of another realm", foreign({ name: "AbortError" }), false],
-  ["axios's CanceledError", foreign({ name: "CanceledError", code: "ERR_CANCELED" }), true],
+  ["axios's CanceledError", foreign({ name: "CanceledError", code: "ERR_CANCELED" }), false],
   ["any other error", reset, true],
   ["a value that is not an error", null, true],
 ])("after a lost leadership, %s ends only that run", async (_, thrown, isReported) => {
@@ -49,7 +49,7 @@ it("an error that precedes the notification of the loss ends only that run, with
   };
   expect(await client.runWhileLocked("/l", work)).toBe(2);
   expect(warnings.mock.calls.map(([message]) => message)).toEqual([
-    "runWhileLocked: /l: the work failed after the ownership was lost: socket hang up",
+    "runWhileLocked /l: the work failed after the ownership was lost: socket hang up",
   ]);
 });
 
@@ -76,7 +76,7 @@ it("after the caller's stop, a cancellation is recognized by name, code or cause
   for (const error of [reset, circular]) await expect(stopWith(() => error)).rejects.toBe(error);
 });
 
-it("a worker survives any error from a partition that moves away, but not from its own leave", async () => {
+it("a worker reports the error from a partition that moves away, also during its own leave", async () => {
   const node = await startNode();
   const failures: RunFailure[] = [];
   const failsOnAbort = (signal: AbortSignal): Promise<never> =>
@@ -87,5 +87,6 @@ it("a worker survives any error from a partition that moves away, but not from i
   const second = await (await open(node)).partitions("/work", 2, untilAborted, options);
   await eventually(() => second.owned.length === 1 && failures.length === 1);
   expect([first.signal.aborted, first.owned.length, failures[0]?.error.cause]).toEqual([false, 1, reset]);
-  await expect(first.leave()).rejects.toBe(reset);
+  await first.leave();
+  expect(failures.map(({ error }) => error.cause)).toEqual([reset, reset]);
 });

@@ -39,8 +39,10 @@ export function runError(key: string, cause: unknown): QuorateError {
 
 /** Reports a failure for which the application has no listener. `action` names the recipe's call. */
 export function warnOfFailure(action: string, { error, key }: Pick<RunFailure, "error" | "key">): void {
-  const run = error instanceof JobFailed ? "" : `${key}: the run failed: `;
-  warn(error.code, `${action} ${run}${error.message}`);
+  const message = error.message.startsWith(`${key}: `)
+    ? error.message
+    : `${key}: the run failed: ${error.message}`;
+  warn(error.code, `${action} ${message}`);
 }
 
 /**

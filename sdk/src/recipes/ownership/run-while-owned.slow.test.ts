@@ -228,7 +228,7 @@ describe("runWhileLocked and runWhileLeading", () => {
     expect(node.store.entries.has("/late")).toBe(false);
   });
 
-  it("rejects with an error that a new session cannot fix", async () => {
+  it("is stopped by close, and cannot be started afterwards", async () => {
     const node = await startNode();
     const client = await open(node);
     const begun: AbortSignal[] = [];
@@ -236,10 +236,10 @@ describe("runWhileLocked and runWhileLeading", () => {
       begun.push(signal);
       return aborted(signal);
     });
-    const fails = expect(runs).rejects.toMatchObject({ code: "CLOSED" });
     await eventually(() => begun.length === 1);
     await client.close();
-    await fails;
+    expect(await runs).toBeUndefined();
+    await expect(client.runWhileLocked("/l", () => 1)).rejects.toMatchObject({ code: "CLOSED" });
   });
 
   it("restarts the work after each transient error, and reports the error", async () => {
@@ -301,6 +301,7 @@ describe("runWhileLocked and runWhileLeading", () => {
   });
 
   it("runs again when a fence rejects a write because the lock itself was lost", async () => {
+    expectWarnings("FENCED");
     const client = await open(await startNode());
     let runs = 0;
     const work = async (_: AbortSignal, lock: Lock): Promise<number> => {
@@ -340,7 +341,7 @@ describe("runWhileLocked and runWhileLeading", () => {
     expect(await client.runWhileLocked("/l", stopped, { signal: stop.signal })).toBeUndefined();
   });
 
-  it("warns about repeated failures when there is no onFailure listener", async () => {
+  it("warns about each failure when there is no onFailure listener", async () => {
     const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
     const client = await open(await startNode());
     let runs = 0;
@@ -350,12 +351,11 @@ describe("runWhileLocked and runWhileLeading", () => {
       return runs;
     };
     expect(await client.runWhileLeading("/e", "me", work)).toBe(5);
-    expect(warnings.mock.calls).toEqual([
-      [
-        "runWhileLeading: the work on /e has failed 3 times in a row: too late",
-        { type: "QuorateWarning", code: "DEADLINE_EXCEEDED" },
-      ],
-    ]);
+    const warning = [
+      "runWhileLeading /e: the run failed: too late",
+      { type: "QuorateWarning", code: "DEADLINE_EXCEEDED" },
+    ];
+    expect(warnings.mock.calls).toEqual(Array(4).fill(warning));
   });
 
   it("rejects with an application error from the work", async () => {

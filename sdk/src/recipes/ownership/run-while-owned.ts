@@ -36,8 +36,8 @@ interface RunWhileOwnedOptions extends RunOptions {
 /**
  * Runs `work` after each acquisition, and acquires again after a loss, on a new session if necessary.
  * `action` names the call. Resolves with the result of `work` if it returns without having lost the ownership
- * (it may have released it). Resolves with undefined if `signal` or `close` stopped it between runs, or made
- * the work fail. Rejects if the first attempt is denied permission or storage is full.
+ * (it may have released it). Resolves with undefined after `close`, and if `signal` stopped it between runs
+ * or made the work fail. Rejects if the first attempt is denied permission or storage is full.
  *
  * Invariants: only one run of the work is in progress at a time, each with its own ownership and token. A run
  * returns before the next starts and before this call settles. An outage or a loss ends only the current run.
@@ -85,6 +85,8 @@ async function runUntilDone<Owned extends Held, Result>(
     try {
       if (stop.signal.aborted) continue;
       const result = await work(stop.signal, owned);
+      // The caller may not know of `close`, and would take the result of interrupted work for a success.
+      if (sessions.work.closing.aborted) return undefined;
       if (signal.aborted || !isLost(owned.signal)) return result;
     } catch (error) {
       const isStopped = signal.aborted;

@@ -5,7 +5,7 @@ import { onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { enclosingMarkers, Frame } from "../../process/work-context.js";
-import { isCancellation } from "./cancellation.js";
+import { isCancellation, isCausedByAbort } from "./cancellation.js";
 import { HoldExceeded } from "./hold-limit.js";
 
 /**
@@ -111,14 +111,14 @@ export class Run {
     // A function that started under an aborted signal might wait for ever for an `abort` event.
     this.signal.throwIfAborted();
     this.#stop?.throwIfAborted();
-    const isAborted = (): boolean => this.signal.aborted && !this.hasReleased;
     this.isRunning = true;
     try {
       const result = await this.#frame.run(() => work(this.signal));
-      if (!isAborted()) this.outcome = "succeeded";
+      if (!this.signal.aborted || this.hasReleased) this.outcome = "succeeded";
       return result;
     } catch (error) {
-      if (!isAborted() || !isCancellation(error, this.signal)) this.outcome = "failed";
+      const isExplained = this.hasReleased ? isCausedByAbort : isCancellation;
+      if (!this.signal.aborted || !isExplained(error, this.signal)) this.outcome = "failed";
       throw error;
     } finally {
       this.isRunning = false;

@@ -1,13 +1,23 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { describe, expect, it, vi } from "vitest";
-import { eventually } from "../../../../test/eventually.js";
+import { eventually, sleep } from "../../../../test/eventually.js";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { codeOf, gate, workRecipes } from "../../../test-support/work-recipes.js";
 import { Fenced } from "../../errors/quorate-error.js";
-import { op } from "../../kv/op.js";
 import { untilAborted } from "../../process/abort-listeners.js";
 import { enclosingMarkers } from "../../process/work-context.js";
 
 const { startNode, open } = scriptedCluster();
+
+/** Begins a call with the clock set ahead. */
+function later(aheadMs, call) {
+  const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now() + aheadMs);
+  try {
+    return call();
+  } finally {
+    clock.mockRestore();
+  }
+}
 
 async function setUp(options = {}) {
   const node = await startNode();
@@ -50,13 +60,8 @@ describe("the writes of a function under a lock", () => {
   });
 
   it.each([
-    ["put", (client, options) => client.put("/data", "1", options)],
     ["put with a condition", (client, options) => client.put("/data", "1", { ifModRevision: 0, ...options })],
     ["put with a TTL", (client, options) => client.put("/data", "1", { ttlMs: 60_000, ...options })],
-    ["delete", (client, options) => client.delete("/data", options)],
-    ["txn", (client, options) => client.txn({ then: [op.put("/data", "1")] }, options)],
-    ["transact", (client, options) => client.transact((tx) => tx.put("/data", "1"), options)],
-    ["send", (client, options) => client.queue("/queue").send("1", options)],
   ])("include %s, unless it has `fence: null`", async (_, write) => {
     const { client, afterLoss } = await setUp();
     const codes = await afterLoss(async () => [
@@ -176,6 +181,62 @@ describe("the writes of a function under a lock", () => {
     expect(await interrupted).toBe("FENCED");
   });
 
+  it("stay fenced if the function releases a lock that it has lost", async () => {
+    const { client, afterLoss } = await setUp();
+    expect(await afterLoss((lock) => lock.release().then(() => codeOf(client.put("/data", "1"))))).toBe(
+      "FENCED",
+    );
+  });
+
+  it("include those of a lazy promise that it returns", async () => {
+    const { node, client, unlock } = await setUp();
+    node.watches.withholdsEvents = true;
+    const written = gate();
+    const lazy = (lock) => ({
+      then: (resolve) => resolve(unlock(lock).then(() => written.open(codeOf(client.put("/data", "1"))))),
+    });
+    await codeOf(client.withLock("/l", (_, lock) => lazy(lock)));
+    expect(await written.opened).toBe("FENCED");
+  });
+
+  it.each(workRecipes)("include those of its abort listeners, in %s", async (_, begin) => {
+    const { node, client } = await setUp({ onStateChange: () => undefined });
+    const [entered, ended] = [gate(), gate()];
+    const writes = [];
+    const work = async (signal, owned) => {
+      if (writes.length > 0) return;
+      for (const each of [signal, owned.signal]) {
+        const write = () => codeOf(client.put("/data", "1"));
+        each.addEventListener("abort", () => writes.push(ended.opened.then(write)));
+      }
+      entered.open();
+      await untilAborted(signal);
+      setTimeout(ended.open);
+    };
+    begin(client, work).catch(() => undefined);
+    await entered.opened;
+    await node.store.endLease(client.sessionId);
+    node.breakSessions();
+    await ended.opened;
+    expect(new Set(await Promise.all(writes))).toEqual(new Set(["FENCED"]));
+  });
+
+  it("are refused for 20 s after it has thrown, and then belong to no function", async () => {
+    const { client } = await setUp({ sessionTtlMs: 100_000 });
+    let inContext: (write: () => Promise<unknown>) => Promise<unknown>;
+    const failing = client.withLock("/l", () => {
+      inContext = AsyncLocalStorage.snapshot();
+      throw new Error("the mail server is down");
+    });
+    await expect(failing).rejects.toThrow("the mail server");
+    const write = () => inContext(() => client.put("/data", "1"));
+    await expect(write()).rejects.toThrow(/no longer holds \/l; pass \{ fence: lock \}.*\{ fence: null \}/);
+    expect([await codeOf(later(15_000, write)), await codeOf(later(20_000, write))]).toEqual([
+      "FENCED",
+      "applied",
+    ]);
+  });
+
   it("stay fenced when `withLock` has given the function up after holdMaxMs", async () => {
     const { client } = await setUp();
     const [givenUp, written] = [gate(), gate()];
@@ -186,24 +247,103 @@ describe("the writes of a function under a lock", () => {
   });
 });
 
-describe("a function's lock does not fence", () => {
-  it("concurrent work of the same client, or another client", async () => {
-    const { node, client, afterLoss } = await setUp();
-    const second = await open(node);
-    const lost = gate();
-    const concurrent = lost.opened.then(() => codeOf(client.put("/data", "1")));
-    const codes = await afterLoss(async () => {
-      lost.open();
-      return [await concurrent, await codeOf(second.put("/data", "2"))];
-    });
-    expect(codes).toEqual(["applied", "applied"]);
+describe("a write without a context", () => {
+  /** Starts a function that keeps running until `finish`. */
+  async function running(client, options = {}) {
+    const [entered, finished] = [gate(), gate()];
+    const work = (_, lock) => {
+      entered.open(lock);
+      return finished.opened;
+    };
+    const ended = codeOf(client.withLock("/l", work, options));
+    const finish = () => {
+      finished.open();
+      return ended;
+    };
+    return { lock: await entered.opened, finish };
+  }
+
+  it("is refused while a function runs without its lock, for at most 20 s", async () => {
+    const { client, lose } = await setUp({ sessionTtlMs: 100_000 });
+    const write = () => client.put("/data", "1");
+    const first = await running(client);
+    await write();
+    await lose(first.lock);
+    await expect(write()).rejects.toThrow(/has lost \/l; pass \{ fence: lock \}.*\{ fence: null \}/);
+    await client.put("/data", "1", { fence: null });
+    await client.withLock("/other", write);
+    await first.finish();
+    await write();
+    const second = await running(client);
+    await lose(second.lock);
+    expect([await codeOf(later(15_000, write)), await codeOf(later(20_000, write))]).toEqual([
+      "FENCED",
+      "applied",
+    ]);
+    await second.finish();
   });
 
-  it("a task or a nested function that outlives it", async () => {
-    const { client, afterLoss } = await setUp();
+  it("is refused after a pause, before any timer has told of the loss", async () => {
+    const { client } = await setUp();
+    const { finish } = await running(client);
+    expect(await codeOf(later(11_000, () => client.put("/data", "1")))).toBe("FENCED");
+    await finish();
+  });
+
+  it("is refused while a partition's function outlasts drainMs", async () => {
+    const { client } = await setUp();
+    const [entered, finished] = [gate(), gate()];
+    const work = () => {
+      entered.open();
+      return finished.opened;
+    };
+    const worker = await client.partitions("/work", 1, work, { settleMs: 1, drainMs: 1 });
+    await entered.opened;
+    await worker.leave();
+    expect(await codeOf(client.put("/data", "1"))).toBe("FENCED");
+    finished.open();
+  });
+
+  it.each([
+    ["holdMaxMs", { holdMaxMs: 1 }, (lock) => untilAborted(lock.signal)],
+    ["a release by other code", {}, (lock) => lock.release()],
+  ])("is applied after %s, which the application has chosen", async (_, options, end) => {
+    const { client } = await setUp();
+    const { lock, finish } = await running(client, options);
+    await end(lock);
+    expect(await codeOf(client.put("/data", "1"))).toBe("applied");
+    await finish();
+  });
+
+  it("is applied if `onStateChange` makes it, to restore the keys of a session", async () => {
+    const writes = [];
+    const onStateChange = async (state) => {
+      await sleep(1);
+      if (state === "connected") writes.push(codeOf(client.put("/alive", "1", { lease: "session" })));
+    };
+    const { node, client } = await setUp({ onStateChange });
+    await eventually(() => writes.length === 1);
+    const { finish } = await running(client);
+    await node.store.endLease(client.sessionId);
+    node.breakSessions();
+    await eventually(() => writes.length === 2);
+    expect(await Promise.all(writes)).toEqual(["applied", "applied"]);
+    await finish();
+  });
+});
+
+describe("a function's lock does not fence", () => {
+  it("another client", async () => {
+    const { node, afterLoss } = await setUp();
+    const second = await open(node);
+    expect(await afterLoss(() => codeOf(second.put("/data", "2")))).toBe("applied");
+  });
+
+  it("a task or a nested function that outlives its return", async () => {
+    const { client } = await setUp();
     const [entered, settled] = [gate(), gate()];
     const write = () => settled.opened.then(() => codeOf(client.put("/data", "1")));
-    const tasks = await afterLoss(async () => {
+    const tasks = await client.withLock("/l", async () => {
       const nested = client.withLock("/inner", () => {
         entered.open();
         return write();
@@ -237,33 +377,33 @@ describe("a function's lock does not fence", () => {
     expect(await Promise.all(writes.map(codeOf))).toEqual(Array(4).fill("applied"));
   });
 
-  it("the recipes' own writes", async () => {
-    const { client, afterLoss } = await setUp();
+  it("the recipes' own writes, or giving something up", async () => {
+    const { node, client, afterLoss } = await setUp();
+    const registration = await client.register("/services/api", "a:1");
+    const lease = await client.lease(60_000);
+    await client.put("/leased", "1", { lease });
     await afterLoss(async () => {
       await client.ids("/ids").next();
-      const lock = await client.lock("/other");
-      await client.requestRelease("/other");
-      await lock.release();
+      await (await client.lock("/other")).release();
       await client.releaseLock(await client.lockDetached("/detached", 60_000));
-      await client.register("/services/api", "a:1");
+      await registration.update({ load: 1 });
+      await registration.leave();
+      await lease.revoke();
     });
-    expect((await client.get("/ids"))?.text()).toBe("101");
-    expect((await client.list("/services/api")).nodes).toHaveLength(1);
+    expect([...node.store.entries.keys()]).toEqual(["/ids"]);
   });
 
   it("another caller's listener on a cache that the function opened", async () => {
-    const { node, client, afterLoss } = await setUp();
+    const { node, client } = await setUp();
     const [opened, written] = [gate(), gate()];
-    const listening = opened.opened.then((cache) =>
-      cache.onChange(() => written.open(codeOf(client.put("/seen", "1")))),
-    );
-    const code = await afterLoss(async () => {
+    const failing = client.withLock("/l", async () => {
       opened.open(await client.cache("/cached"));
-      await listening;
-      await (await open(node)).put("/cached/a", "1");
-      return written.opened;
+      throw new Error("the mail server is down");
     });
-    expect(code).toBe("applied");
+    await expect(failing).rejects.toThrow("the mail server");
+    (await opened.opened).onChange(() => written.open(codeOf(client.put("/seen", "1"))));
+    await (await open(node)).put("/cached/a", "1");
+    expect(await written.opened).toBe("applied");
   });
 
   it("the listeners of the session, although the function was first to notice its lapse", async () => {

@@ -230,15 +230,26 @@ describe("workers of a group", () => {
     expect(a.owned[0]?.token).toBeGreaterThan(lost?.token ?? 0);
   });
 
-  it("a worker ends with the error that its work throws, and leaves no keys behind", async () => {
+  it("a worker runs failed work again, reports each failure, and leaves no keys behind", async () => {
     const node = await startNode();
     const client = await open(node);
     const fail = (): never => {
       throw new Error("no database");
     };
-    const a = await client.partitions(root, 2, fail, { settleMs: 20 });
-    await untilTold(a.signal);
-    await expect(a.leave()).rejects.toThrow("no database");
+    const failures = [];
+    const a = await client.partitions(root, 1, fail, {
+      settleMs: 20,
+      onFailure: (each) => failures.push(each),
+    });
+    await eventually(() => failures.length >= 3);
+    expect(failures.slice(0, 3)).toMatchObject(
+      [1, 2, 3].map((attempt) => ({
+        attempt,
+        error: { code: "JOB_FAILED", cause: { message: "no database" } },
+      })),
+    );
+    expect(a.signal.aborted).toBe(false);
+    await a.leave();
     expect([...node.store.entries.keys()]).toEqual([`${root}/workers`]);
     const b = await join(client, "b");
     await client.close();

@@ -10,7 +10,7 @@ interface Assigned {
 }
 
 /**
- * A partition that this worker owns. It fences the writes of the worker's function, so that the
+ * A partition that this worker owns. Pass it as the `fence` of the function's writes, so that the
  * cluster rejects writes from a former owner that was paused or notified late.
  */
 export class Partition extends Held {

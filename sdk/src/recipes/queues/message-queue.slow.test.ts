@@ -195,7 +195,7 @@ describe("a message queue", () => {
     expect(attempts).toEqual([1, 2]);
     expect(told).toEqual(["1 poison Error: cannot read it", "2 poison Error: cannot read it"]);
     const [letter, reason] = [...node.store.entries.values()].map(({ text }) => text);
-    expect([letter, reason]).toEqual(["poison", "Error: cannot read it"]);
+    expect([letter, reason]).toEqual(["poison", "Error"]);
     expect(await mail.redrive()).toBe(1);
     expect((await mail.receive()).attempt).toBe(1);
   });
@@ -235,6 +235,7 @@ describe("a message queue", () => {
   });
 
   it("redelivers a message whose outcome could not be reported", async () => {
+    expectWarnings("JOB_FAILED");
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     await mail.send("a");
@@ -286,7 +287,7 @@ describe("a message queue", () => {
       done.push(`${message.text()} ${signal.aborted}`);
     };
     await mail.consume(work, { signal: stop.signal });
-    expect(done).toEqual(["1 false", "2 true"]);
+    expect(done).toEqual(["1 false", "2 false"]);
     expect(keys(node)).toHaveLength(1);
   });
 
@@ -296,6 +297,7 @@ describe("a message queue", () => {
   ])(
     "a consumer stopped during an outage still settles its message after recovery (its handler %s)",
     async (end, left) => {
+      if (end === "throws") expectWarnings("JOB_FAILED");
       const node = await startNode();
       const mail = (await open(node, { requestTimeoutMs: 300 })).queue(path);
       await mail.send("1", { timeoutMs: 15_000 });
@@ -370,6 +372,7 @@ describe("a message queue", () => {
   });
 
   it("consume() stops after countMax messages and claims no more", async () => {
+    expectWarnings("JOB_FAILED");
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     for (const text of ["1", "2", "3", "4"]) await mail.send(text);
@@ -469,7 +472,11 @@ describe("a message queue", () => {
       stop.abort();
       signal.throwIfAborted();
     };
-    await mail.consume(work, { signal: stop.signal, onFailure: (failure) => failures.push(failure) });
+    await mail.consume(work, {
+      signal: stop.signal,
+      drainMs: 0,
+      onFailure: (failure) => failures.push(failure),
+    });
     expect(failures).toEqual([]);
     expect((await mail.receive({ timeoutMs: 500 })).text()).toBe("1");
   });
@@ -520,9 +527,10 @@ describe("a shutdown", () => {
         stop.abort();
         return work(signal);
       };
-      await queue.consume(start, { signal: stop.signal });
+      await queue.consume(start, { signal: stop.signal, drainMs: 0, onFailure: () => undefined });
       return attempts[0];
     },
+    returning: (client, queue) => interrupt.signal(client, queue, async () => undefined),
     ownError: (client, queue) => interrupt.signal(client, queue, () => Promise.reject(new Error("stopping"))),
     async closeAfterReceive(client, queue) {
       const { attempt } = await queue.receive();
@@ -535,7 +543,7 @@ describe("a shutdown", () => {
         started.resolve(attempt);
         return hang(signal);
       };
-      const consuming = queue.consume(start).catch(() => undefined);
+      const consuming = queue.consume(start, { drainMs: 1 });
       await started.promise;
       await Promise.all([client.close(), consuming]);
       return started.promise;
@@ -588,6 +596,7 @@ describe("a shutdown", () => {
   });
 
   it("does not lengthen the delay after a failure", async () => {
+    expectWarnings("JOB_FAILED");
     const { client, mail, interruptBy } = await queueWithMessage(2);
     for (let count = 0; count < 6; count += 1) await interruptBy("signal");
     const stop = new AbortController();

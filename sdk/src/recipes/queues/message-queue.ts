@@ -206,12 +206,13 @@ export class MessageQueue extends Handle {
 
   async #redrive(options: MutationOptions): Promise<number> {
     const left = timeLeft(options);
+    const { signal } = options;
     const { dead } = this.#paths;
     let count = 0;
     let after: string | undefined;
     for (;;) {
       const { nodes, more } = await this.#client.list(dead, {
-        ...options,
+        signal,
         ...left(),
         limit: bounds.listPageNodes,
         after,

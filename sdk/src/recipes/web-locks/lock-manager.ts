@@ -17,7 +17,7 @@ import { notSupported, readRequest, type WebLockMode, type WebLockOptions } from
 /** The longest key, in bytes of UTF-8. A path has 1,024, and an entry with a release request adds 31. */
 const KEY_BYTES_MAX = 993;
 
-/** A lock that a `LockManager` has granted. It fences the writes of its callback. */
+/** A lock that a `LockManager` has granted. Pass it as the `fence` of the callback's writes. */
 export class WebLock extends Held {
   /** The name that was requested. */
   readonly name: string;
@@ -76,7 +76,7 @@ interface ManagerClient {
  *
  * @example
  * const locks = quorate.lockManager("/locks/shop");
- * await locks.request("catalogue", () => quorate.put("/catalogue", "new"));
+ * await locks.request("catalogue", (lock) => quorate.put("/catalogue", "new", { fence: lock }));
  */
 export class LockManager {
   readonly #client: ManagerClient;
