@@ -17,7 +17,8 @@ export class CronSchedule {
     }
     this.pattern = pattern;
     this.timezone = timezone;
-    this.#cron = new Cron(pattern, { timezone });
+    // By default, croner treats a list or a range like a wildcard, and skips or repeats it when clocks change.
+    this.#cron = new Cron(pattern, { timezone, fixedTimeRule: "no-wildcard" });
     if (this.after(new Date(0)) === undefined) throw new Error(`"${pattern}" never matches`);
   }
 
