@@ -45,6 +45,8 @@ export class ScriptedWatches {
   rejection: ErrorCode | undefined;
   /** Ends every new watch at once with this code. */
   refusal: ErrorCode | undefined;
+  /** Delays new watches until it resolves. The server creates them only then. */
+  createsAfter: Promise<void> | undefined;
   /** The number of upcoming watches that fail with COMPACTED after the first page of their initial entries. */
   compactInitial = 0;
   /** Initial entries per page, and whether to break the streams after the first page. */
@@ -95,8 +97,9 @@ export class ScriptedWatches {
     call.on("data", (message: WatchRequest) => {
       const { request } = message;
       isAwaited ||= request.case === "create" && request.value.heartbeats === true;
-      if (request.case === "create") this.#create(relay, request.value);
-      else upstream.write(message);
+      if (request.case !== "create") upstream.write(message);
+      else if (this.createsAfter === undefined) this.#create(relay, request.value);
+      else void this.createsAfter.then(() => this.#create(relay, request.value));
     });
   }
 

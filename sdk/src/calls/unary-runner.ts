@@ -9,6 +9,7 @@ import { Closed, type QuorateError } from "../errors/quorate-error.js";
 import type { ClientOptions } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
 import { type AttemptParts, type BoundCallOptions, CallAttempts, type UnaryCall } from "./call-attempts.js";
+import { runNoted } from "./noted-write.js";
 import {
   checkedBytes,
   converted,
@@ -79,12 +80,26 @@ export class UnaryRunner implements OperationRunner {
     for (const stream of this.#streams) stream.cancel(new Closed("the client is closed"));
   }
 
-  async run<T>(
+  run<T>(
     request: OperationRequest,
     convert: (response: OperationResponse) => T,
     options: BoundCallOptions,
   ): Promise<T> {
-    return converted(request, await this.#runCase(request, options), convert);
+    const { watchStarts } = this.#parts.connections;
+    if (!watchStarts.isPending) return this.#send(request, convert, options);
+    return runNoted(watchStarts, { run: this.#send.bind(this) }, request, convert, options);
+  }
+
+  async #send<T>(
+    request: OperationRequest,
+    convert: (response: OperationResponse) => T,
+    options: BoundCallOptions,
+  ): Promise<T> {
+    const response = await this.#runCase(request, options);
+    if (response.case === "put" || response.case === "txn" || response.case === "delete") {
+      this.#parts.connections.pool.history.recordRevision(response.value.revision);
+    }
+    return converted(request, response, convert);
   }
 
   async #runCase(request: OperationRequest, options: BoundCallOptions): Promise<OperationResponse> {

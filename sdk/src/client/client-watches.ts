@@ -1,4 +1,5 @@
 import type { UnaryRunner } from "../calls/unary-runner.js";
+import type { WatchStarts } from "../connection/watch-starts.js";
 import { KvClient } from "../kv/kv-client.js";
 import type { CallBoundary } from "../rebuilt-cluster/call-boundary.js";
 import { type RelistedClient, RelistingWatch } from "../watch/relisting-watch.js";
@@ -14,6 +15,7 @@ import type {
 /** The dependencies of {@link ClientWatches}. */
 interface ClientWatchParts {
   readonly streams: WatchConnections;
+  readonly starts: WatchStarts;
   readonly unary: UnaryRunner;
   readonly boundary: CallBoundary;
   readonly requestTimeoutMs: number;
@@ -34,9 +36,16 @@ export class ClientWatches {
     const { streams } = this.#parts;
     // A contender handles the errors of the watch on its own entry. They are not those of a call.
     if (options.watchesOwnEntry) return streams.watch(path, options);
-    const observed = this.#withObserver(options);
+    const observed = this.#withStart(this.#withObserver(options));
     if (options.onCompacted === "relist") return new RelistingWatch(this.#relistedClient(), path, observed);
     return streams.watch(path, observed);
+  }
+
+  /** A watch from the present must start before the client's next write. */
+  #withStart(options: WatcherOptions): WatcherOptions {
+    if (options.fromRevision !== undefined || options.initial === true) return options;
+    const { starts, requestTimeoutMs } = this.#parts;
+    return { ...options, start: starts.add(requestTimeoutMs) };
   }
 
   /** A watch passes its error to the boundary, unless it may move to a rebuilt cluster. */

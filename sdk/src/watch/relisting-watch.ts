@@ -1,4 +1,5 @@
 import { bounds } from "../bounds.js";
+import type { WatchStart } from "../connection/watch-starts.js";
 import { isTemporary } from "../errors/classification.js";
 import { Cancelled, Compacted, PermissionDenied } from "../errors/quorate-error.js";
 import type { Entry } from "../kv/entry.js";
@@ -58,12 +59,13 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     this.#options = options;
     this.#tracksKnownKeys = options.events?.includes("delete") ?? true;
     this.#known = new KnownKeys(path);
-    const { signal } = options;
+    const { signal, start } = options;
+    if (start !== undefined) onceAborted(this.#stop.signal, () => start.stop());
     if (signal !== undefined) this.#forget = onceAborted(signal, () => this.#stop.abort(signal.reason));
     // Start immediately, so that the watch covers all changes after this call. Any error is thrown during
     // iteration.
     this.#started = this.#start();
-    this.#started.catch(() => undefined);
+    this.#started.catch(() => start?.stop());
     this.#deliveries = this.#deliver();
   }
 
@@ -130,16 +132,14 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
    * compacted.
    */
   async #start(): Promise<boolean> {
-    const { initial, fromRevision, knownPaths } = this.#options;
+    const { initial, fromRevision, knownPaths, start } = this.#options;
     if (fromRevision !== undefined) this.#position = Math.max(0, fromRevision - 1);
     for (const path of knownPaths ?? []) this.#remember(path, 0);
     if (initial === true) return true;
+    if (start !== undefined) this.#position = await this.#positionBeforeWrites(start);
     // The keys need not be read if the known paths were given, the watch starts at the first revision, or it
     // delivers only puts.
-    if (knownPaths !== undefined || this.#position === 0 || !this.#tracksKnownKeys) {
-      this.#position ??= await this.#untilServed(() => this.#currentRevision());
-      return true;
-    }
+    if (knownPaths !== undefined || this.#position === 0 || !this.#tracksKnownKeys) return true;
     const position = this.#position;
     for (let at = position; ;) {
       try {
@@ -152,6 +152,28 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
         if (at !== position || error.revision > position + 1) return false;
         at = position + 1;
       }
+    }
+  }
+
+  /**
+   * Returns the revision after which the watch starts, or undefined if the client lacks permission to list
+   * the path. In that case the plain watch finds its own start, when it is first iterated.
+   */
+  async #positionBeforeWrites(start: WatchStart): Promise<number | undefined> {
+    let current: number;
+    try {
+      current = await this.#probe(undefined);
+    } catch (error) {
+      if (error instanceof PermissionDenied) return undefined;
+      throw error;
+    }
+    const { earliest, latest } = await start.decide(current);
+    try {
+      if (earliest < latest) await this.#probe(earliest + 1);
+      return earliest;
+    } catch (error) {
+      if (error instanceof Compacted) return Math.min(error.revision - 1, latest);
+      throw error;
     }
   }
 
@@ -276,19 +298,12 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     return await this.#readOne(read);
   }
 
-  /**
-   * Returns the current revision, or undefined if the client lacks permission to list the path. In that case
-   * the watch starts when it is first iterated.
-   */
-  async #currentRevision(): Promise<number | undefined> {
+  /** Returns the current revision. Throws Compacted if `revision` is given, and can no longer be read. */
+  async #probe(revision: number | undefined): Promise<number> {
     const { history, recursive } = this.#options;
-    const read = { recursive, limit: 1, keysOnly: true, history, signal: this.#stop.signal };
-    try {
-      return (await this.#client.list(this.#path, read)).revision;
-    } catch (error) {
-      if (error instanceof PermissionDenied) return undefined;
-      throw error;
-    }
+    const read = { recursive, revision, limit: 1, keysOnly: true, history, signal: this.#stop.signal };
+    const listing = await this.#untilServed(() => this.#client.list(this.#path, read));
+    return listing.revision;
   }
 
   async #readOne(read: {

@@ -1,3 +1,4 @@
+import type { WatchStart } from "../connection/watch-starts.js";
 import type { Entry } from "../kv/entry.js";
 
 /** The fields common to all watch events. */
@@ -59,14 +60,16 @@ export interface WatchOptions {
   /** Watch the key and everything below it. Default false. */
   readonly recursive?: boolean | undefined;
   /**
-   * Deliver the current entries first, as put events, and then every later change. With `progress`, a
-   * progress notification immediately follows the last entry. Cannot be combined with `fromRevision`. Default
-   * false.
+   * Deliver the current entries first, as put events, and then every later change. The entries are read at
+   * one revision, some time after the call. A write that follows the call is either reflected in them or
+   * delivered as a change, so a key that is put and deleted before that revision does not appear. With
+   * `progress`, a progress notification immediately follows the last entry. Cannot be combined with
+   * `fromRevision`. Default false.
    */
   readonly initial?: boolean | undefined;
   /**
-   * The first revision to deliver; by default the one after the current. Throws Compacted when it is older
-   * than the compacted revision.
+   * The first revision to deliver. By default, the watch starts after the call, and no later than this
+   * client's next write. Throws Compacted when it is older than the compacted revision.
    */
   readonly fromRevision?: number | undefined;
   /**
@@ -134,6 +137,8 @@ export interface RecipeWatchOptions extends WatchOptions {
 /** Options of every kind of watch. */
 export interface WatcherOptions extends RecipeWatchOptions {
   readonly progress?: boolean | undefined;
+  /** Finds the start of a watch that has neither `fromRevision` nor `initial`. */
+  readonly start?: WatchStart;
 }
 
 /**

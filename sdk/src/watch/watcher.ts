@@ -1,5 +1,6 @@
 import { type Event, EventKind, type WatchCreate, type WatchEvents, type WatchInitial } from "@quorate/proto";
 import { bounds } from "../bounds.js";
+import type { WatchStart } from "../connection/watch-starts.js";
 import { duration } from "../errors/duration.js";
 import { gaveUp } from "../errors/give-up.js";
 import { mostInformativeError } from "../errors/most-informative-error.js";
@@ -56,6 +57,8 @@ export class Watcher extends Handle implements Watch<Delivered> {
    * known.
    */
   #position: number | undefined;
+  /** The revision up to which events are delivered only because a write had an unknown outcome. */
+  #uncertainThrough = 0;
   #waiters: Waiter[] = [];
   #paused = false;
   /**
@@ -142,9 +145,14 @@ export class Watcher extends Handle implements Watch<Delivered> {
   /**
    * Whether the watch can restart after a compaction. It can if its initial snapshot was incomplete: nothing
    * has been delivered, so a newer snapshot is just as good. Restarts are limited, in case every attempt is
-   * compacted. Counts a restart.
+   * compacted. Counts a restart. It also can if only events that may precede its start are gone.
    */
-  tryRestart(): boolean {
+  tryRestart(oldestRevision: number): boolean {
+    const position = oldestRevision - 1;
+    if (this.#position !== undefined && this.#position < position && position <= this.#uncertainThrough) {
+      this.#position = position;
+      return true;
+    }
     if (this.#options.initial !== true || this.#position !== undefined) return false;
     this.#restarts += 1;
     return this.#restarts < bounds.watchRelistAttemptsMax;
@@ -200,14 +208,30 @@ export class Watcher extends Handle implements Watch<Delivered> {
 
   /**
    * Called when the server has created the watch. Unless an initial snapshot follows, `revision` is its
-   * starting position.
+   * starting position, provided that the client has sent no write in the meantime.
    */
   created(revision: number): void {
     this.futureSinceMs = undefined;
     this.rejections = 0;
     this.isCreated = true;
     this.served();
-    if (this.#position === undefined && this.#options.initial !== true) this.#position = revision;
+    const { initial, start } = this.#options;
+    if (this.#position !== undefined || initial === true) return;
+    if (start?.hasWrites) {
+      void this.#restartBeforeWrites(start, revision);
+      return;
+    }
+    start?.stop();
+    this.#position = revision;
+  }
+
+  async #restartBeforeWrites(start: WatchStart, revision: number): Promise<void> {
+    this.#feed.pause(this);
+    const { earliest, latest } = await start.decide(revision);
+    if (this.#over !== undefined) return;
+    this.#position = earliest;
+    this.#uncertainThrough = latest;
+    this.#feed.resume(this);
   }
 
   /**
@@ -345,6 +369,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     this.#over = { error };
     this.served();
     this.#forget?.();
+    this.#options.start?.stop();
     this.#initialEntries = [];
     this.#dropParts();
     for (const waiter of this.#waiters.splice(0)) {
