@@ -53,7 +53,8 @@ const registration = await quorate
   .register("/services/shop", address, { timeoutMs: Infinity, signal: stop.signal })
   .catch(fail);
 registration?.signal.addEventListener("abort", () => fail(registration.signal.reason));
-quorate.runWhileLeading("/elections/shop", address, lead).catch(fail);
+// With the signal, another instance leads while this one finishes its requests.
+quorate.runWhileLeading("/elections/shop", address, lead, { signal: stop.signal }).catch(fail);
 
 await stopping;
 await registration?.leave({ drainMs: 2_000 }).catch((error) => console.error(`not deregistered: ${error}`));

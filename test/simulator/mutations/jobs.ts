@@ -12,8 +12,8 @@ export const jobMutations: readonly Mutation[] = [
     edits: [
       {
         file: everyCron,
-        find: "await keys.beginScheduled(run, through);\n    await this.#run(keys, run, at);",
-        replace: "await this.#run(keys, run, at);\n    await keys.beginScheduled(run, through);",
+        find: "if (await recordStart()) await this.#callAndRecord(keys, record, at, run);",
+        replace: "await this.#callAndRecord(keys, record, at, run);\n      await recordStart();",
       },
     ],
   },
