@@ -1,6 +1,5 @@
 import type { TxnOperationResult } from "@quorate/proto";
-import type { WatchStarts, WriteEnd } from "../connection/watch-starts.js";
-import { OutcomeUnknown } from "../errors/quorate-error.js";
+import type { WatchStarts } from "../connection/watch-starts.js";
 import { isMutation, type OperationRequest, type OperationResponse } from "./operation.js";
 
 interface Runner<Options> {
@@ -21,25 +20,16 @@ export function runNoted<T, Options>(
 ): Promise<T> {
   if (!isMutation(request) || request.case === "grant") return runner.run(request, convert, options);
   const report = starts.noteWrite();
-  let end: WriteEnd = { kind: "unknown" };
+  let afterRevision = Number.POSITIVE_INFINITY;
   const noteAndConvert = (response: OperationResponse): T => {
-    end = endOf(response);
+    if ("revision" in response.value) {
+      // The response to a revocation does not say whether the lease had keys.
+      const mayHaveChanged = response.case === "revoke" || hasChanged(response);
+      afterRevision = Number(response.value.revision) - (mayHaveChanged ? 1 : 0);
+    }
     return convert(response);
   };
-  const result = runner.run(request, noteAndConvert, options);
-  result.then(
-    () => report(end),
-    (error: unknown) => report(error instanceof OutcomeUnknown ? end : { kind: "failed" }),
-  );
-  return result;
-}
-
-function endOf(response: OperationResponse): WriteEnd {
-  if (!("revision" in response.value)) return { kind: "unknown" };
-  const revision = Number(response.value.revision);
-  // The response to a revocation does not say whether the lease had keys.
-  const mayHaveChanged = response.case === "revoke" || hasChanged(response);
-  return { kind: "applied", afterRevision: mayHaveChanged ? revision - 1 : revision };
+  return runner.run(request, noteAndConvert, options).finally(() => report(afterRevision));
 }
 
 function hasChanged(result: OperationResponse | TxnOperationResult["result"]): boolean {

@@ -95,11 +95,7 @@ export class UnaryRunner implements OperationRunner {
     convert: (response: OperationResponse) => T,
     options: BoundCallOptions,
   ): Promise<T> {
-    const response = await this.#runCase(request, options);
-    if (response.case === "put" || response.case === "txn" || response.case === "delete") {
-      this.#parts.connections.pool.history.recordRevision(response.value.revision);
-    }
-    return converted(request, response, convert);
+    return converted(request, await this.#runCase(request, options), convert);
   }
 
   async #runCase(request: OperationRequest, options: BoundCallOptions): Promise<OperationResponse> {

@@ -44,8 +44,7 @@ export class ClientWatches {
   /** A watch from the present must start before the client's next write. */
   #withStart(options: WatcherOptions): WatcherOptions {
     if (options.fromRevision !== undefined || options.initial === true) return options;
-    const { starts, requestTimeoutMs } = this.#parts;
-    return { ...options, start: starts.add(requestTimeoutMs) };
+    return { ...options, start: this.#parts.starts.add() };
   }
 
   /** A watch passes its error to the boundary, unless it may move to a rebuilt cluster. */

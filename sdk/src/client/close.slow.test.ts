@@ -176,6 +176,57 @@ describe("close", () => {
     expect(await other.queue("/q").count()).toMatchObject({ ready: 0, taken: 0 });
   });
 
+  it("waits for a function that goes on after it has acknowledged its message", async () => {
+    const { client, other } = await setUp();
+    await client.queue("/q").send("1");
+    const acknowledged = gate();
+    const consuming = client.queue("/q").consume(async (_, message) => {
+      await message.done();
+      acknowledged.open();
+      await sleep(500);
+      await client.put("/receipt", "1");
+    });
+    await acknowledged.opened;
+    await Promise.all([client.close(), consuming]);
+    expect(await other.get("/receipt")).toBeDefined();
+  });
+
+  it("reports the error of a partition's function that it waits for", async () => {
+    const { client } = await setUp();
+    const [entered, failures] = [gate(), []];
+    const work = async (signal) => {
+      entered.open();
+      await untilAborted(signal);
+      await sleep(100);
+      throw new Error("the last flush failed");
+    };
+    const worker = await client.partitions("/w", 1, work, {
+      settleMs: 1,
+      onFailure: (each) => failures.push(each),
+    });
+    await entered.opened;
+    await Promise.all([client.close(), worker.leave()]);
+    expect(failures).toMatchObject([{ error: { cause: { message: "the last flush failed" } } }]);
+  });
+
+  it("interrupts a message whose enclosing leader has not waited for it", async () => {
+    const { client, other } = await setUp();
+    await client.queue("/q").send("1");
+    const entered = gate();
+    const work = async (signal) => {
+      entered.open();
+      await sleep(500);
+      await client.put("/mail", "1", { signal });
+    };
+    const leading = client.runWhileLeading("/e", "a", (signal) => {
+      void client.queue("/q").consume(work, { signal });
+      return untilAborted(signal);
+    });
+    await entered.opened;
+    await Promise.all([client.close(), leading]);
+    expect(await other.queue("/q").count()).toMatchObject({ ready: 1, delayed: 0, taken: 0 });
+  });
+
   it("can be called again by a listener of a signal that it aborts", async () => {
     const { client, isHeld, start } = await setUp();
     const { signal, owned, finish } = await start();

@@ -154,9 +154,9 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   /**
    * Watches a key or subtree. The watch starts shortly after this call, and no later than the first write that
    * this client begins after it. So it delivers that write and every later change, such as another client's
-   * reply. If such a write has an unknown outcome before the watch has started, changes from before this call
-   * may be delivered too. With `fromRevision` the start is exact, and with `initial` the current entries stand
-   * for all earlier changes. The watch survives reconnects: it delivers each revision once, in order.
+   * reply. A write that fails with OutcomeUnknown does not count. With `fromRevision` the start is exact, and
+   * with `initial` the current entries stand for all earlier changes. The watch survives reconnects: it
+   * delivers each revision once, in order.
    */
   watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
   /** Watches a key or subtree, without progress notifications. */

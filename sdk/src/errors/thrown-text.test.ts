@@ -1,12 +1,13 @@
 import { expect, it } from "vitest";
 import { JobFailed } from "./quorate-error.js";
-import { storedReason, thrownText } from "./thrown-text.js";
+import { runError, storedReason, thrownText } from "./thrown-text.js";
 
 it.each([
   [new Error("password=s3cret"), "Error"],
   [Object.assign(new Error("Command failed: pg_dump s3cret"), { code: 1, reason: "s3cret" }), "Error (1)"],
   [Object.assign(new Error(), { name: "the s3cret is", code: "a s3cret" }), "Error"],
   ["s3cret", "Error"],
+  [runError("/jobs/a", new Error("s3cret")), "JobFailed (JOB_FAILED), caused by Error"],
   [
     new TypeError("s3cret", { cause: Object.assign(new Error("s3cret"), { code: "ECONNREFUSED" }) }),
     "TypeError, caused by Error (ECONNREFUSED)",

@@ -1,5 +1,5 @@
 import { propertyOf } from "./property.js";
-import { JobFailed } from "./quorate-error.js";
+import { JobFailed, QuorateError } from "./quorate-error.js";
 
 /** Maximum length of the text, in UTF-16 units. */
 const TEXT_UNITS_MAX = 1_000;
@@ -9,6 +9,15 @@ const CAUSES_MAX = 3;
 
 /** The form of an error's name or code. Anything else is free text. */
 const identifier = /^[\w.-]{1,64}$/;
+
+/** The SDK's own JobFailed, whose message quotes what was thrown. */
+class RunFailed extends JobFailed {}
+
+/** Returns what a listener gets for a value that the function of `key` threw. */
+export function runError(key: string, cause: unknown): QuorateError {
+  if (cause instanceof QuorateError && !(cause instanceof JobFailed)) return cause;
+  return new RunFailed(`${key}: the run failed: ${thrownText(cause)}`, { cause });
+}
 
 /** Describes a thrown value for the process's own log. Never throws. */
 export function thrownText(error: unknown): string {
@@ -26,7 +35,7 @@ export function thrownText(error: unknown): string {
  */
 export function storedReason(error: unknown): string {
   return withCauses(error, (each) => {
-    if (each === error && each instanceof JobFailed) return each.message;
+    if (each === error && each instanceof JobFailed && !(each instanceof RunFailed)) return each.message;
     const [name, code] = [propertyOf(each, "name"), propertyOf(each, "code")];
     const shownName = isIdentifier(name) ? name : "Error";
     return isIdentifier(code) || typeof code === "number" ? `${shownName} (${code})` : shownName;

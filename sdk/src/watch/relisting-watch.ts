@@ -160,19 +160,13 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
    * the path. In that case the plain watch finds its own start, when it is first iterated.
    */
   async #positionBeforeWrites(start: WatchStart): Promise<number | undefined> {
-    let current: number;
+    const { history, recursive } = this.#options;
+    const read = { recursive, limit: 1, keysOnly: true, history, signal: this.#stop.signal };
     try {
-      current = await this.#probe(undefined);
+      const { revision } = await this.#untilServed(() => this.#client.list(this.#path, read));
+      return await start.decide(revision);
     } catch (error) {
       if (error instanceof PermissionDenied) return undefined;
-      throw error;
-    }
-    const { earliest, latest } = await start.decide(current);
-    try {
-      if (earliest < latest) await this.#probe(earliest + 1);
-      return earliest;
-    } catch (error) {
-      if (error instanceof Compacted) return Math.min(error.revision - 1, latest);
       throw error;
     }
   }
@@ -296,14 +290,6 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
       return { revision: walk.revision ?? 0, entries: prependFirst(first, walk) };
     }
     return await this.#readOne(read);
-  }
-
-  /** Returns the current revision. Throws Compacted if `revision` is given, and can no longer be read. */
-  async #probe(revision: number | undefined): Promise<number> {
-    const { history, recursive } = this.#options;
-    const read = { recursive, revision, limit: 1, keysOnly: true, history, signal: this.#stop.signal };
-    const listing = await this.#untilServed(() => this.#client.list(this.#path, read));
-    return listing.revision;
   }
 
   async #readOne(read: {

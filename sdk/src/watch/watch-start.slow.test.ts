@@ -118,35 +118,23 @@ describe.each(["fail", "relist"])("a watch that is slow to start, with onCompact
     expect(await delivered(watch, store)).toEqual([]);
   });
 
-  it.each([true, false])("starts early after an unknown outcome, with session: %s", async (session) => {
-    const { node, store, client, release } = await slowWatches({ session });
-    await client.put("/k/completed", "");
-    await store.put("/k/unseen");
-    node.onOperation = loseResponsesToPuts;
-    const watch = client.watch("/k", options);
-    const stop = new AbortController();
-    const put = client.put("/k/own", "", { signal: stop.signal }).catch((error) => error);
-    await eventually(() => store.entries.has("/k/own"));
-    stop.abort();
-    expect(await put).toMatchObject({ code: "OUTCOME_UNKNOWN" });
-    release();
-    expect(await delivered(watch, store)).toEqual(["put /k/unseen", "put /k/own"]);
-  });
-
-  it("does not wait for ever for a write, and then starts at the oldest revision that is kept", async () => {
-    const { node, store, client, release } = await slowWatches({ requestTimeoutMs: 1_000 });
-    await store.putAll(["/other"]);
-    await store.putAll(["/other"]);
-    await store.compact();
-    node.onOperation = loseResponsesToPuts;
-    const watch = client.watch("/k", options);
-    const stop = new AbortController();
-    client.put("/k/own", "", { timeoutMs: 600_000, signal: stop.signal }).catch(() => undefined);
-    await eventually(() => store.entries.has("/k/own"));
-    release();
-    expect(await delivered(watch, store)).toEqual(["put /k/own"]);
-    stop.abort();
-  });
+  it.each([true, false])(
+    "delivers no old change after an unknown outcome, with session: %s",
+    async (session) => {
+      const { node, store, client, release } = await slowWatches({ session });
+      await client.put("/k/completed", "");
+      await store.put("/k/unseen");
+      node.onOperation = loseResponsesToPuts;
+      const watch = client.watch("/k", options);
+      const stop = new AbortController();
+      const put = client.put("/k/own", "", { signal: stop.signal }).catch((error) => error);
+      await eventually(() => store.entries.has("/k/own"));
+      stop.abort();
+      expect(await put).toMatchObject({ code: "OUTCOME_UNKNOWN" });
+      release();
+      expect(await delivered(watch, store)).toEqual([]);
+    },
+  );
 
   it("stops following writes once it has ended", async () => {
     const { client } = await slowWatches();

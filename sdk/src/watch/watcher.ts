@@ -57,8 +57,6 @@ export class Watcher extends Handle implements Watch<Delivered> {
    * known.
    */
   #position: number | undefined;
-  /** The revision up to which events are delivered only because a write had an unknown outcome. */
-  #uncertainThrough = 0;
   #waiters: Waiter[] = [];
   #paused = false;
   /**
@@ -145,14 +143,9 @@ export class Watcher extends Handle implements Watch<Delivered> {
   /**
    * Whether the watch can restart after a compaction. It can if its initial snapshot was incomplete: nothing
    * has been delivered, so a newer snapshot is just as good. Restarts are limited, in case every attempt is
-   * compacted. Counts a restart. It also can if only events that may precede its start are gone.
+   * compacted. Counts a restart.
    */
-  tryRestart(oldestRevision: number): boolean {
-    const position = oldestRevision - 1;
-    if (this.#position !== undefined && this.#position < position && position <= this.#uncertainThrough) {
-      this.#position = position;
-      return true;
-    }
+  tryRestart(): boolean {
     if (this.#options.initial !== true || this.#position !== undefined) return false;
     this.#restarts += 1;
     return this.#restarts < bounds.watchRelistAttemptsMax;
@@ -227,10 +220,9 @@ export class Watcher extends Handle implements Watch<Delivered> {
 
   async #restartBeforeWrites(start: WatchStart, revision: number): Promise<void> {
     this.#feed.pause(this);
-    const { earliest, latest } = await start.decide(revision);
+    const position = await start.decide(revision);
     if (this.#over !== undefined) return;
-    this.#position = earliest;
-    this.#uncertainThrough = latest;
+    this.#position = position;
     this.#feed.resume(this);
   }
 

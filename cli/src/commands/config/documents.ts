@@ -55,12 +55,15 @@ export async function openConfig(
   // The SDK requires at least one document name. A placeholder that does not exist is omitted from results.
   if (wanted.length === 0) wanted.push("document");
   const schemas = Object.fromEntries(wanted.map((name) => [name, anyDocument]));
-  return client.config(path, schemas).catch((error: unknown) => {
+  const config = await client.config(path, schemas).catch((error: unknown) => {
     if (!hasCode(error, "INVALID_DOCUMENT")) throw error;
     // No version is valid. Start from an empty one, so that the configuration can be repaired.
     const fallback = snapshotText({ path, history: undefined, revision: 0, values: new Map() });
     return client.config(path, schemas, { fallback, unservedTimeoutMs: REOPEN_TIMEOUT_MS });
   });
+  // The commands report an invalid version themselves.
+  config.onProblem(() => undefined);
+  return config;
 }
 
 /**

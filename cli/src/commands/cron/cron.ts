@@ -43,8 +43,9 @@ export const cron = defineCommand({
     const times = readJobTimes(argv);
     requireProcessGroups();
     const onFailure = ({ error }: { readonly error: QuorateError }): void => {
-      const { message } = error.code === "JOB_FAILED" && error.cause instanceof Error ? error.cause : error;
-      terminal.error(`quorate: ${message}`);
+      let shown: Error = error;
+      while (shown instanceof JobFailed && shown.cause instanceof Error) shown = shown.cause;
+      terminal.error(`quorate: ${shown.message}`);
     };
     const interruptedBy = await untilInterrupted(terminal, (signal) =>
       withClient(context, { session: "lasting", sessionTtlMs: times.sessionTtlMs, signal }, (client) =>
@@ -82,9 +83,11 @@ export const cron = defineCommand({
   },
 });
 
-/** Lets the job's record say why the command could not be run. */
+/** The job's record does not get the message, since a misquoted command has its arguments in its name. */
 function rethrowAsReason(error: unknown): never {
-  throw error instanceof CommandFailure ? new JobFailed(error.message) : error;
+  throw error instanceof CommandFailure
+    ? new JobFailed("its command could not be run", { cause: error })
+    : error;
 }
 
 /** Rethrows the SDK's argument error with the name of this command in place of the SDK method. */

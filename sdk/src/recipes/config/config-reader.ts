@@ -5,6 +5,7 @@ import { ConfigPaths } from "#common/recipes/configurations";
 import type { ReaderSnapshot } from "#common/recipes/reader-snapshots";
 import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
 import { onAbort } from "../../process/abort-listeners.js";
+import { immediately } from "../../process/immediate.js";
 import { notifyAll } from "../../process/notify-all.js";
 import { warn } from "../../process/warning.js";
 import type { Cache } from "../cache/cache.js";
@@ -38,6 +39,7 @@ export class ConfigReader<Of extends Schemas> {
   #current: ReadState<Of> | undefined;
   /** Whether `#current` was read from the cluster, rather than from a fallback. */
   #hasRead = false;
+  #hasStarted = false;
   /** Whether a newer state is waiting to be processed. */
   #behind = false;
   #catchingUp: Promise<void> | undefined;
@@ -64,6 +66,13 @@ export class ConfigReader<Of extends Schemas> {
     this.#cache.onChange(() => void this.#catchUp());
     await this.#catchUp();
     if (this.#current === undefined) throw this.problem ?? this.#cache.signal.reason;
+    this.#hasStarted = true;
+    const { problem } = this;
+    if (problem === undefined) return;
+    // The application can add its listener only after this has returned.
+    immediately(() => {
+      if (problem === this.problem && !this.#cache.signal.aborted) this.#report(problem);
+    });
   }
 
   get current(): ReadState<Of> {
@@ -120,13 +129,15 @@ export class ConfigReader<Of extends Schemas> {
     }
     const message = `config ${this.#path}: the version at revision ${stored.revision} is not valid: ${issuesShown(issues)}`;
     const problem = new InvalidDocument(message, issues, stored.revision);
-    const isUnreported = this.problemListeners.size === 0 && message !== this.problem?.message;
+    const isNew = message !== this.problem?.message;
     this.problem = problem;
-    notifyAll(this.problemListeners, problem);
+    if (this.#hasStarted && (isNew || this.problemListeners.size > 0)) this.#report(problem);
     if (!this.#hasRead) await this.#useNewestValidVersion(stored, history);
-    // Without any valid state, `start` rejects with the problem.
-    if (isUnreported && this.#current !== undefined)
-      warn(problem.code, `${message}; an earlier one stays in use`);
+  }
+
+  #report(problem: InvalidDocument): void {
+    if (this.problemListeners.size > 0) notifyAll(this.problemListeners, problem);
+    else warn(problem.code, `${problem.message}; an earlier one stays in use`);
   }
 
   #acceptValid(stored: StoredState, state: ReadState<Of>): void {

@@ -1,14 +1,8 @@
 import { isRecoverable } from "../../errors/classification.js";
 import { propertyOf } from "../../errors/property.js";
-import {
-  Fenced,
-  FutureRevision,
-  JobFailed,
-  OwnershipLost,
-  QuorateError,
-} from "../../errors/quorate-error.js";
+import { Fenced, FutureRevision, OwnershipLost, type QuorateError } from "../../errors/quorate-error.js";
 import { errorsIn } from "../../errors/suppressed.js";
-import { thrownText } from "../../errors/thrown-text.js";
+import { runError } from "../../errors/thrown-text.js";
 import { isWaitTimeout } from "../../errors/wait-timeout.js";
 import { compare } from "../../kv/compare.js";
 import { warn } from "../../process/warning.js";
@@ -29,12 +23,6 @@ interface FailedRun {
   readonly isStopped: boolean;
   /** Whether the recipe continues after the work's own errors too. */
   readonly survivesErrors: boolean;
-}
-
-/** Returns what a listener gets for a value that a function threw. */
-export function runError(key: string, cause: unknown): QuorateError {
-  if (cause instanceof QuorateError && !(cause instanceof JobFailed)) return cause;
-  return new JobFailed(`${key}: the run failed: ${thrownText(cause)}`, { cause });
 }
 
 /** Reports a failure for which the application has no listener. `action` names the recipe's call. */

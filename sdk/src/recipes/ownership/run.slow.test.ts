@@ -132,7 +132,7 @@ const expected = {
     loss: "aborted | FENCED | FENCED | runs again | - | -",
     stop: "aborted | applied | FENCED | resolves undefined | - | -",
     close: "aborted | applied | CLOSED | resolves undefined | - | -",
-    "stop past drainMs": "aborted | FENCED | FENCED | resolves undefined | - | -",
+    "stop past drainMs": "aborted | FENCED | FENCED | resolves undefined | - | FENCED",
     "close past drainMs": "aborted | applied | CLOSED | resolves undefined | - | -",
     holdMaxMs: NO_OPTION,
   },

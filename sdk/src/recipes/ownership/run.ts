@@ -1,5 +1,5 @@
-import { Closed, OwnershipLost } from "../../errors/quorate-error.js";
-import { isJoint } from "../../kv/joint-fence.js";
+import { Closed, Fenced, OwnershipLost } from "../../errors/quorate-error.js";
+import { isJoint, keysOf } from "../../kv/joint-fence.js";
 import type { JointOwnership, Ownership } from "../../kv/options.js";
 import { onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
@@ -49,6 +49,8 @@ export class Run {
   readonly registry: RunRegistry;
   readonly owned: Owned;
   readonly drainMs: number;
+  /** Whether an enclosing function is allowed to finish after a stop. */
+  readonly isInsideDrain: boolean;
   /**
    * `succeeded` if the function returned before its signal was aborted, and `failed` if it threw an error
    * that the abort does not explain. A function that has not started or not ended counts as `interrupted`.
@@ -67,16 +69,18 @@ export class Run {
   readonly #forgets: (() => void)[];
   /** The first signal that asked the function to stop. */
   #stop: AbortSignal | undefined;
+  /** The running functions that this one has started. */
+  #inner: Set<Run> | undefined;
   #drain: Deadline | undefined;
   #onDrained: (() => void) | undefined;
   #isFinished = false;
   #endedAtMs: number | undefined;
 
-  /** `closing` stops the function like the application's own signal. */
+  /** `outer` are the running functions that enclose this one. */
   constructor(
     registry: RunRegistry,
     owned: Owned,
-    closing: AbortSignal,
+    outer: readonly Run[],
     { signal, drainMs = 0 }: StopOptions,
   ) {
     this.registry = registry;
@@ -84,11 +88,14 @@ export class Run {
     this.drainMs = drainMs;
     this.#frame.adoptListeners(this.signal);
     this.#frame.adoptListeners(owned.signal);
-    const stops = signal === undefined ? [closing] : [signal, closing];
-    this.#forgets = [
-      onceAborted(owned.signal, () => this.#onLockEnd()),
-      ...stops.map((stop) => onceAborted(stop, () => this.#onStop(stop))),
-    ];
+    this.isInsideDrain = outer.some((run) => run.drainMs > 0);
+    this.#forgets = [onceAborted(owned.signal, () => this.#onLockEnd())];
+    if (signal !== undefined) this.#forgets.push(onceAborted(signal, () => this.stop(signal)));
+    for (const run of outer) {
+      run.#inner ??= new Set();
+      run.#inner.add(this);
+      this.#forgets.push(() => run.#inner?.delete(this));
+    }
   }
 
   /** The function's signal. */
@@ -149,7 +156,12 @@ export class Run {
   #end(): void {
     if (this.#endedAtMs === undefined) {
       this.#endedAtMs = performance.now();
-      this.#frame.settle(this.outcome !== "succeeded" && !this.hasReleased);
+      const staysFenced = this.outcome !== "succeeded" && !this.hasReleased;
+      this.#frame.settle(staysFenced);
+      // Their writes are refused from now on, which is not their failure.
+      for (const run of staysFenced ? (this.#inner ?? []) : []) {
+        run.abort(new Fenced(`the function that held ${keysOf(this.owned)} has ended`));
+      }
       this.#drain?.cancel();
       for (const forget of this.#forgets) forget();
       this.registry.losses.delete(this);
@@ -160,7 +172,9 @@ export class Run {
     this.registry.remove(this);
   }
 
-  #onStop(stop: AbortSignal): void {
+  /** Stops the function because `stop` has been aborted, at once or after `drainMs`. */
+  stop(stop: AbortSignal): void {
+    if (this.#endedAtMs !== undefined) return;
     this.#stop ??= stop;
     // After the loss of an enclosing lock, the function's writes are refused, so it could not finish.
     if (this.drainMs === 0 || stop.reason instanceof OwnershipLost) this.abort(stop.reason);

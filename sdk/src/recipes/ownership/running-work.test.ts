@@ -297,10 +297,12 @@ describe("a write without a context", () => {
       entered.open();
       return finished.opened;
     };
-    const worker = await client.partitions("/work", 1, work, { settleMs: 1, drainMs: 1 });
+    const onFailure = vi.fn();
+    const worker = await client.partitions("/work", 1, work, { settleMs: 1, drainMs: 1, onFailure });
     await entered.opened;
     await worker.leave();
     expect(await codeOf(client.put("/data", "1"))).toBe("FENCED");
+    expect(onFailure.mock.calls[0][0].error.message).toContain("did not end within drainMs");
     finished.open();
   });
 

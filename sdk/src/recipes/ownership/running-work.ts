@@ -46,7 +46,7 @@ export function unrelated<Event>(listener: (event: Event) => unknown): (event: E
  */
 export class RunningWork implements RunRegistry {
   readonly losses = new Map<Run, number>();
-  /** The runs that have not finished. After `retire`, only those that still had their locks then. */
+  /** The runs that have not finished. After `retire`, only those that the client waits for. */
   readonly #runs = new Set<Run>();
   readonly #checkClock: () => unknown;
   readonly #closed: AbortSignal;
@@ -81,8 +81,9 @@ export class RunningWork implements RunRegistry {
 
   /** Prepares a call of a function that `owned` protects. */
   begin(owned: Owned, options: StopOptions): Run {
-    const run = new Run(this, owned, this.closing, options);
+    const run = new Run(this, owned, this.#enclosing(), options);
     this.#runs.add(run);
+    if (this.#closing.signal.aborted && !run.isInsideDrain) run.stop(this.#closing.signal);
     return run;
   }
 
@@ -183,6 +184,7 @@ export class RunningWork implements RunRegistry {
    */
   stop(reason: Closed): Promise<unknown> | undefined {
     outsideWork(() => this.#closing.abort(reason));
+    for (const run of [...this.#runs]) if (!run.isInsideDrain) run.stop(this.#closing.signal);
     const draining = [...this.#runs].filter(({ signal, drainMs }) => drainMs > 0 && !signal.aborted);
     return draining.length === 0 ? undefined : Promise.all(draining.map((run) => run.untilDrained()));
   }
@@ -195,7 +197,8 @@ export class RunningWork implements RunRegistry {
   retire(reason: Closed, timeoutMs: number): Promise<boolean> | undefined {
     for (const run of this.#runs) {
       run.isKept = !run.owned.signal.aborted;
-      if (!run.isKept) this.#runs.delete(run);
+      // A function that has released its lock, or acknowledged its message, may have more to do.
+      if (!run.isKept && !(run.isRunning && run.hasReleased)) this.#runs.delete(run);
     }
     if (this.#runs.size === 0) {
       this.#ended.abort(reason);

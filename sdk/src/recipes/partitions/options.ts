@@ -13,7 +13,7 @@ export interface PartitionsOptions extends CallOptions, RunListeners {
   readonly weight?: number | undefined;
   /**
    * Milliseconds that the work on a partition may continue after its signal is aborted. The partition is then
-   * released anyway, and fencing rejects further writes. Default 30,000.
+   * released anyway, which counts as a loss and is reported to `onFailure`. Default 30,000.
    */
   readonly drainMs?: number | undefined;
   /**

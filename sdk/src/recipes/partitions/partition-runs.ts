@@ -1,12 +1,15 @@
 import type { GroupPaths } from "#common/recipes/partition-groups";
 import { duration } from "../../errors/duration.js";
 import { Fenced, type QuorateError } from "../../errors/quorate-error.js";
+import { runError } from "../../errors/thrown-text.js";
 import { onceAborted, untilAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
 import { RejectionWarning } from "../../process/rejection-warning.js";
+import { isCancellation } from "../ownership/cancellation.js";
 import { Held } from "../ownership/held.js";
 import type { RunListeners } from "../ownership/options.js";
 import type { SessionSource } from "../ownership/queue-client.js";
+import { warnOfFailure } from "../ownership/run-failure.js";
 import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
 import type { Group } from "./group.js";
 import { Partition } from "./partition.js";
@@ -121,14 +124,23 @@ export class PartitionRuns {
         await untilAborted(signal);
       })(stop, partition);
       await Promise.race([ended, untilAborted(stop)]);
-      await atMost(ended, drainMs, sessions.closed, () => {
+      await atMost(ended, drainMs, sessions.work.ended, () => {
         const late = `${partition.key}: the partition was released, because its work did not end within drainMs, ${duration(drainMs)}`;
-        Held.contenderOf(partition).forfeit(new Fenced(late));
+        const reason = new Fenced(late);
+        Held.contenderOf(partition).forfeit(reason);
+        this.#report(partition, reason);
       });
+      ended.catch((error: unknown) => isCancellation(error, stop) || this.#report(partition, error));
     } finally {
       this.#owned.delete(partition.id);
       onChange();
     }
+  }
+
+  /** Reports what happens to a run that the worker has stopped waiting for. */
+  #report({ key }: Partition, error: unknown): void {
+    const { onFailure = (failure) => warnOfFailure("partitions", failure) } = this.#options;
+    onFailure({ error: runError(key, error), key, attempt: 1 });
   }
 }
 

@@ -159,12 +159,15 @@ describe("workers of a group", () => {
       stuck = partition;
       return new Promise(() => undefined);
     };
-    const a = await client.partitions(root, 1, hang, { id: "a", settleMs: 20, drainMs: 50 });
+    const failures = [];
+    const onFailure = (failure) => failures.push(failure);
+    const a = await client.partitions(root, 1, hang, { id: "a", settleMs: 20, drainMs: 50, onFailure });
     await eventually(() => a.owned.length === 1);
     const b = await (await open(node)).partitions(root, 1, untilTold, { id: "b", settleMs: 20 });
     await a.leave();
     await eventually(() => b.owned.length === 1);
     expect(stuck?.signal.aborted).toBe(true);
+    expect(failures).toMatchObject([{ error: { code: "FENCED" } }]);
     await expect(client.put("/late", "1", { fence: there(stuck) })).rejects.toMatchObject({ code: "FENCED" });
   });
 

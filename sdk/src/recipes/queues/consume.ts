@@ -1,13 +1,13 @@
 import { isFinal } from "../../errors/classification.js";
 import { withUnknownOutcome } from "../../errors/error-class.js";
 import { OutcomeUnknown, OwnershipLost, type QuorateError } from "../../errors/quorate-error.js";
-import { storedReason } from "../../errors/thrown-text.js";
+import { runError, storedReason } from "../../errors/thrown-text.js";
 import { onceAborted } from "../../process/abort-listeners.js";
 import { RejectionWarning } from "../../process/rejection-warning.js";
 import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import { DRAIN_MS, type Run } from "../ownership/run.js";
-import { runError, warnOfFailure } from "../ownership/run-failure.js";
+import { warnOfFailure } from "../ownership/run-failure.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
 import { isRetryRequested, type Message, reportedOutcome } from "./message.js";
 import type { ConsumeFailure, ConsumeOptions } from "./options.js";

@@ -1,6 +1,6 @@
 import { type JobRun, jobRequestPath } from "#common/recipes/job-record";
 import { bounds } from "../../bounds.js";
-import { storedReason } from "../../errors/thrown-text.js";
+import { runError, storedReason } from "../../errors/thrown-text.js";
 import type { Ownership } from "../../kv/options.js";
 import type { ClientInfo } from "../../options/client-info.js";
 import { abortWith } from "../../process/abort-listeners.js";
@@ -15,7 +15,7 @@ import { beginHold } from "../ownership/hold-observer.js";
 import type { AcquireOptions } from "../ownership/options.js";
 import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
 import { DRAIN_MS, isLost, type Run } from "../ownership/run.js";
-import { runError, warnOfFailure } from "../ownership/run-failure.js";
+import { warnOfFailure } from "../ownership/run-failure.js";
 import { runWhileOwned } from "../ownership/run-while-owned.js";
 import type { CronSchedule } from "./cron-schedule.js";
 import { JobKeys, type JobKeysParts, type JobStore } from "./job-keys.js";
