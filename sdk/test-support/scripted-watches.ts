@@ -153,7 +153,7 @@ export class ScriptedWatches {
       case "events":
         if (!this.withholdsEvents) this.#sendEvents(relay, ids, reply.value);
         return;
-      case "turn":
+      case "acquired":
         if (this.grants === "sent") this.#send(relay, ids, reply);
         return;
       case "ended":

@@ -13,6 +13,8 @@ const values = {
   requestBytesMax: 2_097_152,
   /** Maximum number of operations, and of compares, per transaction, including nested ones. */
   txnOperationsMax: 128,
+  /** Maximum number of locks in one fence. */
+  fenceLocksMax: 128,
   /** Maximum milliseconds spent on lists per event-loop iteration. */
   readsTurnMs: 10,
   /** Maximum number of nodes per list response. */

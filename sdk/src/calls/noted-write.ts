@@ -34,5 +34,8 @@ export function runNoted<T, Options>(
 
 function hasChanged(result: OperationResponse | TxnOperationResult["result"]): boolean {
   if (result.case === "txn") return result.value.results.some((each) => hasChanged(each.result));
-  return result.case === "put" || (result.case === "delete" && result.value.deleted > 0n);
+  return (
+    (result.case === "put" && result.value.path !== "") ||
+    (result.case === "delete" && result.value.deleted > 0n)
+  );
 }

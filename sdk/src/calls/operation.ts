@@ -151,7 +151,11 @@ export function operationBytes(request: OperationRequest): number {
 }
 
 function fenceBytes({ fence }: { readonly fence?: Fence | undefined }): number {
-  return fence === undefined ? 0 : OPERATION_OVERHEAD_BYTES + textBytes(fence.key);
+  if (fence === undefined) return 0;
+  return [fence, ...fence.others].reduce(
+    (sum, { key }) => sum + OPERATION_OVERHEAD_BYTES + textBytes(key),
+    0,
+  );
 }
 
 function txnBytes(txn: TxnRequest): number {

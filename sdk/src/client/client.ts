@@ -32,7 +32,6 @@ import { runWhileLeading } from "../recipes/election/run-while-leading.js";
 import { type DetachedLock, detachLock, releaseLock, renewLock } from "../recipes/locks/detached-lock.js";
 import { Lock } from "../recipes/locks/lock.js";
 import { MultiLock } from "../recipes/locks/multi-lock.js";
-import { acquireReadLock, acquireWriteLock } from "../recipes/locks/read-write-lock.js";
 import { requestRelease } from "../recipes/locks/request-release.js";
 import { runWhileLocked } from "../recipes/locks/run-while-locked.js";
 import { Permit } from "../recipes/locks/semaphore.js";
@@ -44,6 +43,7 @@ import type {
   RunOptions,
   WithLockOptions,
 } from "../recipes/ownership/options.js";
+import { unlessTaken } from "../recipes/ownership/queue.js";
 import type { SessionClient } from "../recipes/ownership/queue-client.js";
 import type { OwnedWork } from "../recipes/ownership/run-while-owned.js";
 import { type LockContenders, who } from "../recipes/ownership/who.js";
@@ -312,14 +312,14 @@ export class QuorateClient extends Handle implements Quorate {
   async readLock(...args: Parameters<Quorate["readLock"]>): Promise<Lock> {
     const [key, options] = clientCalls.readLock(...args);
     return this.#routes.routeAcquire("readLock", options, (session, remaining) =>
-      acquireReadLock(session, key, remaining),
+      Lock.acquire(session, key, remaining, { mode: { kind: "read" } }),
     );
   }
 
   async writeLock(...args: Parameters<Quorate["writeLock"]>): Promise<Lock> {
     const [key, options] = clientCalls.writeLock(...args);
     return this.#routes.routeAcquire("writeLock", options, (session, remaining) =>
-      acquireWriteLock(session, key, remaining),
+      Lock.acquire(session, key, remaining, { mode: { kind: "write" } }),
     );
   }
 
@@ -340,7 +340,7 @@ export class QuorateClient extends Handle implements Quorate {
   async trySemaphore(...args: Parameters<Quorate["trySemaphore"]>): Promise<Permit | undefined> {
     const [key, permits, options] = clientCalls.trySemaphore(...args);
     return this.#routes.routeAcquire("trySemaphore", options, (session, remaining) =>
-      Permit.tryAcquire(session, key, permits, remaining),
+      unlessTaken(Permit.acquire(session, key, permits, remaining, true)),
     );
   }
 

@@ -10,7 +10,6 @@ import {
   wireErrorCode,
 } from "@quorate/proto";
 import { type ErrorClass, type ErrorName, errorName } from "./error-class.js";
-import { jointFenceLostError } from "./joint-fence-lost.js";
 import * as errors from "./quorate-error.js";
 import {
   Compacted,
@@ -43,9 +42,7 @@ export function errorOfCode(
   options?: ErrorOptions,
 ): QuorateError {
   if (code === "COMPACTED") return new Compacted(message, revision, options);
-  if (code === "FUTURE_REVISION") {
-    return jointFenceLostError(message, options) ?? new FutureRevision(message, revision, options);
-  }
+  if (code === "FUTURE_REVISION") return new FutureRevision(message, revision, options);
   const explained = code === "LEASE_NOT_FOUND" ? ttlUnsupportedError(message, options) : undefined;
   return explained ?? new classes[errorName(code)](message, options);
 }

@@ -1,10 +1,11 @@
 import { type OperationResponse, type OperationRunner, unexpectedResponse } from "../calls/operation.js";
 import { inCall } from "../errors/in-call.js";
 import { InvalidArgument } from "../errors/quorate-error.js";
+import type { CallOptions, WithdrawOptions } from "../process/call-options.js";
 import { compare } from "./compare.js";
 import { CompareFailed } from "./compare-failed.js";
 import { type Entry, entryOf } from "./entry.js";
-import { isJoint, underAll } from "./joint-fence.js";
+import { type EntryOutcome, type LockMode, lockRequest, toEntryOutcome } from "./lock-put.js";
 import { op } from "./op.js";
 import type { DeleteOptions, GetOptions, ListOptions, MutationOptions, PutOptions } from "./options.js";
 import {
@@ -47,14 +48,32 @@ export class KvClient {
   }
 
   put(path: string, value: string | Uint8Array, options: PutOptions): Promise<PutOutcome> {
-    if (needsTxn(options)) return this.#putInTxn(path, value, options);
+    if (options.ifModRevision !== undefined) return this.#putInTxn(path, value, options);
     const request = putRequest(path, value, options, options.fence, this.#runner.sessionId);
     return this.#runner.run({ case: "put", value: request }, toPutOutcome, options);
   }
 
+  /** Puts a sequential entry in `queue`, attached to the session. With `mode`, it contends for a lock. */
+  putEntry(
+    queue: string,
+    value: string | Uint8Array,
+    mode: LockMode | undefined,
+    options: CallOptions & WithdrawOptions,
+  ): Promise<EntryOutcome> {
+    const request = putRequest(
+      queue,
+      value,
+      { sequential: true, lease: "session" },
+      undefined,
+      this.#runner.sessionId,
+    );
+    request.lock = mode && lockRequest(mode);
+    return this.#runner.run({ case: "put", value: request }, toEntryOutcome, options);
+  }
+
   async #putInTxn(path: string, value: string | Uint8Array, options: PutOptions): Promise<PutOutcome> {
-    const { lease, ttlMs, sequential, returnPrevious, ifModRevision } = options;
-    if (sequential === true && ifModRevision !== undefined) {
+    const { lease, ttlMs, sequential, returnPrevious } = options;
+    if (sequential === true) {
       throw new InvalidArgument("put: `sequential` creates a new key, which has no mod revision to compare");
     }
     const change = putOperation(path, value, { lease, ttlMs, sequential, returnPrevious });
@@ -68,7 +87,7 @@ export class KvClient {
   }
 
   delete(path: string, options: DeleteOptions): Promise<DeleteOutcome> {
-    if (needsTxn(options)) return this.#deleteInTxn(path, options);
+    if (options.ifModRevision !== undefined) return this.#deleteInTxn(path, options);
     const request = deleteRequest(path, options, options.fence);
     return this.#runner.run({ case: "delete", value: request }, toDeleteOutcome, options);
   }
@@ -87,31 +106,20 @@ export class KvClient {
   #txnOf(
     path: string,
     change: TxnOp,
-    { ifModRevision, fence, timeoutMs, signal }: PutOptions | DeleteOptions,
+    { ifModRevision = 0, fence, timeoutMs, signal }: PutOptions | DeleteOptions,
   ): Promise<TxnOutcome> {
-    const condition =
-      ifModRevision === undefined
-        ? {}
-        : { compares: [compare.modRevision(path).equals(ifModRevision)], otherwise: [op.get(path)] };
+    const condition = {
+      compares: [compare.modRevision(path).equals(ifModRevision)],
+      otherwise: [op.get(path)],
+    };
     const fenced = fence === undefined ? {} : { fence };
     return this.txn({ ...condition, then: [change] }, { ...fenced, timeoutMs, signal });
   }
 
   txn(spec: RecipeTxn, options: MutationOptions): Promise<TxnOutcome> {
-    const { fence } = options;
-    if (!isJoint(fence)) return this.#send(spec, fence, options);
-    return underAll(fence, spec, (guarded, first) => this.#send(guarded, first, options));
-  }
-
-  #send(spec: RecipeTxn, fence: MutationOptions["fence"], options: MutationOptions): Promise<TxnOutcome> {
-    const request = txnRequest(spec, fence, this.#runner.sessionId);
+    const request = txnRequest(spec, options.fence, this.#runner.sessionId);
     return this.#runner.run({ case: "txn", value: request }, toTxnOutcome, options);
   }
-}
-
-/** Whether a put or a delete has a condition that only a transaction can express. */
-function needsTxn({ ifModRevision, fence }: PutOptions | DeleteOptions): boolean {
-  return ifModRevision !== undefined || isJoint(fence);
 }
 
 function toEntry(response: OperationResponse): Entry | undefined {

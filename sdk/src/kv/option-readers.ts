@@ -24,7 +24,6 @@ import {
 import { bounds } from "../bounds.js";
 import { propertyOf } from "../errors/property.js";
 import type { HistoryOptions } from "./history.js";
-import { isRecordedJoint, recordJoint } from "./joint-fence.js";
 import { isLeaseIdText, type LeaseId } from "./lease-id.js";
 import { noFence } from "./missing-lock.js";
 import type {
@@ -62,13 +61,8 @@ export function someLocks<Lock>(lock: Reader<Lock>): Reader<Lock[]> {
 const jointOwnership = fieldsOf<JointOwnership>({ locks: someLocks(ownership) });
 
 /** Accepts an ownership, or the result of `lockAll`. */
-export const fence: Reader<Ownership | JointOwnership> = (value) => {
-  if (propertyOf(value, "locks") === undefined) return ownership(value);
-  if (isRecordedJoint(value)) return recordJoint(jointOwnership(value));
-  throw new BadArgument(
-    "expected the result of lockAll itself, got another object with `locks`; pass that result, or one lock",
-  );
-};
+export const fence: Reader<Ownership | JointOwnership> = (value) =>
+  propertyOf(value, "locks") === undefined ? ownership(value) : jointOwnership(value);
 
 /** Validates a lease ID. */
 export const leaseIdReader: Reader<LeaseId> = (value) =>

@@ -15,8 +15,7 @@ export interface Ownership {
 }
 
 /**
- * Ownership of several mutexes. As a fence, it requires that all of them are held, and must be the object from
- * `lockAll` or `withLock`, not a copy.
+ * Ownership of several locks, such as the result of `lockAll`. As a fence, it requires that all are held.
  */
 export interface JointOwnership {
   /** The locks. */
@@ -100,8 +99,7 @@ export interface MutationOptions extends CallOptions {
   /**
    * Apply the mutation only while this lock or leadership is held; otherwise it fails with FENCED. `null`
    * means no fence. As a safety net, a write of keys inside the function of `withLock` or the like gets that
-   * function's lock by default. Undefined is rejected, because `tryLock` returns it when the lock is taken. The
-   * result of `lockAll` can fence writes of keys, but not calls on leases or quotas.
+   * function's lock by default. Undefined is rejected, because `tryLock` returns it when the lock is taken.
    */
   readonly fence?: Ownership | JointOwnership | null;
 }

@@ -5,6 +5,7 @@ import {
   type Fence,
   type GetRequest,
   type ListRequest,
+  type OtherFence,
   type PutRequest,
   Relation,
   type TxnOperation,
@@ -12,7 +13,7 @@ import {
 } from "@quorate/proto";
 import { InvalidArgument } from "../errors/quorate-error.js";
 import { ABSENT_LEASE_ID } from "../errors/ttl-unsupported.js";
-import { isJoint } from "./joint-fence.js";
+import { locksOf } from "./joint-fence.js";
 import { wireLeaseId } from "./lease-id.js";
 import type {
   DeleteFields,
@@ -68,15 +69,16 @@ function consistencyOf(choice: ReadOptions["consistency"]): Consistency {
 /** Converts a fence to its wire form. */
 export function fenceOf(fence: MutationOptions["fence"]): Fence | undefined {
   if (fence === undefined || fence === null) return undefined;
-  if (isJoint(fence)) {
-    throw new InvalidArgument("fence: a call on a lease or a quota takes only one lock; pass one of `locks`");
-  }
-  return {
-    $typeName: "quorate.v1.Fence",
-    key: wirePath(fence.key),
-    token: int64("fence.token", fence.token),
-    shared: fence.shared === true,
-  };
+  const [first, ...others] = locksOf(fence).map(
+    ({ key, token, shared }): OtherFence => ({
+      $typeName: "quorate.v1.OtherFence",
+      key: wirePath(key),
+      token: int64("fence.token", token),
+      shared: shared === true,
+    }),
+  );
+  if (first === undefined) throw new InvalidArgument("fence: expected at least one lock, got none");
+  return { $typeName: "quorate.v1.Fence", key: first.key, token: first.token, shared: first.shared, others };
 }
 
 function leaseOf(lease: PutFields["lease"], sessionId: number): bigint {
@@ -154,7 +156,7 @@ export function txnRequest(spec: RecipeTxn, fence: MutationOptions["fence"], ses
     otherwise: (spec.otherwise ?? []).map((operation) => operationOf(operation, sessionId)),
     fence: fenceOf(fence),
     usesReserve: spec.usesReserve ?? false,
-    waitsForEtcd: spec.waitsForEtcd ?? false,
+    waitsForEtcd: false,
   };
 }
 

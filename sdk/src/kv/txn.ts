@@ -64,11 +64,6 @@ export interface RecipeTxn extends TxnSpec {
    * that must be written before data can be deleted, such as the lock on a queue message.
    */
   readonly usesReserve?: true;
-  /**
-   * Whether sequential puts may join a lock queue that contains etcd clients. The caller must then wait for
-   * those clients.
-   */
-  readonly waitsForEtcd?: boolean;
 }
 
 /** Whether a compare covers the key alone or, with `recursive`, the key and every key below it. */

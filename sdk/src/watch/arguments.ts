@@ -14,7 +14,7 @@ import {
 import { bounds } from "../bounds.js";
 import type { WatcherOptions } from "./watch-event.js";
 
-type InternalOption = "onGrant" | "onEnd" | "watchesOwnEntry" | "watchesQueue" | "mayMove" | "start";
+type InternalOption = "awaitedLock" | "onEnd" | "watchesOwnEntry" | "mayMove" | "start";
 
 export const watchOptions = optionsOf<Omit<WatcherOptions, InternalOption>>({
   recursive: flag,

@@ -6,8 +6,8 @@ import type { WatchParts } from "./watch-stream.js";
 import type { Watcher } from "./watcher.js";
 
 /**
- * Distributes the client's watches over streams. Those of locks and their queues have few and small events,
- * and stay apart from the application's, whose events would delay a grant or the notice of a loss. Each kind
+ * Distributes the client's watches over streams. Those of locks have few and small events,
+ * and stay apart from the application's, whose events would delay the notice of an acquisition or a loss. Each kind
  * has as many streams as the server's per-stream limit requires.
  */
 export class WatchConnections {
@@ -20,7 +20,7 @@ export class WatchConnections {
   }
 
   watch(path: string, options: WatcherOptions): Watcher {
-    const isForApplication = options.watchesOwnEntry !== true && options.watchesQueue !== true;
+    const isForApplication = options.watchesOwnEntry !== true;
     return this.#withCapacity(isForApplication).watch(path, options);
   }
 

@@ -1,5 +1,6 @@
 import type { WatchStart } from "../connection/watch-starts.js";
 import type { Entry } from "../kv/entry.js";
+import type { LockMode } from "../kv/lock-put.js";
 
 /** The fields common to all watch events. */
 interface Change {
@@ -117,17 +118,18 @@ export interface ProgressWatchOptions extends WatchOptions {
   readonly progress: true;
 }
 
+/** How a watched entry contends, and whom to tell when it holds its lock. */
+export interface AwaitedLock {
+  readonly mode: LockMode;
+  readonly onAcquired: () => void;
+}
+
 /** Options of a watch that a recipe starts. */
 export interface RecipeWatchOptions extends WatchOptions {
-  /**
-   * For a watch of an entry in the queue of a lock: called with a revision at which the entry held the lock,
-   * or with undefined if the server cannot report that.
-   */
-  readonly onGrant?: ((revision: number | undefined) => void) | undefined;
+  /** For the watch of an entry that waits for its lock. */
+  readonly awaitedLock?: AwaitedLock | undefined;
   /** Whether the watch is on a lock contender's own queue entry. */
   readonly watchesOwnEntry?: boolean;
-  /** Whether a contender watches other entries of its queue. */
-  readonly watchesQueue?: boolean;
   /** Whether the watch belongs to a reader or a registration, which may move to a new history. */
   readonly mayMove?: boolean;
   /** Called when the watch ends, with its error if it failed. */

@@ -6,6 +6,7 @@ import { gaveUp } from "../errors/give-up.js";
 import { mostInformativeError } from "../errors/most-informative-error.js";
 import { Cancelled, type QuorateError, TooLarge } from "../errors/quorate-error.js";
 import { Entry, entryOf, timeOf } from "../kv/entry.js";
+import { lockRequest } from "../kv/lock-put.js";
 import { int64, wirePath } from "../kv/request.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
@@ -46,7 +47,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   /** Stops listening to the caller's signal. */
   readonly #forget: (() => void) | undefined;
   readonly #buffer = new DeliveryBuffer();
-  #onGrant: WatcherOptions["onGrant"];
+  #awaitedLock: WatcherOptions["awaitedLock"];
   #initialEntries: Entry[] = [];
   #initialBytes = 0;
   /** The events received so far for a revision that is split across several replies. */
@@ -85,7 +86,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     this.#path = path;
     this.#options = options;
     this.#feed = feed;
-    this.#onGrant = options.onGrant;
+    this.#awaitedLock = options.awaitedLock;
     if (options.fromRevision !== undefined && options.fromRevision > 0) {
       this.#position = options.fromRevision - 1;
     }
@@ -119,13 +120,13 @@ export class Watcher extends Handle implements Watch<Delivered> {
     return this.#options.watchesOwnEntry === true;
   }
 
-  get awaitsGrant(): boolean {
-    return this.#onGrant !== undefined;
+  get awaitsLock(): boolean {
+    return this.#awaitedLock !== undefined;
   }
 
   /** Whether anybody waits for the events. The holder of a lock does not. */
   get isAwaited(): boolean {
-    return !this.watchesOwnEntry || this.awaitsGrant;
+    return !this.watchesOwnEntry || this.awaitsLock;
   }
 
   get over(): boolean {
@@ -181,17 +182,14 @@ export class Watcher extends Handle implements Watch<Delivered> {
       historyId,
       sharedReplies: true,
       heartbeats: this.isAwaited,
-      ...(this.#onGrant && { notifyTurn: true }),
+      ...(this.#awaitedLock && { notifyAcquired: true, lock: lockRequest(this.#awaitedLock.mode) }),
     };
   }
 
-  /**
-   * Called when the server reports that the watched queue entry held its lock at `revision`; 0 if the server
-   * cannot decide that.
-   */
-  reportGrant(revision: number): void {
-    this.#onGrant?.(revision === 0 ? undefined : revision);
-    this.#onGrant = undefined;
+  /** Called when the server reports that the watched entry holds its lock. */
+  acquired(): void {
+    this.#awaitedLock?.onAcquired();
+    this.#awaitedLock = undefined;
   }
 
   /** Records the history ID that a server reported; "" for none. */

@@ -1,5 +1,13 @@
-import type { DeleteRangeCommand, FenceCommand, PutCommand, RangeCommand, Written } from "@quorate/proto";
-import type { DeleteRange, Fence, Put, Range } from "../state-machine/command.js";
+import {
+  type DeleteRangeCommand,
+  type FenceCommand,
+  LockKind,
+  type LockRequest,
+  type PutCommand,
+  type RangeCommand,
+  type Written,
+} from "@quorate/proto";
+import type { DeleteRange, Fence, LockMode, Put, Range } from "../state-machine/command.js";
 import type { Key } from "../state-machine/keys/key.js";
 import { leaseIdField, leaseIdOf } from "../state-machine/leases/lease-id.js";
 import { keyFromBytes, valueFromBytes } from "./bytes.js";
@@ -19,7 +27,7 @@ export function endFromBytes(bytes: Uint8Array): Key | undefined {
   return bytes.length === 1 && bytes[0] === 0 ? "" : keyFromBytes(bytes);
 }
 
-export function fenceToMessage({ key, token, owner }: Fence): Written<FenceCommand> {
+export function fenceToMessage({ key, token, owner, others = [] }: Fence): Written<FenceCommand> {
   return {
     $typeName: "quorate.v1.FenceCommand",
     key,
@@ -27,13 +35,52 @@ export function fenceToMessage({ key, token, owner }: Fence): Written<FenceComma
     queued: owner !== "firstBelow",
     shared: owner === "anyQueued",
     countsEtcd: owner === "firstContender",
+    others: others.map((other) => ({
+      $typeName: "quorate.v1.OtherFenceCommand",
+      key: other.key,
+      token: other.token,
+      shared: other.owner === "anyQueued",
+    })),
   };
 }
 
-export function fenceFromMessage({ key, token, queued, shared, countsEtcd }: FenceCommand): Fence {
+export function fenceFromMessage({ key, token, queued, shared, countsEtcd, others }: FenceCommand): Fence {
   const first = countsEtcd ? "firstContender" : "firstQueued";
   const owner = !queued ? "firstBelow" : shared ? "anyQueued" : first;
-  return { key: keyFromBytes(key), token: Number(token), owner };
+  const fence: Fence = { key: keyFromBytes(key), token: Number(token), owner };
+  if (others.length === 0) return fence;
+  return {
+    ...fence,
+    others: others.map((other) => ({
+      key: keyFromBytes(other.key),
+      token: Number(other.token),
+      owner: other.shared ? "anyQueued" : "firstContender",
+    })),
+  };
+}
+
+/** The kinds of lock by their numbers on the wire and in the log. */
+export const lockKinds: Readonly<Record<LockKind, LockMode["kind"]>> = {
+  [LockKind.UNSPECIFIED]: "mutex",
+  [LockKind.MUTEX]: "mutex",
+  [LockKind.READ]: "read",
+  [LockKind.WRITE]: "write",
+  [LockKind.SEMAPHORE]: "semaphore",
+};
+
+const lockKindNumbers: Readonly<Record<LockMode["kind"], LockKind>> = {
+  mutex: LockKind.MUTEX,
+  read: LockKind.READ,
+  write: LockKind.WRITE,
+  semaphore: LockKind.SEMAPHORE,
+};
+
+function lockToMessage({ kind, permits, onlyIfFree }: NonNullable<Put["lock"]>): Written<LockRequest> {
+  return { $typeName: "quorate.v1.LockRequest", kind: lockKindNumbers[kind], permits, onlyIfFree };
+}
+
+function lockFromMessage({ kind, permits, onlyIfFree }: LockRequest): Put["lock"] {
+  return { kind: lockKinds[kind], permits: Number(permits), onlyIfFree };
 }
 
 export function putToMessage(put: Put): Written<PutCommand> {
@@ -48,6 +95,7 @@ export function putToMessage(put: Put): Written<PutCommand> {
     ignoreLease: put.ignoreLease,
     unlessEtcdQueued: put.unlessEtcdQueued === true,
     ttlMs: put.ttlMs ?? 0,
+    lock: put.lock && lockToMessage(put.lock),
   };
 }
 
@@ -63,6 +111,7 @@ export function putFromMessage(message: PutCommand): Put {
     ignoreLease: message.ignoreLease,
     unlessEtcdQueued: message.unlessEtcdQueued || undefined,
     ttlMs: message.ttlMs === 0n ? undefined : Number(message.ttlMs),
+    lock: message.lock && lockFromMessage(message.lock),
   };
 }
 

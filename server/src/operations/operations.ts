@@ -137,7 +137,7 @@ export class Operations {
   ): void;
   change(origin: Origin, mutation: Mutation, done: Done<Result>, fence?: Fence): void {
     const call = operationCalls[mutation.kind];
-    const bytes = weight(mutation);
+    const bytes = weight(mutation) + (fence?.others?.reduce((sum, { key }) => sum + key.length + 16, 0) ?? 0);
     const operation = this.#begin(call, mutation, origin, done, bytes);
     operation?.run(() => {
       const checked = { body: this.#mutations.check(origin, mutation), fence, bytes };

@@ -7,6 +7,9 @@ import {
   GROWTH_STOPPED_BYTES,
   type Key,
   type LeaseId,
+  type Put,
+  type PutResult,
+  parentOf,
   type StateMachine,
 } from "../state-machine/index.js";
 import { errorOf } from "./errors.js";
@@ -63,6 +66,17 @@ export class StateReader {
     const { machine } = this.#node;
     const isVisible = checkStatus(machine, user, id, lockEntry) === undefined;
     return isVisible ? machine.leaseWithoutKeys(id)?.client : undefined;
+  }
+
+  /**
+   * Whether the entry that a put has created for `queue` holds its lock. While a log entry is partly applied,
+   * this may be false for one that does; its client then waits for the notification.
+   */
+  holdsLock(queue: Key, mode: NonNullable<Put["lock"]>, { key, revision }: PutResult): boolean {
+    if (key === "") return false;
+    if (mode.kind === "semaphore") return parentOf(key) !== queue;
+    const { machine } = this.#node;
+    return mode.onlyIfFree || (machine.isApplied && machine.standingOf(queue, mode, revision) === "holds");
   }
 
   /** Estimates how many bytes of stored values a write would return. */

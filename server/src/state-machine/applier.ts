@@ -7,6 +7,7 @@ import type {
   Expire,
   Grant,
   Import,
+  Put,
   Raise,
   Revoke,
   SetAlarm,
@@ -34,6 +35,7 @@ import {
   SESSION_RESERVE_LEVEL,
   SESSION_RESERVED_BYTES,
 } from "./limits.js";
+import { placeEntry } from "./lock-standing.js";
 import type { MemberTable } from "./members.js";
 import { withdrawnResult } from "./mutation-withdrawal.js";
 import type { Predecessors } from "./predecessors.js";
@@ -251,7 +253,7 @@ export class Applier {
   #applyBody(body: CommandBody, user: string): Execution {
     switch (body.kind) {
       case "put":
-        return this.#writer.checkPut(body) ?? this.#spaceGuard.checkPut(body) ?? this.#writer.put(body);
+        return this.#put(body);
       case "delete":
         return this.#writer.delete(body, this.#budget);
       case "txn":
@@ -283,6 +285,12 @@ export class Applier {
       case "acknowledge":
         return unapplied();
     }
+  }
+
+  #put(given: Put): Result {
+    const put = given.lock === undefined ? given : placeEntry(this.#mvcc, given, given.lock);
+    if (!("value" in put)) return put;
+    return this.#writer.checkPut(put) ?? this.#spaceGuard.checkPut(put) ?? this.#writer.put(put);
   }
 
   /**

@@ -57,6 +57,14 @@ export interface Fence {
    * members support, so that every node applies the same one.
    */
   readonly owner: OwnerRule;
+  /** Further locks that must be held too. They have no `others` of their own. */
+  readonly others?: readonly Fence[] | undefined;
+}
+
+/** How an entry contends for its lock. `permits` is 0 unless that is a semaphore. */
+export interface LockMode {
+  readonly kind: "mutex" | "read" | "write" | "semaphore";
+  readonly permits: number;
 }
 
 /**
@@ -111,6 +119,8 @@ export interface Put {
   readonly unlessEtcdQueued?: true | undefined;
   /** Attach the key to a new lease with this TTL, which ends with its keys. `lease` is then 0. */
   readonly ttlMs?: number | undefined;
+  /** With `sequential`: the key is a contender's entry, and `key` its queue. Never in a transaction. */
+  readonly lock?: (LockMode & { readonly onlyIfFree: boolean }) | undefined;
 }
 
 export interface DeleteRange extends KeyRange {

@@ -12,6 +12,9 @@ export const SESSION_RESERVE_LEVEL = 15;
 /** The recorded feature level from which changes have a time, and puts may have a TTL. */
 export const TIMES_LEVEL = 16;
 
+/** The recorded feature level from which the cluster decides who holds a lock, and keeps its kinds apart. */
+export const LOCKS_LEVEL = 17;
+
 /**
  * The number of earlier histories that a cluster remembers. A client that sleeps through more restores than
  * this must be restarted. Must be the same on every node.

@@ -10,6 +10,8 @@ import type { Value } from "./keys/value.js";
 import type { ElapsedTime } from "./leases/elapsed-time.js";
 import type { LeaseTable } from "./leases/lease.js";
 import type { LeaseId } from "./leases/lease-id.js";
+import { LOCKS_LEVEL } from "./limits.js";
+import { checkOneKind, isLockEntry } from "./lock-kinds.js";
 import type { MemberTable } from "./members.js";
 import { updateQueueMarker } from "./queue-markers.js";
 import { keysIn } from "./reads/range-read.js";
@@ -82,7 +84,16 @@ export class Writer {
       // (the fencing token) that does not match its name.
       return reject("INVALID_ARGUMENT", "the key that the sequential put would create already exists");
     }
-    return put.unlessEtcdQueued === true ? checkNoEtcdContender(this.#mvcc, put.key) : undefined;
+    const otherKind =
+      isLockEntry(put) && this.keepsKindsApart ? checkOneKind(this.#mvcc, put.key) : undefined;
+    return (
+      otherKind ?? (put.unlessEtcdQueued === true ? checkNoEtcdContender(this.#mvcc, put.key) : undefined)
+    );
+  }
+
+  /** Whether a key has one kind of lock at a time. */
+  get keepsKindsApart(): boolean {
+    return this.#members.clusterLevel >= LOCKS_LEVEL;
   }
 
   /** Applies a put that has already been validated. */
@@ -142,11 +153,16 @@ export class Writer {
 
   /** Applies a delete: immediately for a single key, and in steps for a range. */
   delete(command: DeleteRange, budget: StepBudget): DeleteResult | Steps<DeleteResult> {
-    if (command.end !== undefined || command.subtree) return this.#deleteRange(command, budget);
+    const isRange = command.end !== undefined || (command.subtree && this.#hasKeysBelow(command.key));
+    if (isRange) return this.#deleteRange(command, budget);
     const deleted = this.deleteKey(command.key);
     const previous = command.returnPrevious && deleted !== undefined ? [deleted] : [];
     const revision = this.#mvcc.revision;
     return { kind: "delete", revision, deleted: deleted === undefined ? 0 : 1, previous };
+  }
+
+  #hasKeysBelow(key: Key): boolean {
+    return this.#mvcc.live.ceiling(subtreeStart(key))?.startsWith(subtreeStart(key)) === true;
   }
 
   *#deleteRange(command: DeleteRange, budget: StepBudget): Steps<DeleteResult> {

@@ -1,4 +1,12 @@
-import type { Compare, Fence, TxnOperation, TxnOperationResult, TxnRequest } from "@quorate/proto";
+import {
+  type Compare,
+  type Fence,
+  LockKind,
+  type LockRequest,
+  type TxnOperation,
+  type TxnOperationResult,
+  type TxnRequest,
+} from "@quorate/proto";
 import type { RightsState, RuleSeen } from "./permission-history.js";
 
 /** A required permission on a path or, with `recursive`, on a whole subtree. */
@@ -19,9 +27,10 @@ export function needsOf(asked: Asked): Need[] {
     case "list":
       return [{ right: asked.value.keysOnly ? "list" : "read", path: asked.value.path, recursive: true }];
     case "put": {
-      const { path, sequential, returnPrevious, fence } = asked.value;
+      const { path, sequential, returnPrevious, fence, lock } = asked.value;
       return [
         { right: "write", path, recursive: sequential },
+        ...lockNeeds(path, lock),
         ...(returnPrevious ? [{ right: "read", path, recursive: false } as const] : []),
         ...fenceNeeds(fence),
       ];
@@ -53,13 +62,25 @@ function compareNeed({ path, recursive, target }: Compare): Need {
   return { right: target.case === "value" ? "read" : "list", path, recursive };
 }
 
+function lockNeeds(queue: string, lock: LockRequest | undefined): Need[] {
+  if (lock === undefined) return [];
+  const key = lock.kind > LockKind.MUTEX ? queue.slice(0, queue.lastIndexOf("/")) : queue;
+  const holders: Need[] =
+    lock.kind === LockKind.SEMAPHORE ? [{ right: "write", path: `${key}/held`, recursive: true }] : [];
+  return [{ right: "list", path: key, recursive: true }, ...holders];
+}
+
 function fenceNeeds(fence: Fence | undefined): Need[] {
-  return fence === undefined ? [] : [{ right: "list", path: fence.key, recursive: true }];
+  return (fence === undefined ? [] : [fence, ...fence.others]).map(({ key }) => ({
+    right: "list",
+    path: key,
+    recursive: true,
+  }));
 }
 
 /** Whether any of the results comes from a write. */
 export function hasChanged(result: TxnOperationResult["result"]): boolean {
-  if (result.case === "put") return true;
+  if (result.case === "put") return result.value.path !== "";
   if (result.case === "delete") return result.value.deleted > 0n;
   return result.case === "txn" && result.value.results.some((each) => hasChanged(each.result));
 }

@@ -89,8 +89,8 @@ export class WatchDeliveries {
         });
       }
     }
-    // A `turn` response describes a whole lock queue, and is not a progress notification. MUTEX checks it.
-    if (reply.case === "turn") return;
+    // An `acquired` response describes a whole lock queue, and is not a progress notification. MUTEX checks it.
+    if (reply.case === "acquired") return;
     // The `created` response carries the store's revision, which says nothing about the progress of a watch
     // with a start revision.
     if (reply.case === "created" && !use.fromNow) return;

@@ -278,7 +278,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
   const usual = testsLargeValues ? "largeValues" : testsEtcd ? "etcd" : common;
   const theme = overrides.theme ?? (testsRights ? "rights" : usual);
   const concentrated = { ...drawn, theme, ...concentrate(theme, random) };
-  const versions = overrides.versions ?? drawn.versions;
+  const versions = overrides.versions ?? concentrated.versions;
   const { workloads: chosen } = concentrated;
   // Tampering with queue entries requires a lock or election workload.
   const vandalMs = chosen.includes("locks") || chosen.includes("elections") ? concentrated.vandalMs : 0;

@@ -20,7 +20,6 @@ export interface DrawnBounds extends Partial<ReaderBounds> {
   readonly keepAlivesGatheredLeasesMin: number;
   readonly requestsPerTurnMax: number;
   readonly proposedCostMax: number;
-  readonly awaitedLocksMax: number;
   readonly valueCacheBytesMax: number;
   readonly sessionQueuedBytesMax: number;
   readonly flushResultsPerInterval: number;
@@ -70,9 +69,6 @@ export function drawBounds(random: Random): DrawnBounds {
     keepAlivesGatheredLeasesMin: steps.pick([1, productionBounds.keepAlivesGatheredLeasesMin]),
     requestsPerTurnMax: steps.pick([2, productionBounds.requestsPerTurnMax]),
     proposedCostMax: steps.pick([32, productionBounds.proposedCostMax]),
-    // With 0, the server tracks no lock waiters, so clients read the lock queue themselves, as they do with
-    // an older server.
-    awaitedLocksMax: steps.pick([0, productionBounds.awaitedLocksMax]),
     valueCacheBytesMax: steps.pick([0, productionBounds.valueCacheBytesMax]),
     logGroupBytes: steps.pick([2_000, productionBounds.logGroupBytes]),
     logQueueBytesMax: steps.pick([10_000, productionBounds.logQueueBytesMax]),

@@ -4,7 +4,6 @@ import { leaveQueue } from "../ownership/departure.js";
 import { enterQueue } from "../ownership/enter-queue.js";
 import type { QueueEntry } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { exclusiveRules } from "../ownership/queue-rules.js";
 
 /**
  * Pending cleanups by session and barrier key. Each resolves once the entries of all abandoned calls are
@@ -25,7 +24,7 @@ export async function arrive(client: QueueClient, key: string, signal: AbortSign
   const earlier = withdrawals.get(client)?.get(key);
   if (earlier !== undefined) await unlessAborted(earlier);
   signal.throwIfAborted();
-  const request = { key, value: "", rules: exclusiveRules, withdraw: signal };
+  const request = { key, queue: key, value: "", mode: undefined, withdraw: signal };
   const entering = enterQueue(client, request, new AbortController().signal).then(({ entry }) => entry);
   try {
     return await unlessAborted(entering);

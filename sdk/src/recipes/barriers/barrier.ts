@@ -1,3 +1,4 @@
+import { isSequentialEntry } from "#common/recipes/lock-queues";
 import { Closed, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
 import { compare } from "../../kv/compare.js";
 import type { Entry } from "../../kv/entry.js";
@@ -12,7 +13,7 @@ import type { CacheSource } from "../cache/subtree-feed.js";
 import { leaveQueue, untilLeft } from "../ownership/departure.js";
 import type { AcquireOptions } from "../ownership/options.js";
 import { goneError } from "../ownership/own-entry.js";
-import { isQueued, type QueueEntry } from "../ownership/queue.js";
+import type { QueueEntry } from "../ownership/queue.js";
 import type { SessionClient } from "../ownership/queue-client.js";
 import { whileWaiting } from "../ownership/waiting.js";
 import { barrierCalls } from "./arguments.js";
@@ -120,7 +121,9 @@ export class Barrier extends Handle implements AsyncDisposable {
   }
 
   #isEmpty(): boolean {
-    return !this.#cache.entries().some((entry) => isQueued(this.key, entry) && roundOf(entry) === this.round);
+    return !this.#cache
+      .entries()
+      .some((entry) => isSequentialEntry(this.key, entry) && roundOf(entry) === this.round);
   }
 
   #depart(reason: QuorateError): Promise<void> {
@@ -199,7 +202,7 @@ class Entrance {
     if (this.#cache.signal.aborted) return undefined;
     const waiting = this.#cache
       .entries()
-      .filter((entry) => isQueued(this.#own.key, entry) && roundOf(entry) === 0)
+      .filter((entry) => isSequentialEntry(this.#own.key, entry) && roundOf(entry) === 0)
       .sort((a, b) => a.createRevision - b.createRevision);
     if (waiting.length < this.#parties || waiting[0]?.path !== this.#own.path) return undefined;
     return waiting.slice(0, this.#parties);

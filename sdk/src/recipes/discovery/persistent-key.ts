@@ -285,9 +285,11 @@ export class PersistentKey {
   }
 
   #deleteFrom(client: SessionClient): Promise<void> {
-    return deleteFromSession(client, compare.lease(this.path).equals(client.sessionId), [
-      op.delete(this.path),
-    ]);
+    const spec = {
+      compares: [compare.lease(this.path).equals(client.sessionId)],
+      then: [op.delete(this.path)],
+    };
+    return deleteFromSession((options) => client.txn(spec, options));
   }
 
   /**

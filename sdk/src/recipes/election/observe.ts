@@ -1,12 +1,10 @@
-import { bounds } from "../../bounds.js";
 import { Compacted } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { interruptible } from "../../process/interruptible-generator.js";
 import { untilServed } from "../../process/retry.js";
-import { oldestFirst } from "../ownership/etcd-contenders.js";
-import { isContender, ownerOf, readQueuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
+import { isCandidate, readCandidates } from "./candidates.js";
 
 /** The client methods used to observe an election. They keep working when the session is replaced. */
 type QueueReader = Pick<QueueClient, "list" | "watch">;
@@ -32,7 +30,8 @@ export async function leaderOf(
   key: string,
   options: CallOptions,
 ): Promise<Leader | undefined> {
-  return leaderFrom(await ownerOf(client, key, options));
+  const { candidates } = await readCandidates(client, key, options, true);
+  return leaderFrom(candidates[0]);
 }
 
 function leaderFrom(entry: Entry | undefined): Leader | undefined {
@@ -60,20 +59,18 @@ async function* followLeaders(
   let first = true;
   for (;;) {
     try {
-      const { candidates, revision } = await untilServed(
-        () => readCandidates(client, key, options.signal),
-        options,
-      );
+      const read = await untilServed(() => readCandidates(client, key, { signal: options.signal }), options);
+      const candidates = new Map(read.candidates.map((entry) => [entry.path, entry]));
       const leader = firstCandidate(candidates);
       if (first || changed(last, leader)) yield leader;
       first = false;
       last = leader;
-      const watch = client.watch(key, { ...options, recursive: true, fromRevision: revision + 1 });
+      const watch = client.watch(key, { ...options, recursive: true, fromRevision: read.revision + 1 });
       for await (const event of watch) {
         const { path, entry } = event;
         // A candidate stays in the election until its key is deleted, even if its lease changes.
         if (entry === undefined) candidates.delete(path);
-        else if (candidates.has(path) || isContender(key, entry)) candidates.set(path, entry);
+        else if (candidates.has(path) || isCandidate(key, entry)) candidates.set(path, entry);
         // Wait for the whole revision: a candidate that is first only partway through it never led.
         if ((watch.revision ?? 0) < event.revision) continue;
         const next = firstCandidate(candidates);
@@ -98,18 +95,4 @@ function changed(before: Leader | undefined, after: Leader | undefined): boolean
 function firstCandidate(candidates: ReadonlyMap<string, Entry>): Leader | undefined {
   const [first] = candidates.values();
   return leaderFrom(first);
-}
-
-async function readCandidates(
-  client: QueueReader,
-  key: string,
-  signal: AbortSignal | undefined,
-): Promise<{ candidates: Map<string, Entry>; revision: number }> {
-  const entries: Entry[] = [];
-  let revision = 0;
-  for await (const page of readQueuePages(client, key, { limit: bounds.listPageNodes, signal })) {
-    revision ||= page.revision;
-    for (const { entry } of page.nodes) if (isContender(key, entry)) entries.push(entry);
-  }
-  return { candidates: new Map(entries.sort(oldestFirst).map((entry) => [entry.path, entry])), revision };
 }

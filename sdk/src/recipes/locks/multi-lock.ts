@@ -1,4 +1,3 @@
-import { recordJoint } from "../../kv/joint-fence.js";
 import type { JointOwnership, Ownership } from "../../kv/options.js";
 import { onceAborted } from "../../process/abort-listeners.js";
 import { Handle } from "../../process/handle.js";
@@ -29,7 +28,6 @@ export class MultiLock extends Handle implements JointOwnership, AsyncDisposable
   private constructor(locks: readonly Lock[]) {
     super();
     this.locks = locks;
-    recordJoint(this);
     for (const { signal } of locks) onceAborted(signal, () => this.#lose(signal.reason));
   }
 

@@ -1,20 +1,11 @@
+import { readContenders } from "#common/recipes/lock-contenders";
 import { detachedRemainingMs } from "#common/recipes/lock-holders";
-import {
-  holdersOf,
-  isEtcdContender,
-  readersOf,
-  releaseRequestPath,
-  writersOf,
-} from "#common/recipes/lock-queues";
-import { bounds } from "../../bounds.js";
+import { releaseRequestPath } from "#common/recipes/lock-queues";
 import { compare } from "../../kv/compare.js";
 import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
 import type { Leases } from "../../lease/leases.js";
-import type { CallOptions } from "../../process/call-options.js";
-import { etcdContenders } from "../ownership/etcd-contenders.js";
 import type { ReleaseRequestOptions } from "../ownership/options.js";
-import { isQueued, ownerOf, readQueuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 
 type ReleaseRequestClient = Pick<QueueClient, "list" | "txn"> & Pick<Leases, "leaseStatus">;
@@ -29,13 +20,17 @@ export async function requestRelease(
   { note = "", ...mutation }: ReleaseRequestOptions,
 ): Promise<boolean> {
   const { fence: _, ...options } = mutation;
-  const owners: Entry[] = [];
-  for (const owner of await ownersOf(client, key, options)) {
-    const remainingMs = await detachedRemainingMs(owner, () => client.leaseStatus(owner.lease, options));
-    if (remainingMs === undefined) owners.push(owner);
+  const { contenders } = await readContenders(client, key, { ...options, keysOnly: true });
+  let hasOwner = false;
+  const listening: Entry[] = [];
+  for (const { state, kind, entry } of contenders) {
+    if (state !== "holds") continue;
+    const remainingMs = await detachedRemainingMs(entry, () => client.leaseStatus(entry.lease, options));
+    if (remainingMs !== undefined) continue;
+    hasOwner = true;
+    // Skip etcd clients: they neither read nor delete the request key, and later waiters would block on it.
+    if (kind !== "etcd") listening.push(entry);
   }
-  // Skip etcd clients: they neither read nor delete the request key, and later waiters would block on it.
-  const listening = owners.filter((owner) => !isEtcdContender(key, owner));
   await Promise.all(
     listening.map(({ path, createRevision, lease }) => {
       // Skip the request if the owner's entry no longer exists.
@@ -44,30 +39,5 @@ export async function requestRelease(
       return client.txn({ compares, then }, mutation);
     }),
   );
-  return owners.length > 0;
-}
-
-/** Returns the queue entries of all current owners of a mutex, leadership, read-write lock or semaphore. */
-async function ownersOf(client: ReleaseRequestClient, key: string, options: CallOptions): Promise<Entry[]> {
-  const [owner, etcd, firstWriter, readers, holders] = await Promise.all([
-    ownerOf(client, key, options),
-    etcdContenders(client, key, { ...options, keysOnly: true }),
-    ownerOf(client, writersOf(key), options),
-    queueOf(client, readersOf(key), options),
-    queueOf(client, holdersOf(key), options),
-  ]);
-  const etcdSince = etcd.entries[0]?.createRevision ?? Infinity;
-  const writer =
-    firstWriter !== undefined && firstWriter.createRevision < etcdSince ? firstWriter : undefined;
-  const reading = readers.filter((reader) => reader.createRevision < (writer?.createRevision ?? etcdSince));
-  const writing = reading.length === 0 ? writer : undefined;
-  return [owner, writing, ...reading, ...holders].filter((entry) => entry !== undefined);
-}
-
-async function queueOf(client: ReleaseRequestClient, key: string, options: CallOptions): Promise<Entry[]> {
-  const queue: Entry[] = [];
-  for await (const { nodes } of readQueuePages(client, key, { ...options, limit: bounds.listPageNodes })) {
-    queue.push(...nodes.map(({ entry }) => entry).filter((entry) => isQueued(key, entry)));
-  }
-  return queue;
+  return hasOwner;
 }

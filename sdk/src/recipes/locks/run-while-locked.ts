@@ -13,6 +13,6 @@ export function runWhileLocked<Result>(
 ): Promise<Result | undefined> {
   const warning = new RejectionWarning(`runWhileLocked ${key}: cannot acquire the lock`);
   const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
-    warning.of(Lock.acquire(client, key, { ...waiting, value }, "leadership"));
+    warning.of(Lock.acquire(client, key, { ...waiting, value }, { hold: "leadership" }));
   return runWhileOwned(sessions, "runWhileLocked", lock, sessions.work.protect(work), options);
 }

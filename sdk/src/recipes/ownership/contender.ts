@@ -1,26 +1,25 @@
 import { Closed, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
+import type { LockMode } from "../../kv/lock-put.js";
 import type { Ownership } from "../../kv/options.js";
 import { Deadline } from "../../process/deadline.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { leaveQueue, untilLeft } from "./departure.js";
-import type { Entered, EntryPreconditions } from "./enter-queue.js";
+import type { Entered } from "./enter-queue.js";
 import { HoldExceeded } from "./hold-limit.js";
 import { beginHold, type HoldEnd, type HoldKind } from "./hold-observer.js";
 import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
 import { deletedError, type OwnEntry } from "./own-entry.js";
 import { recordOwned } from "./owned-keys.js";
+import { mutex, queuesOf } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
-import { exclusiveRules, type KindRule, mutexKind, type QueueRules } from "./queue-rules.js";
 import { type Admitted, type QueueListeners, waitInQueue } from "./queue-wait.js";
 import { WaitAccount } from "./wait-account.js";
 import { atMostOnce, whileWaiting } from "./waiting.js";
 
 /** How a recipe contends for a key, if not as a plain mutex. */
 export interface Contention {
-  readonly rules?: QueueRules;
-  readonly kind?: KindRule;
-  readonly preconditions?: EntryPreconditions;
+  readonly mode?: LockMode;
   /** The entry, if the caller has put it already. The contender removes it if it fails. */
   readonly entered?: Entered;
   /** How metrics describe the ownership. Default "lock". */
@@ -30,10 +29,9 @@ export interface Contention {
 }
 
 /**
- * A queue entry that owns its key. Every contender puts a sequential entry, attached to its session. The
- * first entry owns the key; with shared ownership, so does every entry that no conflicting one precedes. An
- * entry's create revision is its fencing token. Each contender watches its own entry, since another client
- * may delete it.
+ * A queue entry that owns its key. Every contender puts a sequential entry, attached to its session, and the
+ * cluster tells it when that holds the lock. An entry's create revision is its fencing token. Each contender
+ * watches its own entry, since another client may delete it.
  *
  * Once an owner is notified of a loss or a possible loss, its entry is removed, so that the next contender
  * gets the key even if the session survives.
@@ -60,7 +58,7 @@ export class Contender implements Ownership {
   /** Resolves once the queue entry is deleted; undefined while the contender still owns the key. */
   #departure: Promise<void> | undefined;
 
-  constructor(
+  private constructor(
     client: QueueClient,
     { entry, own }: Admitted,
     shared: boolean,
@@ -87,33 +85,28 @@ export class Contender implements Ownership {
   /**
    * Joins the queue for `key` and resolves once the key is acquired. Leaves the queue and rejects if the
    * signal is aborted (Cancelled), the timeout expires (DeadlineExceeded), another client deletes the entry
-   * (Fenced), or the session ends (SessionExpired, HistoryChanged or Closed).
+   * (Fenced), or the session ends (SessionExpired, HistoryChanged or Closed). With `onlyIfFree`, rejects with
+   * Taken instead of waiting.
    */
   static acquire(
     client: QueueClient,
     key: string,
     value: string | Uint8Array,
     options: AcquireOptions & WaitListener & HoldLimit,
-    {
-      rules = exclusiveRules,
-      kind = mutexKind(key),
-      preconditions,
-      entered,
-      listeners,
-      hold,
-    }: Contention = {},
+    { mode = mutex, entered, listeners, hold }: Contention = {},
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
     const account = new WaitAccount(client, options.timeoutMs);
-    const lock = rules.lock ?? key;
+    const queues = queuesOf(key, mode);
     // A caller that listens for the entry also has the timeout, and explains it.
-    const onQueued = listeners?.onQueued ?? account.request(lock, [key, ...rules.others]);
+    const onQueued = listeners?.onQueued ?? account.request(key, queues);
     const contend = async (stop: AbortController): Promise<Contender> => {
-      const request = { key, value, rules, kind, preconditions, entered };
+      const request = { key, queue: queues[0], value, mode, entered };
       const admitted = await waitInQueue(client, request, { ...listeners, onQueued, onWait }, stop);
-      return new Contender(client, admitted, rules.shared, options.holdMaxMs, hold);
+      const shared = mode.kind === "read" || mode.kind === "semaphore";
+      return new Contender(client, admitted, shared, options.holdMaxMs, hold);
     };
-    return whileWaiting(client, lock, options, contend, account);
+    return whileWaiting(client, key, options, contend, account);
   }
 
   /**
@@ -207,7 +200,7 @@ export class Contender implements Ownership {
   }
 
   #leave(): Promise<void> {
-    return leaveQueue(this.#client, this, [], () => {
+    return leaveQueue(this.#client, this, () => {
       this.#wasMissing = true;
     });
   }

@@ -2,9 +2,13 @@ import { releaseRequestPath } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
 import { Fenced, Internal, QuorateError, SessionExpired } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
+import type { LockMode } from "../../kv/lock-put.js";
 import { retryTemporary } from "../../process/retry.js";
-import { placeInQueue, type QueueEntry } from "./queue.js";
+import type { AwaitedLock } from "../../watch/watch-event.js";
+import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
+
+const ACQUIRED = Promise.resolve();
 
 /**
  * Builds the error for a missing queue entry, which either expired with the session or was deleted by another
@@ -31,7 +35,7 @@ export function deletedError({ key, path }: QueueEntry): Fenced {
 export class OwnEntry {
   readonly #client: QueueClient;
   readonly #entry: QueueEntry;
-  /** Aborts the read of the queue after a compaction. */
+  /** Aborts the read of the entry after a compaction. */
   #reading: AbortController | undefined;
   readonly #delay: NodeJS.Timeout | undefined;
   #events: AsyncIterator<unknown> | undefined;
@@ -39,20 +43,22 @@ export class OwnEntry {
   #gone: QuorateError | undefined;
   #onGone: ((reason: QuorateError) => void) | undefined;
   #releaseRequest: AbortController | undefined;
-  /**
-   * Resolves with the revision at which the server reported that this entry holds the lock, or with undefined
-   * if the contender must read the queue to find out. The field is set only with `awaitsGrant`.
-   */
-  readonly grant: Promise<number | undefined> | undefined;
-  #onGrant: ((revision: number | undefined) => void) | undefined;
+  /** Resolves once the node has reported that the entry holds its lock, or at once if it held it already. */
+  readonly acquired: Promise<void> = ACQUIRED;
+  /** Set until then. */
+  #waiting: AwaitedLock | undefined;
 
-  /** With `awaitsGrant`, the server is asked to report when the entry holds the lock. */
-  constructor(client: QueueClient, entry: QueueEntry, awaitsGrant: boolean) {
+  /** `mode` is given if the entry has to wait for its lock. */
+  constructor(client: QueueClient, entry: QueueEntry, mode: LockMode | undefined) {
     this.#client = client;
     this.#entry = entry;
-    if (awaitsGrant) {
-      this.grant = new Promise((resolve) => {
-        this.#onGrant = resolve;
+    if (mode !== undefined) {
+      this.acquired = new Promise((resolve) => {
+        const onAcquired = (): void => {
+          this.#waiting = undefined;
+          resolve();
+        };
+        this.#waiting = { mode, onAcquired };
       });
       void this.#watch();
     } else this.#delay = setTimeout(() => void this.#watch(), bounds.ownWatchDelayMs);
@@ -94,7 +100,7 @@ export class OwnEntry {
           recursive: true,
           unservedTimeoutMs,
           watchesOwnEntry: true,
-          onGrant: this.#onGrant,
+          awaitedLock: this.#waiting,
         };
         const events = this.#client.watch(path, options);
         this.#events = events[Symbol.asyncIterator]();
@@ -122,14 +128,12 @@ export class OwnEntry {
     this.#reading = new AbortController();
     const { signal } = this.#reading;
     try {
-      const { present, revision } = await retryTemporary(
-        () => placeInQueue(this.#client, this.#entry, signal),
-        signal,
-      );
-      if (present) {
-        const { nodes } = await retryTemporary(() => this.#client.list(this.#entry.path, { signal }), signal);
+      const { path, token } = this.#entry;
+      const own = await retryTemporary(() => this.#client.kv.read(path, { keysOnly: true, signal }), signal);
+      if (own.entry?.createRevision === token) {
+        const { nodes } = await retryTemporary(() => this.#client.list(path, { signal }), signal);
         for (const { entry } of nodes) this.#checkReleaseRequest(entry);
-        return revision;
+        return own.revision;
       }
       this.#end(goneError(this.#client, this.#entry));
     } catch (error) {

@@ -1,6 +1,7 @@
 import type { ErrorBoundary } from "../../errors/error-boundary.js";
 import type { QuorateError } from "../../errors/quorate-error.js";
 import type { HistoryOptions, Version } from "../../kv/history.js";
+import type { KvClient } from "../../kv/kv-client.js";
 import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
 import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
 import type { RecipeTxn } from "../../kv/txn.js";
@@ -23,11 +24,9 @@ export interface QueueClient {
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
   txn(spec: RecipeTxn, options?: MutationOptions & WithdrawOptions): Promise<TxnOutcome>;
   watch(path: string, options?: RecipeWatchOptions): Watch;
-  /**
-   * Checks the session's connection until the returned function is called. For a waiter that must read the
-   * queue as soon as its event arrives, and cannot afford to find a failed node only then.
-   */
-  standBy?(): () => void;
+  readonly kv: Pick<KvClient, "read" | "putEntry" | "delete">;
+  /** Checks the session's connection, even while it is idle, until the returned function is called. */
+  standBy(): () => void;
   readonly reader: ContenderReader;
   readonly boundary: ErrorBoundary;
   readonly state: ConnectionState;

@@ -1,16 +1,19 @@
-import { isTemporary } from "../../errors/classification.js";
+import { holdersOf } from "#common/recipes/lock-queues";
 import { DeadlineExceeded, Fenced, type QuorateError } from "../../errors/quorate-error.js";
-import { untilDeadline } from "../../process/timeout.js";
-import { endsWithSession, leaveQueue } from "./departure.js";
-import { type EntryRequest, enterQueue } from "./enter-queue.js";
-import { enterAgain, isOnlyKind, rejectRivals } from "./mixed-kinds.js";
-import { OwnEntry } from "./own-entry.js";
-import { awaitsGrant } from "./ownership-decision.js";
-import { type Waiter, waitForOwnership } from "./ownership-wait.js";
+import type { LockMode } from "../../kv/lock-put.js";
+import { op } from "../../kv/op.js";
+import { sequentialPath } from "../../kv/sequential-path.js";
+import { pause } from "../../process/retry.js";
+import { unlessAborted, untilDeadline } from "../../process/timeout.js";
+import { leaveQueue } from "./departure.js";
+import { type Entered, type EntryRequest, enterQueue, untilEntered } from "./enter-queue.js";
+import { goneError, OwnEntry } from "./own-entry.js";
 import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
-import { Taken } from "./queue-rules.js";
 import { keepDespiteAbort } from "./waiting.js";
+
+/** The delay before checking again whether the session may have expired, in milliseconds. */
+const LAPSED_PAUSE_MS = 50;
 
 /** Callbacks that report a contender's progress. They do not affect the order of the queue. */
 export interface QueueListeners {
@@ -22,60 +25,86 @@ export interface QueueListeners {
   readonly onLeave?: ((removal: Promise<void>) => void) | undefined;
 }
 
-/** A queue entry whose wait is over, and the watch on it, which the receiver must stop. */
+/** A request for a lock. */
+export interface LockEntryRequest extends EntryRequest {
+  readonly mode: LockMode;
+  /** The entry, if the caller has put it already. */
+  readonly entered: Entered | undefined;
+}
+
+/** A queue entry that holds its lock, and the watch on it, which the receiver must stop. */
 export interface Admitted {
   readonly entry: QueueEntry;
   readonly own: OwnEntry;
 }
 
 /**
- * Owns a queue entry from its put until its wait is over: enters the queue, watches the entry, and resolves
- * once `wait` does. Leaves the queue and rejects if `wait` fails or `stop` is aborted. The caller aborts
- * `stop` on a timeout, a cancellation or the end of the session; this function does if the entry is deleted.
- *
- * After an error, it rejects once the entry is removed, so that the caller's next attempt does not find it.
- * An abort never waits for that, and the removal then continues in the background.
+ * Owns a queue entry from its put until it holds its lock. The node says so in its response, or later on the
+ * watch of the entry. Leaves the queue and rejects if `stop` is aborted. The caller aborts `stop` on a timeout,
+ * a cancellation or the end of the session; this function does if the entry is deleted or cannot be watched.
  */
 export async function waitInQueue(
   client: QueueClient,
-  request: EntryRequest,
-  { onQueued, onWait, onLeave }: QueueListeners,
+  request: LockEntryRequest,
+  listeners: QueueListeners,
   stop: AbortController,
-  wait: (waiter: Waiter) => Promise<void> = waitForOwnership,
 ): Promise<Admitted> {
-  const { rules, kind } = request;
+  const { mode } = request;
   const { signal } = stop;
-  const entered = request.entered ?? (await enterQueue(client, request, signal));
-  const { entry } = entered;
-  onQueued?.(entry);
-
-  const own = new OwnEntry(client, entry, awaitsGrant(entered, rules));
+  const { entry, holdsLock } = request.entered ?? (await enterQueue(client, request, signal));
+  listeners.onQueued?.(entry);
+  const own = new OwnEntry(client, entry, holdsLock ? undefined : mode);
   // The entry may have been deleted because the session was revoked. The response to a removal shows that,
   // and aborts `stop` with the session's error, which takes precedence.
   own.onGone((reason) => {
     void waitForRemoval(client, leaveQueue(client, entry), signal).then(() => stop.abort(reason));
   });
+  // A semaphore's waiter must write as soon as it is notified, and cannot afford to find a failed node only then.
+  const mustMove = !holdsLock && mode.kind === "semaphore";
+  const endStandBy = mustMove ? client.standBy() : undefined;
+  let entered: Entered;
   try {
-    const arrival = { token: entry.token, listings: entered.listings };
-    if (kind !== undefined && !isOnlyKind(kind, arrival))
-      await rejectRivals(client, kind, arrival, rules.blocking, signal);
-    await wait({ client, entered, rules, signal, onWait, grant: own.grant });
+    if (!holdsLock) {
+      listeners.onWait?.();
+      await unlessAborted(own.acquired, signal);
+    }
+    // If the session may have expired, the cluster may have deleted the entry since. A keepalive will tell.
+    while (client.lapsed && !signal.aborted) await pause(LAPSED_PAUSE_MS);
     signal.throwIfAborted();
-    return { entry, own };
+    if (!mustMove) return { entry, own };
+    own.stop();
+    entered = await untilEntered(client, moveToHolders(client, request, entry, signal), signal);
   } catch (error) {
     own.stop();
     const removal = leaveQueue(client, entry);
-    onLeave?.(removal);
-    // Taken is a result, and a temporary error ends a timeout, so both must be prompt.
-    if (signal.aborted || error instanceof Taken || isTemporary(error)) throw error;
-    // A session that has ended cannot remove anything.
-    if (endsWithSession(error)) throw error;
-    // Fenced means that a read found the entry missing. As above, a revoked session takes precedence.
+    listeners.onLeave?.(removal);
+    // An abort does not wait. After an error, the caller's next attempt must not find the entry.
+    if (signal.aborted) throw error;
     if (!(error instanceof Fenced)) keepDespiteAbort(error);
     await waitForRemoval(client, removal, signal);
-    await enterAgain(client, error, signal);
-    return waitInQueue(client, { ...request, entered: undefined }, { onQueued, onWait, onLeave }, stop, wait);
+    throw error;
+  } finally {
+    endStandBy?.();
   }
+  return waitInQueue(client, { ...request, entered }, listeners, stop);
+}
+
+/** Replaces the entry of a semaphore's waiter with a holder's. Only an entry in `held` counts as a permit. */
+async function moveToHolders(
+  client: QueueClient,
+  { key, value }: EntryRequest,
+  waiter: QueueEntry,
+  withdraw: AbortSignal,
+): Promise<Entered> {
+  const holders = holdersOf(key);
+  const then = [op.put(holders, value, { sequential: true, lease: "session" }), op.delete(waiter.path)];
+  const fence = { key: waiter.key, token: waiter.token, shared: true };
+  const { revision: token } = await client
+    .txn({ then }, { fence, timeoutMs: Number.POSITIVE_INFINITY, withdraw })
+    .catch((error: unknown) => {
+      throw error instanceof Fenced ? goneError(client, waiter) : error;
+    });
+  return { entry: { key: holders, path: sequentialPath(holders, token), token }, holdsLock: true };
 }
 
 /** Waits for an entry's removal, but not beyond an abort or the request timeout. Never rejects. */

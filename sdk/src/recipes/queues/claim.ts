@@ -3,7 +3,7 @@ import { compare } from "../../kv/compare.js";
 import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
 import { sequentialPath } from "../../kv/sequential-path.js";
-import { leaveQueue } from "../ownership/departure.js";
+import { deleteFromSession, leaveQueue } from "../ownership/departure.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 
 /**
@@ -47,11 +47,14 @@ export async function giveBack(client: QueueClient, claim: Claim, ending: Ending
   const key = claimOf(place.path);
   const own = { key, path: sequentialPath(key, token), token };
   if (ending === "abandoned") return leaveQueue(client, own);
-  // A counter cannot be lowered, only deleted, so any other unseen claim counts as interrupted.
-  const isFirst = attempt === place.deliveries + 1;
-  if (ending === "unseen" && isFirst) return leaveQueue(client, own, [deliveriesOf(place.path)]);
   const compares = [compare.createRevision(own.path).equals(token)];
-  const then = [op.delete(own.path, { recursive: true }), op.put(interruptionsOf(place.path), "")];
+  const release = op.delete(own.path, { recursive: true });
+  // A counter cannot be lowered, only deleted, so any other unseen claim counts as interrupted.
+  if (ending === "unseen" && attempt === place.deliveries + 1) {
+    const then = [release, op.delete(deliveriesOf(place.path))];
+    return deleteFromSession((options) => client.txn({ compares, then }, options));
+  }
+  const then = [release, op.put(interruptionsOf(place.path), "")];
   try {
     await client.txn({ compares, then, usesReserve: true }, { timeoutMs: Number.POSITIVE_INFINITY });
   } catch {

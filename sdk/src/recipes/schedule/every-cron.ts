@@ -69,7 +69,7 @@ export async function everyCron(client: JobClient, definition: JobDefinition): P
   const warning = new RejectionWarning(`everyCron ${key}: cannot run the job`);
   const success: JobSuccess = { key, endedAtMs: undefined };
   const acquire = (session: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
-    warning.of(Lock.acquire(session, key, waiting, "job"));
+    warning.of(Lock.acquire(session, key, waiting, { hold: "job" }));
   const hold = (stop: AbortSignal, lock: Lock): Promise<void> =>
     new HeldJob({ ...client, ...definition, lock, stop, warning, success }).followSchedule();
   jobSuccesses.add(success);

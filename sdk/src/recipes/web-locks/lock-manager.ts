@@ -3,11 +3,10 @@ import type { Entry } from "../../kv/entry.js";
 import { runWithoutLock } from "../../kv/missing-lock.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { within } from "../../process/timeout.js";
-import { contendReadWrite } from "../locks/read-write-lock.js";
-import type { Contender } from "../ownership/contender.js";
+import { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
+import { Taken } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { Taken } from "../ownership/queue-rules.js";
 import type { QueueListeners } from "../ownership/queue-wait.js";
 import type { RunningWork } from "../ownership/running-work.js";
 import { runCallback } from "./web-lock-callback.js";
@@ -159,8 +158,9 @@ export class LockManager {
     const listeners: QueueListeners = { onQueued, onLeave: (removal) => this.#track(removal) };
     // A request that must not wait for the lock must not wait indefinitely for a new session either.
     const timeoutMs = ifAvailable ? this.#client.requestTimeoutMs : undefined;
+    const lockMode = { kind: mode === "shared" ? "read" : "write", onlyIfFree: ifAvailable } as const;
     const acquiring = this.#client.routeAcquire("request", { signal, timeoutMs }, (client) =>
-      contendReadWrite(client, key, mode === "shared", { signal }, !ifAvailable, listeners),
+      Contender.acquire(client, key, "", { signal }, { mode: lockMode, listeners }),
     );
     this.#track(Promise.race([queued, acquiring]));
     return mode === "shared" ? this.#inOrder(key, acquiring) : acquiring;
@@ -168,7 +168,7 @@ export class LockManager {
 
   /**
    * Delays a reader's grant until those of the earlier readers. They are due too, because whatever is ahead
-   * of them was also ahead of this one, but each finds that out by its own reads.
+   * of them was also ahead of this one, but their notifications may arrive after its response.
    */
   async #inOrder(key: string, acquiring: Promise<Contender>): Promise<Contender> {
     const earlier = this.#readers.get(key);

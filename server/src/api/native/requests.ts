@@ -5,6 +5,7 @@ import {
   type GetRequest,
   type GrantRequest,
   type ListRequest,
+  type LockRequest,
   type PutRequest,
   type TxnOperation as TxnOperationRequest,
   type TxnRequest,
@@ -12,6 +13,7 @@ import {
 } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import { withoutEtcdQueueChecks } from "../../codec/etcd-queue-checks.js";
+import { lockKinds } from "../../codec/operation-codec.js";
 import { BYTE_KEYS } from "../../operations/byte-keys.js";
 import { RequestError } from "../../operations/errors.js";
 import { checkedPutTtl } from "../../operations/limits/mutation-bounds.js";
@@ -22,6 +24,8 @@ import {
   type DeleteRange,
   type Fence,
   type Grant,
+  type Key,
+  type LockMode,
   leaseIdOf,
   type Put,
   type Range,
@@ -31,21 +35,53 @@ import {
 } from "../../state-machine/index.js";
 
 /** Converts a put request to a state machine command. */
-
 export function toPut(request: PutRequest): Put {
   const ttlMs = request.ttlMs === 0n ? undefined : checkedPutTtl(Number(request.ttlMs));
+  const key = keyOf(request.path);
+  const isEntry = request.sequential && (request.leaseId !== 0n || ttlMs !== undefined);
+  if (request.lock !== undefined && !isEntry) {
+    throw new RequestError("INVALID_ARGUMENT", "a put with `lock` must be sequential, and have a lease");
+  }
   return {
     kind: "put",
-    key: keyOf(request.path),
+    key,
     value: request.value,
     lease: ttlMs === undefined ? leaseIdOf(request.leaseId) : 0,
     sequential: request.sequential,
     returnPrevious: request.returnPrevious,
     ignoreValue: false,
     ignoreLease: false,
-    unlessEtcdQueued: (request.sequential && (request.leaseId !== 0n || ttlMs !== undefined)) || undefined,
+    unlessEtcdQueued: (isEntry && request.lock === undefined) || undefined,
     ttlMs,
+    lock: request.lock && { ...toLockMode(key, request.lock), onlyIfFree: request.lock.onlyIfFree },
   };
+}
+
+/** The end of each kind's queue. */
+const queueEnds: Readonly<Record<LockMode["kind"], string>> = {
+  mutex: "",
+  read: "/read",
+  write: "/write",
+  semaphore: "/turn",
+};
+
+/** Converts the way in which an entry of `queue` contends. The default is a mutex. */
+export function toLockMode(queue: Key, request: LockRequest | undefined): LockMode {
+  if (request === undefined) return { kind: "mutex", permits: 0 };
+  const kind = lockKinds[request.kind];
+  if (kind === undefined) throw new RequestError("INVALID_ARGUMENT", `unknown kind of lock ${request.kind}`);
+  const end = queueEnds[kind];
+  if (!queue.endsWith(end) || queue === end) {
+    throw new RequestError("INVALID_ARGUMENT", `the queue of this kind of lock is KEY${end}`);
+  }
+  const permits = safeInteger(request.permits, "the number of permits");
+  if ((kind === "semaphore") !== permits > 0) {
+    throw new RequestError(
+      "INVALID_ARGUMENT",
+      "a semaphore needs `permits`, and no other kind of lock has any",
+    );
+  }
+  return { kind, permits };
 }
 
 export function toDelete(request: DeleteRequest): DeleteRange {
@@ -106,6 +142,9 @@ function toOperation({ operation }: TxnOperationRequest, depth: number): TxnOper
       return toList(operation.value);
     case "put":
       checkNested(operation.value);
+      if (operation.value.lock !== undefined) {
+        throw new RequestError("INVALID_ARGUMENT", "a put with `lock` cannot be part of a transaction");
+      }
       return toPut(operation.value);
     case "delete":
       checkNested(operation.value);
@@ -160,6 +199,15 @@ function toTarget({ target }: CompareRequest): Compare["target"] {
 
 export function toFence(request: FenceRequest | undefined): Fence | undefined {
   if (request === undefined) return undefined;
+  const { others } = request;
+  if (others.length === 0) return toLockFence(request);
+  if (others.length >= bounds.fenceLocksMax) {
+    throw new RequestError("TOO_LARGE", `a fence has at most ${bounds.fenceLocksMax} locks`);
+  }
+  return { ...toLockFence(request), others: others.map(toLockFence) };
+}
+
+function toLockFence(request: Pick<FenceRequest, "key" | "token" | "shared">): Fence {
   if (request.token <= 0n) {
     throw new RequestError("INVALID_ARGUMENT", `a fencing token must be positive; got ${request.token}`);
   }

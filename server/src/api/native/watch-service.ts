@@ -23,6 +23,7 @@ import type {
 } from "../../operations/watches/client-watches.js";
 import { WatchAccess } from "../../operations/watches/watch-access.js";
 import type { Change, Entry } from "../../state-machine/index.js";
+import { parentOf } from "../../state-machine/index.js";
 import { acceptEncodedMessages, tolerateSlowReader } from "../grpc/direct-writes.js";
 import type { EncodedMessage } from "../grpc/encoded-message.js";
 import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
@@ -32,7 +33,7 @@ import { toGrpcError, toWireError } from "./errors.js";
 import type { Heartbeats, WaitingStream } from "./heartbeats.js";
 import { type History, problemOfHistory } from "./history-binding.js";
 import { HolderProgress, type HolderWatch } from "./holder-progress.js";
-import { revision } from "./requests.js";
+import { revision, toLockMode } from "./requests.js";
 import { WatchOutflow } from "./responses/watch-outflow.js";
 
 type Reply = Written<WatchReply> | EncodedMessage;
@@ -188,12 +189,15 @@ class WatchConnection implements WatchStream, WaitingStream {
       // This check needs no quorum: if the node's history ID differs, no watch can resume on it.
       const historyProblem = problem();
       if (historyProblem?.code === "HISTORY_CHANGED") throw historyProblem;
+      const spec = toSpec(request);
       const wanted = {
-        spec: toSpec(request),
+        spec,
         startRevision: revision(request.startRevision),
         initial,
         problem,
-        onAcquired: request.notifyTurn ? onAcquired : undefined,
+        lock: request.notifyAcquired
+          ? { mode: toLockMode(parentOf(spec.key), request.lock), onAcquired }
+          : undefined,
       };
       this.#byId.set(watchId, replies);
       replies.watch = this.#watches.add(wanted, replies);
@@ -234,7 +238,7 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
     this.#watchId = request.watchId;
     this.#previous = request.previous;
     this.#acceptsSharedReplies = request.sharedReplies;
-    this.#notifiesAcquired = request.notifyTurn === true;
+    this.#notifiesAcquired = request.notifyAcquired === true;
     this.#hasHeartbeats = request.heartbeats === true;
     this.#forget = forget;
   }
@@ -245,7 +249,7 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
       value: {
         $typeName: "quorate.v1.WatchCreated",
         revision: BigInt(at),
-        ...(this.#notifiesAcquired && { notifiesTurn: true }),
+        ...(this.#notifiesAcquired && { notifiesAcquired: true }),
         ...(this.#hasHeartbeats && { heartbeats: true }),
       },
     });
@@ -254,8 +258,8 @@ class WatchReplies implements ClientWatchSink, HolderWatch {
   acquired(at: number): void {
     this.#acceptsProgress ||= this.#hasHeartbeats;
     this.#outflow.write(this.#watchId, {
-      case: "turn",
-      value: { $typeName: "quorate.v1.WatchTurn", revision: BigInt(at) },
+      case: "acquired",
+      value: { $typeName: "quorate.v1.WatchAcquired", revision: BigInt(at) },
     });
   }
 

@@ -2,14 +2,14 @@ import { bounds } from "../../bounds.js";
 import { stopping } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import type { Watch, WatchEndCode, WatchSink, WatchSpec } from "../../node/watches/watch.js";
-import type { Change, Entry, Key } from "../../state-machine/index.js";
+import type { Change, Entry, Key, LockMode } from "../../state-machine/index.js";
 import { operationBounds } from "../bounds.js";
 import { type Problem, RequestError } from "../errors.js";
 import { eventBytes, SMALL_MESSAGE_BYTES } from "../observers/load-bytes.js";
 import type { LoadMeter } from "../observers/load-meter.js";
 import type { ReadPace } from "../reads/read-pace.js";
 import { initialPage } from "./initial-page.js";
-import { type AcquiredListener, type LockWaiters, queueSpec } from "./lock-waiters.js";
+import type { LockWaiters } from "./lock-waiters.js";
 import type { WatchAccess } from "./watch-access.js";
 import { problemOfStart } from "./watch-start.js";
 
@@ -25,8 +25,8 @@ export interface WatchRequest {
   readonly initial: boolean;
   /** Whether a future start revision is accepted and waited for, instead of being rejected. */
   readonly acceptsFutureRevision?: true;
-  /** If the watched key is a lock queue entry, the listener to notify when that entry acquires the lock. */
-  readonly onAcquired?: AcquiredListener | undefined;
+  /** If the watched key is a contender's entry: how it contends, and whom to tell when it holds the lock. */
+  readonly lock?: { readonly mode: LockMode; readonly onAcquired: (revision: number) => void } | undefined;
   /**
    * Called once this node's state is confirmed to be current. Returns an error if the node cannot serve the
    * watch.
@@ -203,10 +203,7 @@ export class ClientWatches {
     );
   }
 
-  #begin(
-    watch: ClientWatch,
-    { startRevision, initial, acceptsFutureRevision, onAcquired }: WatchRequest,
-  ): void {
+  #begin(watch: ClientWatch, { startRevision, initial, acceptsFutureRevision, lock }: WatchRequest): void {
     const { node, access } = this.#parts;
     const spec = access.narrowed(watch.spec);
     watch.spec = spec;
@@ -222,24 +219,13 @@ export class ClientWatches {
     watch.sink.created(revision);
     if (initial) this.#pageDue(() => this.#sendInitial(watch, revision, spec.key));
     else this.#attach(watch, startRevision === 0 ? revision + 1 : startRevision);
-    if (onAcquired !== undefined) this.#notifyWhenAcquired(watch, onAcquired);
-  }
-
-  /**
-   * Notifying the next lock holder reveals changes to other entries, so it requires permission to watch the
-   * whole queue.
-   */
-  #notifyWhenAcquired(watch: ClientWatch, onAcquired: AcquiredListener): void {
-    const { lockWaiters, access } = this.#parts;
-    const { key } = watch.spec;
-    const lock = key.slice(0, Math.max(0, key.lastIndexOf("/")));
-    const isPermitted = (): boolean => access.check(access.narrowed(queueSpec(lock))) === undefined;
-    if (!isPermitted()) onAcquired(0);
-    else {
-      watch.stopWaiting = lockWaiters.add(lock, key, (revision) => {
-        if (this.isAllowed(watch)) onAcquired(isPermitted() ? revision : 0);
-      });
-    }
+    if (lock === undefined) return;
+    watch.stopWaiting = this.#parts.lockWaiters.add(spec.key, lock.mode, {
+      acquired: (at) => {
+        if (this.isAllowed(watch)) lock.onAcquired(at);
+      },
+      failed: (failure) => this.end(watch, failure),
+    });
   }
 
   #attach(watch: ClientWatch, nextRevision: number): void {

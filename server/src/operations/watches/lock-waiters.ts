@@ -1,101 +1,115 @@
 import type { Node } from "../../node/node.js";
-import type { Watch, WatchSpec } from "../../node/watches/watch.js";
-import type { Key } from "../../state-machine/index.js";
-import { operationBounds } from "../bounds.js";
+import type { Watch } from "../../node/watches/watch.js";
+import {
+  type Key,
+  type LockMode,
+  lockKeyOf,
+  OrderedKeys,
+  obstruction,
+  parentOf,
+} from "../../state-machine/index.js";
+import { type Problem, RequestError } from "../errors.js";
 
-/**
- * Called at most once: with a revision at which the entry held its lock, or with 0 if this node cannot
- * decide that, so that the contender must read the queue itself.
- */
-export type AcquiredListener = (revision: number) => void;
+/** A client that waits for its entry to hold a lock. At most one of its functions is called, once. */
+export interface LockWaiter {
+  acquired(revision: number): void;
+  failed(problem: Problem): void;
+}
 
-/** The contenders that wait at this node for one lock, by the keys of their entries. */
-interface Waiting {
-  readonly listeners: Map<Key, Set<AcquiredListener>>;
+/** The entries of one queue that wait at this node in the same mode, and so acquire the lock in their order. */
+interface Group {
+  readonly name: string;
+  readonly queue: Key;
+  readonly mode: LockMode;
+  readonly entries: OrderedKeys;
+  readonly waiters: Map<Key, Set<LockWaiter>>;
   readonly watch: Watch;
 }
 
-/** Returns a watch spec that covers a lock's whole queue. */
-export function queueSpec(lock: Key): WatchSpec {
-  const changes = { previous: false, puts: true, deletes: true, progress: false };
-  return { kind: "path", key: lock, recursive: true, ...changes };
-}
+/** Makes a client start its watch again, and with it the wait. */
+const interrupted = new RequestError(
+  "OVERLOADED",
+  "this node has lost track of the lock: watch the entry again",
+);
 
 /**
- * Notifies the next holder of a lock or election. A change of the queue costs one lookup, however many
- * contenders wait.
- *
- * Invariant: a contender is notified only of a revision at which a fence accepts its token. No entry can get
- * ahead of an older one, so the notification is valid even if this node lags behind the leader.
+ * Notifies the next holders of locks. A change below a lock's key costs one lookup for each entry that it
+ * admits, and one more, however many wait. Each waiter has a watch, so their number needs no limit of its own.
  */
 export class LockWaiters {
   readonly #node: Pick<Node, "machine" | "watches">;
-  readonly #locks = new Map<Key, Waiting>();
+  readonly #groups = new Map<string, Group>();
 
   constructor(node: Pick<Node, "machine" | "watches">) {
     this.#node = node;
   }
 
   /**
-   * Calls `listener` when `entry` acquires the lock. Returns a function that unsubscribes. Must not be called
-   * while a log entry is partly applied.
+   * Tells `waiter` when `entry` holds its lock. Returns a function that unsubscribes. Must not be called while a
+   * log entry is partly applied.
    */
-  add(lock: Key, entry: Key, listener: AcquiredListener): () => void {
-    const waiting = this.#locks.get(lock) ?? this.#open(lock);
-    if (waiting === undefined) {
-      listener(0);
-      return () => undefined;
-    }
-    const own = waiting.listeners.get(entry) ?? new Set();
-    waiting.listeners.set(entry, own.add(listener));
-    this.#check(lock);
+  add(entry: Key, mode: LockMode, waiter: LockWaiter): () => void {
+    const queue = parentOf(entry);
+    const name = `${mode.kind} ${mode.permits} ${queue}`;
+    const group = this.#groups.get(name) ?? this.#open(name, queue, mode);
+    const waiters = group.waiters.get(entry) ?? new Set();
+    group.waiters.set(entry, waiters.add(waiter));
+    group.entries.add(entry);
+    this.#check(group);
     return () => {
-      if (own.delete(listener) && own.size === 0) this.#remove(lock, entry);
+      if (waiters.delete(waiter) && waiters.size === 0) this.#take(group, entry);
     };
   }
 
-  #open(lock: Key): Waiting | undefined {
-    if (this.#locks.size >= operationBounds.awaitedLocksMax) return undefined;
+  #open(name: string, queue: Key, mode: LockMode): Group {
     const { watches, machine } = this.#node;
-    const watch = watches.add(queueSpec(lock), machine.revision + 1, {
+    // Only a delete can admit a waiter.
+    const changes = { previous: false, puts: false, deletes: true, progress: false };
+    const spec = { kind: "path", key: lockKeyOf(queue, mode), recursive: true, ...changes } as const;
+    const watch = watches.add(spec, machine.revision + 1, {
       blocked: false,
       // This watch need not end on leader loss: the contenders' watches do, and it is removed with the last
       // of them.
       outlivesLeader: true,
-      events: () => this.#check(lock),
+      events: () => this.#check(group),
       progress: () => undefined,
-      end: () => this.#giveUp(lock),
+      end: () => {
+        for (const entry of [...group.waiters.keys()]) {
+          for (const waiter of this.#take(group, entry)) waiter.failed(interrupted);
+        }
+      },
     });
-    const waiting = { listeners: new Map(), watch };
-    this.#locks.set(lock, waiting);
-    return waiting;
+    const group = { name, queue, mode, entries: new OrderedKeys(), waiters: new Map(), watch };
+    this.#groups.set(name, group);
+    return group;
   }
 
-  #check(lock: Key): void {
+  #check(group: Group): void {
     const { machine } = this.#node;
-    const holder = machine.lockHolder(lock);
-    // An entry without a lease may be an ordinary sequential key that is never deleted, so let the waiters
-    // read the queue themselves.
-    if (holder === undefined || holder.lease === 0) this.#giveUp(lock);
-    else for (const listener of this.#remove(lock, holder.key)) listener(machine.revision);
-  }
-
-  #giveUp(lock: Key): void {
-    for (const entry of this.#locks.get(lock)?.listeners.keys() ?? [])
-      for (const listener of this.#remove(lock, entry)) listener(0);
-  }
-
-  #remove(lock: Key, entry: Key): AcquiredListener[] {
-    const waiting = this.#locks.get(lock);
-    const own = waiting?.listeners.get(entry);
-    if (waiting === undefined || own === undefined) return [];
-    const removed = [...own];
-    own.clear();
-    waiting.listeners.delete(entry);
-    if (waiting.listeners.size === 0) {
-      this.#locks.delete(lock);
-      this.#node.watches.remove(waiting.watch);
+    const { queue, mode, entries } = group;
+    for (let entry = entries.ceiling(""); entry !== undefined; entry = entries.ceiling("")) {
+      const standing = machine.standingOf(queue, mode, Number(entry.slice(queue.length + 1)));
+      if (standing === "waits") return;
+      // If the entry is gone, the waiter's own watch reports that.
+      for (const waiter of this.#take(group, entry)) {
+        if (standing === "holds") waiter.acquired(machine.revision);
+        else if (standing === "obstructed") waiter.failed(obstruction(queue));
+      }
     }
-    return removed;
+  }
+
+  /** Removes an entry, and returns its waiters. */
+  #take(group: Group, entry: Key): LockWaiter[] {
+    const waiters = group.waiters.get(entry);
+    if (waiters === undefined) return [];
+    const taken = [...waiters];
+    waiters.clear();
+    group.waiters.delete(entry);
+    group.entries.delete(entry);
+    if (group.waiters.size === 0) {
+      this.#groups.delete(group.name);
+      this.#node.watches.remove(group.watch);
+    }
+    return taken;
   }
 }

@@ -127,8 +127,8 @@ export class Auth {
     const person = this.person(user);
     if (person === undefined) return reject("PERMISSION_DENIED", unknown(user));
     if (person.isAdministrator) return undefined;
-    if (fence !== undefined && !person.may("list", scopeBelow(fence.key))) {
-      return denied(person, "list", { key: fence.key, recursive: true });
+    for (const { key } of fence === undefined ? [] : [fence, ...(fence.others ?? [])]) {
+      if (!person.may("list", scopeBelow(key))) return denied(person, "list", { key, recursive: true });
     }
     switch (body.kind) {
       case "put":

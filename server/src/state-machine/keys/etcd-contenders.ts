@@ -46,6 +46,7 @@ export class EtcdContenders {
    * Returns the key of the oldest etcd client entry in the queue of `lock`, or undefined if there is none.
    */
   first(lock: Key): Key | undefined {
+    if (this.#positions.size === 0 && this.#marked.size === 0) return undefined;
     const start = `${queueOf(lock)}/`;
     const [position] = [this.#positions.ceiling(start), this.#marked.ceiling(start)]
       .filter((each) => each?.startsWith(start))

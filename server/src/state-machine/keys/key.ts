@@ -16,6 +16,11 @@ export function subtreeEnd(key: Key): Key {
   return `${key}0`;
 }
 
+/** Returns the directory of a key; "" for a key directly below the root. */
+export function parentOf(key: Key): Key {
+  return key.slice(0, Math.max(0, key.lastIndexOf("/")));
+}
+
 /** Formats a key for messages, decoding it if it is valid UTF-8. */
 export function shownKey(key: Key): string {
   // `escape` writes bytes from 0x80 on as %XX, and is fast enough for a key of a megabyte.
@@ -30,11 +35,6 @@ export function shownKey(key: Key): string {
 /** Returns the key that a sequential put under `prefix` creates at `revision`. */
 export function sequentialKey(prefix: Key, revision: number): Key {
   return `${prefix}/${String(revision).padStart(SEQUENTIAL_DIGITS, "0")}`;
-}
-
-/** Returns an upper bound for the sequential keys under `prefix`. */
-export function lastSequentialKey(prefix: Key): Key {
-  return `${prefix}/${"9".repeat(SEQUENTIAL_DIGITS)}`;
 }
 
 /**

@@ -13,6 +13,7 @@ import type { Key } from "./key.js";
 import type { KeyRecord } from "./key-record.js";
 import { KeyRecords } from "./key-records.js";
 import { OrderedKeys } from "./ordered-keys.js";
+import { PermitEntries } from "./permit-entries.js";
 import { RevisionIndex } from "./revision-index.js";
 import { loaded, staysInStorage, valueLength } from "./stored-entry.js";
 import { SupersededVersions } from "./superseded-versions.js";
@@ -47,6 +48,7 @@ export class Mvcc {
   readonly live = new OrderedKeys();
   readonly deleted = new OrderedKeys();
   readonly etcdContenders = new EtcdContenders();
+  readonly permitEntries = new PermitEntries();
   readonly versions: Versions;
   readonly #records = new KeyRecords();
   readonly #superseded = new SupersededVersions();
@@ -410,6 +412,7 @@ export class Mvcc {
     if (entry !== undefined && entry.lease !== 0) onLease.add(record.id);
     this.#setCurrent(record, seq, revision, entry, summary);
     this.etcdContenders.changed(previous, entry);
+    this.permitEntries.changed(previous, entry);
     return previous;
   }
 
@@ -451,6 +454,7 @@ export class Mvcc {
     this.#revisions.add(revision, seq);
     this.#setCurrent(record, seq, revision, entry);
     this.etcdContenders.changed(previous, entry);
+    this.permitEntries.changed(previous, entry);
     const { key } = record;
     this.#changeLog.push(
       entry === undefined

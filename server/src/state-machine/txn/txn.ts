@@ -2,6 +2,7 @@ import type { DeleteRange, Put, Txn, TxnOperation } from "../command.js";
 import type { Mvcc } from "../keys/mvcc.js";
 import { valueLength } from "../keys/stored-entry.js";
 import { TXN_KEPT_BYTES_MAX, TXN_PAST_BYTES_MAX } from "../limits.js";
+import { checkOneKindAmong } from "../lock-kinds.js";
 import { checkRevision, readRange } from "../reads/range-read.js";
 import { reject } from "../results/rejection.js";
 import type { ErrorResult, Result, TxnResult } from "../results/result.js";
@@ -35,6 +36,7 @@ export function* applyTxn(
   const rejection =
     comparer.rejection ??
     run.check(txn) ??
+    (writer.keepsKindsApart ? checkOneKindAmong(run.rewound().writes(txn)) : undefined) ??
     (txn.limitsValueReads === true ? checkKeptValues(mvcc, run.rewound().writes(txn)) : undefined) ??
     (txn.limitsPastReads === true ? yield* run.rewound().measurePastReads(txn) : undefined) ??
     (spaceGuard.isLimited

@@ -8,7 +8,7 @@ import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
 import type { ImportedLease, ImportedPut } from "./import_pb.js";
 import { file_quorate_v1_import } from "./import_pb.js";
-import type { ClientInfo } from "./types_pb.js";
+import type { ClientInfo, LockRequest } from "./types_pb.js";
 import { file_quorate_v1_types } from "./types_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/command.proto.
  */
 export const file_quorate_v1_command: GenFile = /*@__PURE__*/
-  fileDesc("ChhxdW9yYXRlL3YxL2NvbW1hbmQucHJvdG8SCnF1b3JhdGUudjEiiAEKDENvbW1hbmRCYXRjaBIOCgZmb3JtYXQYASABKA0SDgoGb3JpZ2luGAIgASgGEhAKCGJhdGNoX2lkGAMgASgEEiUKCGNvbW1hbmRzGAQgAygLMhMucXVvcmF0ZS52MS5Db21tYW5kEg8KB3RpbWVfbXMYBSABKAMSDgoGbGVkX21zGAYgASgDIrIHCgdDb21tYW5kEhIKCnNlc3Npb25faWQYASABKAMSEAoIc2VxdWVuY2UYAiABKAQSFgoObG93ZXN0X3BlbmRpbmcYAyABKAQSJwoFZmVuY2UYBCABKAsyGC5xdW9yYXRlLnYxLkZlbmNlQ29tbWFuZBIlCgNwdXQYBSABKAsyFi5xdW9yYXRlLnYxLlB1dENvbW1hbmRIABI2CgxkZWxldGVfcmFuZ2UYBiABKAsyHi5xdW9yYXRlLnYxLkRlbGV0ZVJhbmdlQ29tbWFuZEgAEiUKA3R4bhgHIAEoCzIWLnF1b3JhdGUudjEuVHhuQ29tbWFuZEgAEikKBWdyYW50GAggASgLMhgucXVvcmF0ZS52MS5HcmFudENvbW1hbmRIABIrCgZyZXZva2UYCSABKAsyGS5xdW9yYXRlLnYxLlJldm9rZUNvbW1hbmRIABIrCgZleHBpcmUYCiABKAsyGS5xdW9yYXRlLnYxLkV4cGlyZUNvbW1hbmRIABItCgdjb21wYWN0GAsgASgLMhoucXVvcmF0ZS52MS5Db21wYWN0Q29tbWFuZEgAEisKBm1lbWJlchgMIAEoCzIZLnF1b3JhdGUudjEuTWVtYmVyQ29tbWFuZEgAEikKBXF1b3RhGA0gASgLMhgucXVvcmF0ZS52MS5RdW90YUNvbW1hbmRIABIrCgZsaW1pdHMYDiABKAsyGS5xdW9yYXRlLnYxLkxpbWl0c0NvbW1hbmRIABIzCgpjaGVja3BvaW50GA8gASgLMh0ucXVvcmF0ZS52MS5DaGVja3BvaW50Q29tbWFuZEgAEjIKCmhpc3RvcnlfaWQYECABKAsyHC5xdW9yYXRlLnYxLkhpc3RvcnlJZENvbW1hbmRIABIpCgVyYWlzZRgSIAEoCzIYLnF1b3JhdGUudjEuUmFpc2VDb21tYW5kSAASKQoFYWxhcm0YFyABKAsyGC5xdW9yYXRlLnYxLkFsYXJtQ29tbWFuZEgAEisKBmltcG9ydBgYIAEoCzIZLnF1b3JhdGUudjEuSW1wb3J0Q29tbWFuZEgAEjUKC2Fja25vd2xlZGdlGB8gASgLMh4ucXVvcmF0ZS52MS5BY2tub3dsZWRnZUNvbW1hbmRIABIMCgR1c2VyGBEgASgJEhIKCmF0dHJpYnV0ZWQYEyABKAgSEwoLYnlfb3BlcmF0b3IYFCABKAgSEgoFYWZ0ZXIYHiABKARIAYgBAUIJCgdjb21tYW5kQggKBl9hZnRlciJfCgxGZW5jZUNvbW1hbmQSCwoDa2V5GAEgASgMEg0KBXRva2VuGAIgASgDEg4KBnF1ZXVlZBgDIAEoCBIOCgZzaGFyZWQYBCABKAgSEwoLY291bnRzX2V0Y2QYBSABKAgivwEKClB1dENvbW1hbmQSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhAKCGxlYXNlX2lkGAMgASgDEhIKCnNlcXVlbnRpYWwYBCABKAgSFwoPcmV0dXJuX3ByZXZpb3VzGAUgASgIEhQKDGlnbm9yZV92YWx1ZRgGIAEoCBIUCgxpZ25vcmVfbGVhc2UYByABKAgSGgoSdW5sZXNzX2V0Y2RfcXVldWVkGAggASgIEg4KBnR0bF9tcxgJIAEoAyJeChJEZWxldGVSYW5nZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIXCg9yZXR1cm5fcHJldmlvdXMYAyABKAgSDwoHc3VidHJlZRgEIAEoCCKIAQoMUmFuZ2VDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSDQoFbGltaXQYAyABKAMSEAoIcmV2aXNpb24YBCABKAMSEQoJa2V5c19vbmx5GAUgASgIEhIKCmNvdW50X29ubHkYBiABKAgSEAoIY2hpbGRyZW4YByABKAgi6gEKClR4bkNvbW1hbmQSLAoIY29tcGFyZXMYASADKAsyGi5xdW9yYXRlLnYxLkNvbXBhcmVDb21tYW5kEi0KBHRoZW4YAiADKAsyHy5xdW9yYXRlLnYxLlR4bk9wZXJhdGlvbkNvbW1hbmQSMgoJb3RoZXJ3aXNlGAMgAygLMh8ucXVvcmF0ZS52MS5UeG5PcGVyYXRpb25Db21tYW5kEhQKDHVzZXNfcmVzZXJ2ZRgEIAEoCBIZChFsaW1pdHNfcGFzdF9yZWFkcxgFIAEoCBIaChJsaW1pdHNfdmFsdWVfcmVhZHMYBiABKAgiyAEKDkNvbXBhcmVDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSEAoIcmVsYXRpb24YAyABKA0SEQoHdmVyc2lvbhgEIAEoA0gAEhkKD2NyZWF0ZV9yZXZpc2lvbhgFIAEoA0gAEhYKDG1vZF9yZXZpc2lvbhgGIAEoA0gAEg8KBXZhbHVlGAcgASgMSAASEgoIbGVhc2VfaWQYCCABKANIABIPCgdzdWJ0cmVlGAkgASgIQggKBnRhcmdldCLTAQoTVHhuT3BlcmF0aW9uQ29tbWFuZBIpCgVyYW5nZRgBIAEoCzIYLnF1b3JhdGUudjEuUmFuZ2VDb21tYW5kSAASJQoDcHV0GAIgASgLMhYucXVvcmF0ZS52MS5QdXRDb21tYW5kSAASNgoMZGVsZXRlX3JhbmdlGAMgASgLMh4ucXVvcmF0ZS52MS5EZWxldGVSYW5nZUNvbW1hbmRIABIlCgN0eG4YBCABKAsyFi5xdW9yYXRlLnYxLlR4bkNvbW1hbmRIAEILCglvcGVyYXRpb24i5AEKDEdyYW50Q29tbWFuZBIOCgZ0dGxfbXMYASABKAMSEAoIbGVhc2VfaWQYAiABKAMSDwoHc2Vzc2lvbhgDIAEoCBITCgtzZWNyZXRfaGFzaBgEIAEoCRIQCghmaXJzdF9pZBgFIAEoAxIrCghyZXN0b3JlZBgGIAEoCzIZLnF1b3JhdGUudjEuUmVzdG9yZWRTdGF0ZRIVCg1hbGxvd3NfYW55X2lkGAcgASgIEg4KBnNoYXJlZBgKIAEoCBImCgZjbGllbnQYCyABKAsyFi5xdW9yYXRlLnYxLkNsaWVudEluZm8iSwoNUmVzdG9yZWRTdGF0ZRIUCgxyZW1haW5pbmdfbXMYASABKAMSDAoEdXNlchgCIAEoCRIWCg5lbmRzX3dpdGhfa2V5cxgDIAEoCCIhCg1SZXZva2VDb21tYW5kEhAKCGxlYXNlX2lkGAEgASgDIkUKDUV4cGlyZUNvbW1hbmQSDAoEdGVybRgBIAEoBBIRCglsZWFzZV9pZHMYAiADKAMSEwoLYXNfb2ZfaW5kZXgYAyABKAQiXwoRQ2hlY2twb2ludENvbW1hbmQSDAoEdGVybRgBIAEoBBIRCglsZWFzZV9pZHMYAiADKAMSFAoMcmVtYWluaW5nX21zGAMgAygDEhMKC2FzX29mX2luZGV4GAQgASgEIiIKDkNvbXBhY3RDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDItwBCg1NZW1iZXJDb21tYW5kEhEKCW1lbWJlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDHBlZXJfYWRkcmVzcxgDIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYBCABKAkSDgoGZm9ybWF0GAUgASgNEhMKC2luY2FybmF0aW9uGAYgASgJEigKCXBsYWNlbWVudBgHIAEoCzIVLnF1b3JhdGUudjEuUGxhY2VtZW50EhoKDWNsdXN0ZXJfbGV2ZWwYCCABKA1IAIgBAUIQCg5fY2x1c3Rlcl9sZXZlbCJGCglQbGFjZW1lbnQSDAoEem9uZRgBIAEoCRIXCg9sZWFkZXJfcHJpb3JpdHkYAiABKA0SEgoKc2Vla3Nfdm90ZRgDIAEoCCJACgxRdW90YUNvbW1hbmQSCwoDa2V5GAEgASgMEhAKCGtleXNfbWF4GAIgASgDEhEKCWJ5dGVzX21heBgDIAEoAyJ/Cg1MaW1pdHNDb21tYW5kEhcKD3NwYWNlX2J5dGVzX21heBgBIAEoAxIgChhzZXNzaW9uX3Jlc3VsdF9ieXRlc19tYXgYAiABKAMSGgoSdHhuX29wZXJhdGlvbnNfbWF4GAMgASgDEhcKD3ZhbHVlX2J5dGVzX21heBgEIAEoAyIxCgxBbGFybUNvbW1hbmQSEQoJbWVtYmVyX2lkGAEgASgEEg4KBnJhaXNlZBgCIAEoCCIeChBIaXN0b3J5SWRDb21tYW5kEgoKAmlkGAEgASgJIjMKDFJhaXNlQ29tbWFuZBIQCghyZXZpc2lvbhgBIAEoAxIRCgljb250aW51ZXMYAiADKAkifgoNSW1wb3J0Q29tbWFuZBIQCghyZXZpc2lvbhgBIAEoAxIwCgdjaGFuZ2VzGAIgAygLMh8ucXVvcmF0ZS52MS5JbXBvcnRDb21tYW5kQ2hhbmdlEikKBmxlYXNlcxgDIAMoCzIZLnF1b3JhdGUudjEuSW1wb3J0ZWRMZWFzZSJeChNJbXBvcnRDb21tYW5kQ2hhbmdlEgsKA2tleRgBIAEoDBIUCgxtb2RfcmV2aXNpb24YAiABKAMSJAoDcHV0GAMgASgLMhcucXVvcmF0ZS52MS5JbXBvcnRlZFB1dCKWAgoLTGVhc2VSZWNvcmQSDgoGdHRsX21zGAEgASgDEg8KB3Nlc3Npb24YAiABKAgSFgoObG93ZXN0X3BlbmRpbmcYAyABKAQSMAoHcmVzdWx0cxgEIAMoCzIfLnF1b3JhdGUudjEuU2Vzc2lvblJlc3VsdFJlY29yZBIVCg1ncmFudGVkX2luZGV4GAUgASgEEhQKDHJlbWFpbmluZ19tcxgGIAEoAxINCgVvd25lchgHIAEoCRITCgtzZWNyZXRfaGFzaBgIIAEoCRIOCgZzaGFyZWQYCSABKAgSJgoGY2xpZW50GAogASgLMhYucXVvcmF0ZS52MS5DbGllbnRJbmZvEhMKC2RlYWRsaW5lX21zGAsgASgDIlIKE1Nlc3Npb25SZXN1bHRSZWNvcmQSEAoIc2VxdWVuY2UYASABKAQSKQoGcmVzdWx0GAIgASgLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0IsMCCg1Db21tYW5kUmVzdWx0EikKBWVycm9yGAEgASgLMhgucXVvcmF0ZS52MS5Db21tYW5kRXJyb3JIABIkCgNwdXQYAiABKAsyFS5xdW9yYXRlLnYxLlB1dFJlc3VsdEgAEjUKDGRlbGV0ZV9yYW5nZRgDIAEoCzIdLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VSZXN1bHRIABIkCgN0eG4YBCABKAsyFS5xdW9yYXRlLnYxLlR4blJlc3VsdEgAEigKBWdyYW50GAUgASgLMhcucXVvcmF0ZS52MS5HcmFudFJlc3VsdEgAEiYKBGRvbmUYBiABKAsyFi5xdW9yYXRlLnYxLkRvbmVSZXN1bHRIABIoCgVyYW5nZRgHIAEoCzIXLnF1b3JhdGUudjEuUmFuZ2VSZXN1bHRIAEIICgZyZXN1bHQiPwoMQ29tbWFuZEVycm9yEgwKBGNvZGUYASABKA0SDwoHbWVzc2FnZRgCIAEoCRIQCghyZXZpc2lvbhgDIAEoAyLWAQoLU3RvcmVkRW50cnkSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgDIAEoAxIUCgxtb2RfcmV2aXNpb24YBCABKAMSDwoHdmVyc2lvbhgFIAEoAxIQCghsZWFzZV9pZBgGIAEoAxITCgtjaGlsZF9jb3VudBgHIAEoAxIVCg12YWx1ZV9vbWl0dGVkGAggASgIEgwKBHVzZXIYCSABKAkSDwoHdGltZV9tcxgKIAEoAxIOCgZ0dGxfbXMYCyABKAMiZwoJUHV0UmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEgsKA2tleRgCIAEoDBIpCghwcmV2aW91cxgDIAEoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkSEAoIbGVhc2VfaWQYBCABKAMiYQoRRGVsZXRlUmFuZ2VSZXN1bHQSEAoIcmV2aXNpb24YASABKAMSDwoHZGVsZXRlZBgCIAEoAxIpCghwcmV2aW91cxgDIAMoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiXAoJVHhuUmVzdWx0EhEKCXN1Y2NlZWRlZBgBIAEoCBIQCghyZXZpc2lvbhgCIAEoAxIqCgdyZXN1bHRzGAMgAygLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0ImYKC1JhbmdlUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEigKB2VudHJpZXMYAiADKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5EgwKBG1vcmUYAyABKAgSDQoFY291bnQYBCABKAMiLwoLR3JhbnRSZXN1bHQSEAoIbGVhc2VfaWQYASABKAMSDgoGdHRsX21zGAIgASgDIh4KCkRvbmVSZXN1bHQSEAoIcmV2aXNpb24YASABKAMiFAoSQWNrbm93bGVkZ2VDb21tYW5kYgZwcm90bzM", [file_quorate_v1_import, file_quorate_v1_types]);
+  fileDesc("ChhxdW9yYXRlL3YxL2NvbW1hbmQucHJvdG8SCnF1b3JhdGUudjEiiAEKDENvbW1hbmRCYXRjaBIOCgZmb3JtYXQYASABKA0SDgoGb3JpZ2luGAIgASgGEhAKCGJhdGNoX2lkGAMgASgEEiUKCGNvbW1hbmRzGAQgAygLMhMucXVvcmF0ZS52MS5Db21tYW5kEg8KB3RpbWVfbXMYBSABKAMSDgoGbGVkX21zGAYgASgDIrIHCgdDb21tYW5kEhIKCnNlc3Npb25faWQYASABKAMSEAoIc2VxdWVuY2UYAiABKAQSFgoObG93ZXN0X3BlbmRpbmcYAyABKAQSJwoFZmVuY2UYBCABKAsyGC5xdW9yYXRlLnYxLkZlbmNlQ29tbWFuZBIlCgNwdXQYBSABKAsyFi5xdW9yYXRlLnYxLlB1dENvbW1hbmRIABI2CgxkZWxldGVfcmFuZ2UYBiABKAsyHi5xdW9yYXRlLnYxLkRlbGV0ZVJhbmdlQ29tbWFuZEgAEiUKA3R4bhgHIAEoCzIWLnF1b3JhdGUudjEuVHhuQ29tbWFuZEgAEikKBWdyYW50GAggASgLMhgucXVvcmF0ZS52MS5HcmFudENvbW1hbmRIABIrCgZyZXZva2UYCSABKAsyGS5xdW9yYXRlLnYxLlJldm9rZUNvbW1hbmRIABIrCgZleHBpcmUYCiABKAsyGS5xdW9yYXRlLnYxLkV4cGlyZUNvbW1hbmRIABItCgdjb21wYWN0GAsgASgLMhoucXVvcmF0ZS52MS5Db21wYWN0Q29tbWFuZEgAEisKBm1lbWJlchgMIAEoCzIZLnF1b3JhdGUudjEuTWVtYmVyQ29tbWFuZEgAEikKBXF1b3RhGA0gASgLMhgucXVvcmF0ZS52MS5RdW90YUNvbW1hbmRIABIrCgZsaW1pdHMYDiABKAsyGS5xdW9yYXRlLnYxLkxpbWl0c0NvbW1hbmRIABIzCgpjaGVja3BvaW50GA8gASgLMh0ucXVvcmF0ZS52MS5DaGVja3BvaW50Q29tbWFuZEgAEjIKCmhpc3RvcnlfaWQYECABKAsyHC5xdW9yYXRlLnYxLkhpc3RvcnlJZENvbW1hbmRIABIpCgVyYWlzZRgSIAEoCzIYLnF1b3JhdGUudjEuUmFpc2VDb21tYW5kSAASKQoFYWxhcm0YFyABKAsyGC5xdW9yYXRlLnYxLkFsYXJtQ29tbWFuZEgAEisKBmltcG9ydBgYIAEoCzIZLnF1b3JhdGUudjEuSW1wb3J0Q29tbWFuZEgAEjUKC2Fja25vd2xlZGdlGB8gASgLMh4ucXVvcmF0ZS52MS5BY2tub3dsZWRnZUNvbW1hbmRIABIMCgR1c2VyGBEgASgJEhIKCmF0dHJpYnV0ZWQYEyABKAgSEwoLYnlfb3BlcmF0b3IYFCABKAgSEgoFYWZ0ZXIYHiABKARIAYgBAUIJCgdjb21tYW5kQggKBl9hZnRlciKOAQoMRmVuY2VDb21tYW5kEgsKA2tleRgBIAEoDBINCgV0b2tlbhgCIAEoAxIOCgZxdWV1ZWQYAyABKAgSDgoGc2hhcmVkGAQgASgIEhMKC2NvdW50c19ldGNkGAUgASgIEi0KBm90aGVycxgGIAMoCzIdLnF1b3JhdGUudjEuT3RoZXJGZW5jZUNvbW1hbmQiPwoRT3RoZXJGZW5jZUNvbW1hbmQSCwoDa2V5GAEgASgMEg0KBXRva2VuGAIgASgDEg4KBnNoYXJlZBgDIAEoCCLmAQoKUHV0Q29tbWFuZBILCgNrZXkYASABKAwSDQoFdmFsdWUYAiABKAwSEAoIbGVhc2VfaWQYAyABKAMSEgoKc2VxdWVudGlhbBgEIAEoCBIXCg9yZXR1cm5fcHJldmlvdXMYBSABKAgSFAoMaWdub3JlX3ZhbHVlGAYgASgIEhQKDGlnbm9yZV9sZWFzZRgHIAEoCBIaChJ1bmxlc3NfZXRjZF9xdWV1ZWQYCCABKAgSDgoGdHRsX21zGAkgASgDEiUKBGxvY2sYCiABKAsyFy5xdW9yYXRlLnYxLkxvY2tSZXF1ZXN0Il4KEkRlbGV0ZVJhbmdlQ29tbWFuZBILCgNrZXkYASABKAwSEQoJcmFuZ2VfZW5kGAIgASgMEhcKD3JldHVybl9wcmV2aW91cxgDIAEoCBIPCgdzdWJ0cmVlGAQgASgIIogBCgxSYW5nZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBINCgVsaW1pdBgDIAEoAxIQCghyZXZpc2lvbhgEIAEoAxIRCglrZXlzX29ubHkYBSABKAgSEgoKY291bnRfb25seRgGIAEoCBIQCghjaGlsZHJlbhgHIAEoCCLqAQoKVHhuQ29tbWFuZBIsCghjb21wYXJlcxgBIAMoCzIaLnF1b3JhdGUudjEuQ29tcGFyZUNvbW1hbmQSLQoEdGhlbhgCIAMoCzIfLnF1b3JhdGUudjEuVHhuT3BlcmF0aW9uQ29tbWFuZBIyCglvdGhlcndpc2UYAyADKAsyHy5xdW9yYXRlLnYxLlR4bk9wZXJhdGlvbkNvbW1hbmQSFAoMdXNlc19yZXNlcnZlGAQgASgIEhkKEWxpbWl0c19wYXN0X3JlYWRzGAUgASgIEhoKEmxpbWl0c192YWx1ZV9yZWFkcxgGIAEoCCLIAQoOQ29tcGFyZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIQCghyZWxhdGlvbhgDIAEoDRIRCgd2ZXJzaW9uGAQgASgDSAASGQoPY3JlYXRlX3JldmlzaW9uGAUgASgDSAASFgoMbW9kX3JldmlzaW9uGAYgASgDSAASDwoFdmFsdWUYByABKAxIABISCghsZWFzZV9pZBgIIAEoA0gAEg8KB3N1YnRyZWUYCSABKAhCCAoGdGFyZ2V0ItMBChNUeG5PcGVyYXRpb25Db21tYW5kEikKBXJhbmdlGAEgASgLMhgucXVvcmF0ZS52MS5SYW5nZUNvbW1hbmRIABIlCgNwdXQYAiABKAsyFi5xdW9yYXRlLnYxLlB1dENvbW1hbmRIABI2CgxkZWxldGVfcmFuZ2UYAyABKAsyHi5xdW9yYXRlLnYxLkRlbGV0ZVJhbmdlQ29tbWFuZEgAEiUKA3R4bhgEIAEoCzIWLnF1b3JhdGUudjEuVHhuQ29tbWFuZEgAQgsKCW9wZXJhdGlvbiLkAQoMR3JhbnRDb21tYW5kEg4KBnR0bF9tcxgBIAEoAxIQCghsZWFzZV9pZBgCIAEoAxIPCgdzZXNzaW9uGAMgASgIEhMKC3NlY3JldF9oYXNoGAQgASgJEhAKCGZpcnN0X2lkGAUgASgDEisKCHJlc3RvcmVkGAYgASgLMhkucXVvcmF0ZS52MS5SZXN0b3JlZFN0YXRlEhUKDWFsbG93c19hbnlfaWQYByABKAgSDgoGc2hhcmVkGAogASgIEiYKBmNsaWVudBgLIAEoCzIWLnF1b3JhdGUudjEuQ2xpZW50SW5mbyJLCg1SZXN0b3JlZFN0YXRlEhQKDHJlbWFpbmluZ19tcxgBIAEoAxIMCgR1c2VyGAIgASgJEhYKDmVuZHNfd2l0aF9rZXlzGAMgASgIIiEKDVJldm9rZUNvbW1hbmQSEAoIbGVhc2VfaWQYASABKAMiRQoNRXhwaXJlQ29tbWFuZBIMCgR0ZXJtGAEgASgEEhEKCWxlYXNlX2lkcxgCIAMoAxITCgthc19vZl9pbmRleBgDIAEoBCJfChFDaGVja3BvaW50Q29tbWFuZBIMCgR0ZXJtGAEgASgEEhEKCWxlYXNlX2lkcxgCIAMoAxIUCgxyZW1haW5pbmdfbXMYAyADKAMSEwoLYXNfb2ZfaW5kZXgYBCABKAQiIgoOQ29tcGFjdENvbW1hbmQSEAoIcmV2aXNpb24YASABKAMi3AEKDU1lbWJlckNvbW1hbmQSEQoJbWVtYmVyX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSFAoMcGVlcl9hZGRyZXNzGAMgASgJEhcKD2NsaWVudF9lbmRwb2ludBgEIAEoCRIOCgZmb3JtYXQYBSABKA0SEwoLaW5jYXJuYXRpb24YBiABKAkSKAoJcGxhY2VtZW50GAcgASgLMhUucXVvcmF0ZS52MS5QbGFjZW1lbnQSGgoNY2x1c3Rlcl9sZXZlbBgIIAEoDUgAiAEBQhAKDl9jbHVzdGVyX2xldmVsIkYKCVBsYWNlbWVudBIMCgR6b25lGAEgASgJEhcKD2xlYWRlcl9wcmlvcml0eRgCIAEoDRISCgpzZWVrc192b3RlGAMgASgIIkAKDFF1b3RhQ29tbWFuZBILCgNrZXkYASABKAwSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDIn8KDUxpbWl0c0NvbW1hbmQSFwoPc3BhY2VfYnl0ZXNfbWF4GAEgASgDEiAKGHNlc3Npb25fcmVzdWx0X2J5dGVzX21heBgCIAEoAxIaChJ0eG5fb3BlcmF0aW9uc19tYXgYAyABKAMSFwoPdmFsdWVfYnl0ZXNfbWF4GAQgASgDIjEKDEFsYXJtQ29tbWFuZBIRCgltZW1iZXJfaWQYASABKAQSDgoGcmFpc2VkGAIgASgIIh4KEEhpc3RvcnlJZENvbW1hbmQSCgoCaWQYASABKAkiMwoMUmFpc2VDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDEhEKCWNvbnRpbnVlcxgCIAMoCSJ+Cg1JbXBvcnRDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDEjAKB2NoYW5nZXMYAiADKAsyHy5xdW9yYXRlLnYxLkltcG9ydENvbW1hbmRDaGFuZ2USKQoGbGVhc2VzGAMgAygLMhkucXVvcmF0ZS52MS5JbXBvcnRlZExlYXNlIl4KE0ltcG9ydENvbW1hbmRDaGFuZ2USCwoDa2V5GAEgASgMEhQKDG1vZF9yZXZpc2lvbhgCIAEoAxIkCgNwdXQYAyABKAsyFy5xdW9yYXRlLnYxLkltcG9ydGVkUHV0IpYCCgtMZWFzZVJlY29yZBIOCgZ0dGxfbXMYASABKAMSDwoHc2Vzc2lvbhgCIAEoCBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBIwCgdyZXN1bHRzGAQgAygLMh8ucXVvcmF0ZS52MS5TZXNzaW9uUmVzdWx0UmVjb3JkEhUKDWdyYW50ZWRfaW5kZXgYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgDEg0KBW93bmVyGAcgASgJEhMKC3NlY3JldF9oYXNoGAggASgJEg4KBnNoYXJlZBgJIAEoCBImCgZjbGllbnQYCiABKAsyFi5xdW9yYXRlLnYxLkNsaWVudEluZm8SEwoLZGVhZGxpbmVfbXMYCyABKAMiUgoTU2Vzc2lvblJlc3VsdFJlY29yZBIQCghzZXF1ZW5jZRgBIAEoBBIpCgZyZXN1bHQYAiABKAsyGS5xdW9yYXRlLnYxLkNvbW1hbmRSZXN1bHQiwwIKDUNvbW1hbmRSZXN1bHQSKQoFZXJyb3IYASABKAsyGC5xdW9yYXRlLnYxLkNvbW1hbmRFcnJvckgAEiQKA3B1dBgCIAEoCzIVLnF1b3JhdGUudjEuUHV0UmVzdWx0SAASNQoMZGVsZXRlX3JhbmdlGAMgASgLMh0ucXVvcmF0ZS52MS5EZWxldGVSYW5nZVJlc3VsdEgAEiQKA3R4bhgEIAEoCzIVLnF1b3JhdGUudjEuVHhuUmVzdWx0SAASKAoFZ3JhbnQYBSABKAsyFy5xdW9yYXRlLnYxLkdyYW50UmVzdWx0SAASJgoEZG9uZRgGIAEoCzIWLnF1b3JhdGUudjEuRG9uZVJlc3VsdEgAEigKBXJhbmdlGAcgASgLMhcucXVvcmF0ZS52MS5SYW5nZVJlc3VsdEgAQggKBnJlc3VsdCI/CgxDb21tYW5kRXJyb3ISDAoEY29kZRgBIAEoDRIPCgdtZXNzYWdlGAIgASgJEhAKCHJldmlzaW9uGAMgASgDItYBCgtTdG9yZWRFbnRyeRILCgNrZXkYASABKAwSDQoFdmFsdWUYAiABKAwSFwoPY3JlYXRlX3JldmlzaW9uGAMgASgDEhQKDG1vZF9yZXZpc2lvbhgEIAEoAxIPCgd2ZXJzaW9uGAUgASgDEhAKCGxlYXNlX2lkGAYgASgDEhMKC2NoaWxkX2NvdW50GAcgASgDEhUKDXZhbHVlX29taXR0ZWQYCCABKAgSDAoEdXNlchgJIAEoCRIPCgd0aW1lX21zGAogASgDEg4KBnR0bF9tcxgLIAEoAyJnCglQdXRSZXN1bHQSEAoIcmV2aXNpb24YASABKAMSCwoDa2V5GAIgASgMEikKCHByZXZpb3VzGAMgASgLMhcucXVvcmF0ZS52MS5TdG9yZWRFbnRyeRIQCghsZWFzZV9pZBgEIAEoAyJhChFEZWxldGVSYW5nZVJlc3VsdBIQCghyZXZpc2lvbhgBIAEoAxIPCgdkZWxldGVkGAIgASgDEikKCHByZXZpb3VzGAMgAygLMhcucXVvcmF0ZS52MS5TdG9yZWRFbnRyeSJcCglUeG5SZXN1bHQSEQoJc3VjY2VlZGVkGAEgASgIEhAKCHJldmlzaW9uGAIgASgDEioKB3Jlc3VsdHMYAyADKAsyGS5xdW9yYXRlLnYxLkNvbW1hbmRSZXN1bHQiZgoLUmFuZ2VSZXN1bHQSEAoIcmV2aXNpb24YASABKAMSKAoHZW50cmllcxgCIAMoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkSDAoEbW9yZRgDIAEoCBINCgVjb3VudBgEIAEoAyIvCgtHcmFudFJlc3VsdBIQCghsZWFzZV9pZBgBIAEoAxIOCgZ0dGxfbXMYAiABKAMiHgoKRG9uZVJlc3VsdBIQCghyZXZpc2lvbhgBIAEoAyIUChJBY2tub3dsZWRnZUNvbW1hbmRiBnByb3RvMw", [file_quorate_v1_import, file_quorate_v1_types]);
 
 /**
  * The data of one log entry: a batch of mutations from one node, in the order in which they are applied.
@@ -320,6 +320,13 @@ export type FenceCommand = Message<"quorate.v1.FenceCommand"> & {
    * @generated from field: bool counts_etcd = 5;
    */
   countsEtcd: boolean;
+
+  /**
+   * Further locks, whose entries include those of etcd clients. From feature level 17 on.
+   *
+   * @generated from field: repeated quorate.v1.OtherFenceCommand others = 6;
+   */
+  others: OtherFenceCommand[];
 };
 
 /**
@@ -328,6 +335,41 @@ export type FenceCommand = Message<"quorate.v1.FenceCommand"> & {
  */
 export const FenceCommandSchema: GenMessage<FenceCommand> = /*@__PURE__*/
   messageDesc(file_quorate_v1_command, 2);
+
+/**
+ * See OtherFence.
+ *
+ * @generated from message quorate.v1.OtherFenceCommand
+ */
+export type OtherFenceCommand = Message<"quorate.v1.OtherFenceCommand"> & {
+  /**
+   * Key of the lock or election, in bytes.
+   *
+   * @generated from field: bytes key = 1;
+   */
+  key: Uint8Array;
+
+  /**
+   * The token.
+   *
+   * @generated from field: int64 token = 2;
+   */
+  token: bigint;
+
+  /**
+   * Accept any sequential entry that has the token, not only the first.
+   *
+   * @generated from field: bool shared = 3;
+   */
+  shared: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.OtherFenceCommand.
+ * Use `create(OtherFenceCommandSchema)` to create a new message.
+ */
+export const OtherFenceCommandSchema: GenMessage<OtherFenceCommand> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_command, 3);
 
 /**
  * @generated from message quorate.v1.PutCommand
@@ -395,6 +437,13 @@ export type PutCommand = Message<"quorate.v1.PutCommand"> & {
    * @generated from field: int64 ttl_ms = 9;
    */
   ttlMs: bigint;
+
+  /**
+   * With `sequential`: the key is the entry of a contender. From feature level 17 on.
+   *
+   * @generated from field: quorate.v1.LockRequest lock = 10;
+   */
+  lock?: LockRequest | undefined;
 };
 
 /**
@@ -402,7 +451,7 @@ export type PutCommand = Message<"quorate.v1.PutCommand"> & {
  * Use `create(PutCommandSchema)` to create a new message.
  */
 export const PutCommandSchema: GenMessage<PutCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 3);
+  messageDesc(file_quorate_v1_command, 4);
 
 /**
  * @generated from message quorate.v1.DeleteRangeCommand
@@ -442,7 +491,7 @@ export type DeleteRangeCommand = Message<"quorate.v1.DeleteRangeCommand"> & {
  * Use `create(DeleteRangeCommandSchema)` to create a new message.
  */
 export const DeleteRangeCommandSchema: GenMessage<DeleteRangeCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 4);
+  messageDesc(file_quorate_v1_command, 5);
 
 /**
  * @generated from message quorate.v1.RangeCommand
@@ -503,7 +552,7 @@ export type RangeCommand = Message<"quorate.v1.RangeCommand"> & {
  * Use `create(RangeCommandSchema)` to create a new message.
  */
 export const RangeCommandSchema: GenMessage<RangeCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 5);
+  messageDesc(file_quorate_v1_command, 6);
 
 /**
  * @generated from message quorate.v1.TxnCommand
@@ -557,7 +606,7 @@ export type TxnCommand = Message<"quorate.v1.TxnCommand"> & {
  * Use `create(TxnCommandSchema)` to create a new message.
  */
 export const TxnCommandSchema: GenMessage<TxnCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 6);
+  messageDesc(file_quorate_v1_command, 7);
 
 /**
  * @generated from message quorate.v1.CompareCommand
@@ -644,7 +693,7 @@ export type CompareCommand = Message<"quorate.v1.CompareCommand"> & {
  * Use `create(CompareCommandSchema)` to create a new message.
  */
 export const CompareCommandSchema: GenMessage<CompareCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 7);
+  messageDesc(file_quorate_v1_command, 8);
 
 /**
  * @generated from message quorate.v1.TxnOperationCommand
@@ -695,7 +744,7 @@ export type TxnOperationCommand = Message<"quorate.v1.TxnOperationCommand"> & {
  * Use `create(TxnOperationCommandSchema)` to create a new message.
  */
 export const TxnOperationCommandSchema: GenMessage<TxnOperationCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 8);
+  messageDesc(file_quorate_v1_command, 9);
 
 /**
  * @generated from message quorate.v1.GrantCommand
@@ -770,7 +819,7 @@ export type GrantCommand = Message<"quorate.v1.GrantCommand"> & {
  * Use `create(GrantCommandSchema)` to create a new message.
  */
 export const GrantCommandSchema: GenMessage<GrantCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 9);
+  messageDesc(file_quorate_v1_command, 10);
 
 /**
  * @generated from message quorate.v1.RestoredState
@@ -803,7 +852,7 @@ export type RestoredState = Message<"quorate.v1.RestoredState"> & {
  * Use `create(RestoredStateSchema)` to create a new message.
  */
 export const RestoredStateSchema: GenMessage<RestoredState> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 10);
+  messageDesc(file_quorate_v1_command, 11);
 
 /**
  * @generated from message quorate.v1.RevokeCommand
@@ -822,7 +871,7 @@ export type RevokeCommand = Message<"quorate.v1.RevokeCommand"> & {
  * Use `create(RevokeCommandSchema)` to create a new message.
  */
 export const RevokeCommandSchema: GenMessage<RevokeCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 11);
+  messageDesc(file_quorate_v1_command, 12);
 
 /**
  * @generated from message quorate.v1.ExpireCommand
@@ -856,7 +905,7 @@ export type ExpireCommand = Message<"quorate.v1.ExpireCommand"> & {
  * Use `create(ExpireCommandSchema)` to create a new message.
  */
 export const ExpireCommandSchema: GenMessage<ExpireCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 12);
+  messageDesc(file_quorate_v1_command, 13);
 
 /**
  * @generated from message quorate.v1.CheckpointCommand
@@ -896,7 +945,7 @@ export type CheckpointCommand = Message<"quorate.v1.CheckpointCommand"> & {
  * Use `create(CheckpointCommandSchema)` to create a new message.
  */
 export const CheckpointCommandSchema: GenMessage<CheckpointCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 13);
+  messageDesc(file_quorate_v1_command, 14);
 
 /**
  * @generated from message quorate.v1.CompactCommand
@@ -915,7 +964,7 @@ export type CompactCommand = Message<"quorate.v1.CompactCommand"> & {
  * Use `create(CompactCommandSchema)` to create a new message.
  */
 export const CompactCommandSchema: GenMessage<CompactCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 14);
+  messageDesc(file_quorate_v1_command, 15);
 
 /**
  * @generated from message quorate.v1.MemberCommand
@@ -984,7 +1033,7 @@ export type MemberCommand = Message<"quorate.v1.MemberCommand"> & {
  * Use `create(MemberCommandSchema)` to create a new message.
  */
 export const MemberCommandSchema: GenMessage<MemberCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 15);
+  messageDesc(file_quorate_v1_command, 16);
 
 /**
  * @generated from message quorate.v1.Placement
@@ -1017,7 +1066,7 @@ export type Placement = Message<"quorate.v1.Placement"> & {
  * Use `create(PlacementSchema)` to create a new message.
  */
 export const PlacementSchema: GenMessage<Placement> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 16);
+  messageDesc(file_quorate_v1_command, 17);
 
 /**
  * @generated from message quorate.v1.QuotaCommand
@@ -1050,7 +1099,7 @@ export type QuotaCommand = Message<"quorate.v1.QuotaCommand"> & {
  * Use `create(QuotaCommandSchema)` to create a new message.
  */
 export const QuotaCommandSchema: GenMessage<QuotaCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 17);
+  messageDesc(file_quorate_v1_command, 18);
 
 /**
  * @generated from message quorate.v1.LimitsCommand
@@ -1090,7 +1139,7 @@ export type LimitsCommand = Message<"quorate.v1.LimitsCommand"> & {
  * Use `create(LimitsCommandSchema)` to create a new message.
  */
 export const LimitsCommandSchema: GenMessage<LimitsCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 18);
+  messageDesc(file_quorate_v1_command, 19);
 
 /**
  * The NOSPACE alarm of etcd's API.
@@ -1118,7 +1167,7 @@ export type AlarmCommand = Message<"quorate.v1.AlarmCommand"> & {
  * Use `create(AlarmCommandSchema)` to create a new message.
  */
 export const AlarmCommandSchema: GenMessage<AlarmCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 19);
+  messageDesc(file_quorate_v1_command, 20);
 
 /**
  * @generated from message quorate.v1.HistoryIdCommand
@@ -1137,7 +1186,7 @@ export type HistoryIdCommand = Message<"quorate.v1.HistoryIdCommand"> & {
  * Use `create(HistoryIdCommandSchema)` to create a new message.
  */
 export const HistoryIdCommandSchema: GenMessage<HistoryIdCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 20);
+  messageDesc(file_quorate_v1_command, 21);
 
 /**
  * @generated from message quorate.v1.RaiseCommand
@@ -1163,7 +1212,7 @@ export type RaiseCommand = Message<"quorate.v1.RaiseCommand"> & {
  * Use `create(RaiseCommandSchema)` to create a new message.
  */
 export const RaiseCommandSchema: GenMessage<RaiseCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 21);
+  messageDesc(file_quorate_v1_command, 22);
 
 /**
  * See ImportRequest.
@@ -1198,7 +1247,7 @@ export type ImportCommand = Message<"quorate.v1.ImportCommand"> & {
  * Use `create(ImportCommandSchema)` to create a new message.
  */
 export const ImportCommandSchema: GenMessage<ImportCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 22);
+  messageDesc(file_quorate_v1_command, 23);
 
 /**
  * See ImportedChange.
@@ -1233,7 +1282,7 @@ export type ImportCommandChange = Message<"quorate.v1.ImportCommandChange"> & {
  * Use `create(ImportCommandChangeSchema)` to create a new message.
  */
 export const ImportCommandChangeSchema: GenMessage<ImportCommandChange> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 23);
+  messageDesc(file_quorate_v1_command, 24);
 
 /**
  * A session's or lease's record in the state database.
@@ -1324,7 +1373,7 @@ export type LeaseRecord = Message<"quorate.v1.LeaseRecord"> & {
  * Use `create(LeaseRecordSchema)` to create a new message.
  */
 export const LeaseRecordSchema: GenMessage<LeaseRecord> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 24);
+  messageDesc(file_quorate_v1_command, 25);
 
 /**
  * A result kept for a retry.
@@ -1352,7 +1401,7 @@ export type SessionResultRecord = Message<"quorate.v1.SessionResultRecord"> & {
  * Use `create(SessionResultRecordSchema)` to create a new message.
  */
 export const SessionResultRecordSchema: GenMessage<SessionResultRecord> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 25);
+  messageDesc(file_quorate_v1_command, 26);
 
 /**
  * What a command returned.
@@ -1429,7 +1478,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
  * Use `create(CommandResultSchema)` to create a new message.
  */
 export const CommandResultSchema: GenMessage<CommandResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 26);
+  messageDesc(file_quorate_v1_command, 27);
 
 /**
  * @generated from message quorate.v1.CommandError
@@ -1462,7 +1511,7 @@ export type CommandError = Message<"quorate.v1.CommandError"> & {
  * Use `create(CommandErrorSchema)` to create a new message.
  */
 export const CommandErrorSchema: GenMessage<CommandError> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 27);
+  messageDesc(file_quorate_v1_command, 28);
 
 /**
  * A key of the flat store.
@@ -1553,7 +1602,7 @@ export type StoredEntry = Message<"quorate.v1.StoredEntry"> & {
  * Use `create(StoredEntrySchema)` to create a new message.
  */
 export const StoredEntrySchema: GenMessage<StoredEntry> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 28);
+  messageDesc(file_quorate_v1_command, 29);
 
 /**
  * @generated from message quorate.v1.PutResult
@@ -1593,7 +1642,7 @@ export type PutResult = Message<"quorate.v1.PutResult"> & {
  * Use `create(PutResultSchema)` to create a new message.
  */
 export const PutResultSchema: GenMessage<PutResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 29);
+  messageDesc(file_quorate_v1_command, 30);
 
 /**
  * @generated from message quorate.v1.DeleteRangeResult
@@ -1626,7 +1675,7 @@ export type DeleteRangeResult = Message<"quorate.v1.DeleteRangeResult"> & {
  * Use `create(DeleteRangeResultSchema)` to create a new message.
  */
 export const DeleteRangeResultSchema: GenMessage<DeleteRangeResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 30);
+  messageDesc(file_quorate_v1_command, 31);
 
 /**
  * @generated from message quorate.v1.TxnResult
@@ -1659,7 +1708,7 @@ export type TxnResult = Message<"quorate.v1.TxnResult"> & {
  * Use `create(TxnResultSchema)` to create a new message.
  */
 export const TxnResultSchema: GenMessage<TxnResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 31);
+  messageDesc(file_quorate_v1_command, 32);
 
 /**
  * @generated from message quorate.v1.RangeResult
@@ -1699,7 +1748,7 @@ export type RangeResult = Message<"quorate.v1.RangeResult"> & {
  * Use `create(RangeResultSchema)` to create a new message.
  */
 export const RangeResultSchema: GenMessage<RangeResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 32);
+  messageDesc(file_quorate_v1_command, 33);
 
 /**
  * @generated from message quorate.v1.GrantResult
@@ -1725,7 +1774,7 @@ export type GrantResult = Message<"quorate.v1.GrantResult"> & {
  * Use `create(GrantResultSchema)` to create a new message.
  */
 export const GrantResultSchema: GenMessage<GrantResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 33);
+  messageDesc(file_quorate_v1_command, 34);
 
 /**
  * @generated from message quorate.v1.DoneResult
@@ -1744,7 +1793,7 @@ export type DoneResult = Message<"quorate.v1.DoneResult"> & {
  * Use `create(DoneResultSchema)` to create a new message.
  */
 export const DoneResultSchema: GenMessage<DoneResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 34);
+  messageDesc(file_quorate_v1_command, 35);
 
 /**
  * Only applies the command's lowest_pending. Its sequence number stays unused.
@@ -1759,5 +1808,5 @@ export type AcknowledgeCommand = Message<"quorate.v1.AcknowledgeCommand"> & {
  * Use `create(AcknowledgeCommandSchema)` to create a new message.
  */
 export const AcknowledgeCommandSchema: GenMessage<AcknowledgeCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 35);
+  messageDesc(file_quorate_v1_command, 36);
 

@@ -6,9 +6,9 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AcknowledgeCommand, AlarmCommand, CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, ImportCommand, ImportCommandChange, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
+import type { AcknowledgeCommand, AlarmCommand, CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, ImportCommand, ImportCommandChange, LeaseRecord, LimitsCommand, MemberCommand, OtherFenceCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
-import { readClientInfo, writeClientInfo } from "./types_wire.js";
+import { readClientInfo, readLockRequest, writeClientInfo, writeLockRequest } from "./types_wire.js";
 import { readImportedLease, readImportedPut, writeImportedLease, writeImportedPut } from "./import_wire.js";
 
 export function writeCommandBatch(w: WireWriter, m: Written<CommandBatch>): void {
@@ -295,6 +295,11 @@ export function readCommand(r: WireReader, end: number): Command {
 
 export function writeFenceCommand(w: WireWriter, m: Written<FenceCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.others.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeOtherFenceCommand(w, m.others[i]!);
+    w.lengthFrom(end, 50);
+  }
   if (m.countsEtcd !== false) {
     w.bool(m.countsEtcd, 40);
   }
@@ -320,6 +325,7 @@ export function readFenceCommand(r: WireReader, end: number): FenceCommand {
     queued: false,
     shared: false,
     countsEtcd: false,
+    others: [],
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -338,6 +344,48 @@ export function readFenceCommand(r: WireReader, end: number): FenceCommand {
       case 40:
         m.countsEtcd = r.bool();
         break;
+      case 50:
+        m.others.push(readOtherFenceCommand(r, r.end(end)));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeOtherFenceCommand(w: WireWriter, m: Written<OtherFenceCommand>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.shared !== false) {
+    w.bool(m.shared, 24);
+  }
+  if (m.token != 0) {
+    w.int64(m.token, 16);
+  }
+  if (m.key.length !== 0) {
+    w.bytes(m.key, 10);
+  }
+}
+
+export function readOtherFenceCommand(r: WireReader, end: number): OtherFenceCommand {
+  const m: OtherFenceCommand = {
+    $typeName: "quorate.v1.OtherFenceCommand",
+    key: r.nothing,
+    token: 0n,
+    shared: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.key = r.bytes(end);
+        break;
+      case 16:
+        m.token = r.int64();
+        break;
+      case 24:
+        m.shared = r.bool();
+        break;
       default:
         r.leave();
     }
@@ -348,6 +396,11 @@ export function readFenceCommand(r: WireReader, end: number): FenceCommand {
 
 export function writePutCommand(w: WireWriter, m: Written<PutCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.lock !== undefined) {
+    const end = w.length;
+    writeLockRequest(w, m.lock);
+    w.lengthFrom(end, 82);
+  }
   if (m.ttlMs != 0) {
     w.int64(m.ttlMs, 72);
   }
@@ -418,6 +471,10 @@ export function readPutCommand(r: WireReader, end: number): PutCommand {
         break;
       case 72:
         m.ttlMs = r.int64();
+        break;
+      case 82:
+        if (m.lock !== undefined) r.leave();
+        m.lock = readLockRequest(r, r.end(end));
         break;
       default:
         r.leave();

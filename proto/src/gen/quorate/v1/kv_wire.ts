@@ -6,7 +6,7 @@ import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
 import type { Compare, DeleteRequest, DeleteResponse, GetRequest, GetResponse, HistoryRequest, HistoryResponse, ListRequest, ListResponse, Node, PutRequest, PutResponse, TxnOperation, TxnOperationResult, TxnRequest, TxnResponse } from "./kv_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
-import { readEntry, readEvent, readExactlyOnce, readFence, writeEntry, writeEvent, writeExactlyOnce, writeFence } from "./types_wire.js";
+import { readEntry, readEvent, readExactlyOnce, readFence, readLockRequest, writeEntry, writeEvent, writeExactlyOnce, writeFence, writeLockRequest } from "./types_wire.js";
 
 export function writeGetRequest(w: WireWriter, m: Written<GetRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
@@ -253,6 +253,11 @@ export function readNode(r: WireReader, end: number): Node {
 
 export function writePutRequest(w: WireWriter, m: Written<PutRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.lock !== undefined) {
+    const end = w.length;
+    writeLockRequest(w, m.lock);
+    w.lengthFrom(end, 74);
+  }
   if (m.ttlMs != 0) {
     w.int64(m.ttlMs, 64);
   }
@@ -321,6 +326,10 @@ export function readPutRequest(r: WireReader, end: number): PutRequest {
       case 64:
         m.ttlMs = r.int64();
         break;
+      case 74:
+        if (m.lock !== undefined) r.leave();
+        m.lock = readLockRequest(r, r.end(end));
+        break;
       default:
         r.leave();
     }
@@ -331,6 +340,9 @@ export function readPutRequest(r: WireReader, end: number): PutRequest {
 
 export function writePutResponse(w: WireWriter, m: Written<PutResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.holdsLock !== undefined) {
+    w.bool(m.holdsLock, 40);
+  }
   if (m.leaseId != 0) {
     w.int64(m.leaseId, 32);
   }
@@ -368,6 +380,9 @@ export function readPutResponse(r: WireReader, end: number): PutResponse {
         break;
       case 32:
         m.leaseId = r.int64();
+        break;
+      case 40:
+        m.holdsLock = r.bool();
         break;
       default:
         r.leave();

@@ -19,7 +19,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/types.proto.
  */
 export const file_quorate_v1_types: GenFile = /*@__PURE__*/
-  fileDesc("ChZxdW9yYXRlL3YxL3R5cGVzLnByb3RvEgpxdW9yYXRlLnYxIoYCCgVFbnRyeRIMCgRwYXRoGAEgASgJEg0KBXZhbHVlGAIgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgDIAEoAxIUCgxtb2RfcmV2aXNpb24YBCABKAMSDwoHdmVyc2lvbhgFIAEoAxIQCghsZWFzZV9pZBgGIAEoAxIVCg12YWx1ZV9vbWl0dGVkGAcgASgIEgwKBHVzZXIYCCABKAkSGAoLbGVhc2VfYWxpYXMYCSABKANIAIgBARITCgZxdWV1ZWQYCiABKAhIAYgBARIPCgd0aW1lX21zGAsgASgDEg4KBnR0bF9tcxgMIAEoA0IOCgxfbGVhc2VfYWxpYXNCCQoHX3F1ZXVlZCJzCgVFdmVudBIjCgRraW5kGAEgASgOMhUucXVvcmF0ZS52MS5FdmVudEtpbmQSIAoFZW50cnkYAiABKAsyES5xdW9yYXRlLnYxLkVudHJ5EiMKCHByZXZpb3VzGAMgASgLMhEucXVvcmF0ZS52MS5FbnRyeSIzCgVGZW5jZRILCgNrZXkYASABKAkSDQoFdG9rZW4YAiABKAMSDgoGc2hhcmVkGAMgASgIIksKC0V4YWN0bHlPbmNlEhIKCnNlc3Npb25faWQYASABKAMSEAoIc2VxdWVuY2UYAiABKAQSFgoObG93ZXN0X3BlbmRpbmcYAyABKAQiNwoMVHJhY2VDb250ZXh0EhMKC3RyYWNlcGFyZW50GAEgASgJEhIKCnRyYWNlc3RhdGUYAiABKAkiZwoFRXJyb3ISIwoEY29kZRgBIAEoDjIVLnF1b3JhdGUudjEuRXJyb3JDb2RlEg8KB21lc3NhZ2UYAiABKAkSEAoIcmV2aXNpb24YAyABKAMSFgoOcmV0cnlfYWZ0ZXJfbXMYBCABKAMiPAoKQ2xpZW50SW5mbxIMCgRob3N0GAEgASgJEgsKA3BpZBgCIAEoDRITCgthcHBsaWNhdGlvbhgDIAEoCSJcCg9TdHJlYW1IZWFydGJlYXQSDwoHbmV4dF9tcxgBIAEoDRIRCglub19xdW9ydW0YAiABKAgSFAoMaGFzX3JlcXVlc3RzGAMgASgIEg8KB3N0YWxsZWQYBCABKAgqUgoJRXZlbnRLaW5kEhoKFkVWRU5UX0tJTkRfVU5TUEVDSUZJRUQQABISCg5FVkVOVF9LSU5EX1BVVBABEhUKEUVWRU5UX0tJTkRfREVMRVRFEAIqZgoLQ29uc2lzdGVuY3kSGwoXQ09OU0lTVEVOQ1lfVU5TUEVDSUZJRUQQABIcChhDT05TSVNURU5DWV9MSU5FQVJJWkFCTEUQARIcChhDT05TSVNURU5DWV9TRVJJQUxJWkFCTEUQAiqXBgoJRXJyb3JDb2RlEhoKFkVSUk9SX0NPREVfVU5TUEVDSUZJRUQQABIfChtFUlJPUl9DT0RFX0lOVkFMSURfQVJHVU1FTlQQARIYChRFUlJPUl9DT0RFX1RPT19MQVJHRRACEh4KGkVSUk9SX0NPREVfTEVBU0VfTk9UX0ZPVU5EEAMSGwoXRVJST1JfQ09ERV9MRUFTRV9FWElTVFMQBBIeChpFUlJPUl9DT0RFX1NFU1NJT05fRVhQSVJFRBAFEiEKHUVSUk9SX0NPREVfU0VRVUVOQ0VfRk9SR09UVEVOEAYSFQoRRVJST1JfQ09ERV9GRU5DRUQQBxIYChRFUlJPUl9DT0RFX0NPTVBBQ1RFRBAIEh4KGkVSUk9SX0NPREVfRlVUVVJFX1JFVklTSU9OEAkSGAoURVJST1JfQ09ERV9OT19RVU9SVU0QChIeChpFUlJPUl9DT0RFX09VVENPTUVfVU5LTk9XThALEhkKFUVSUk9SX0NPREVfT1ZFUkxPQURFRBAMEhoKFkVSUk9SX0NPREVfVU5BVkFJTEFCTEUQDRIgChxFUlJPUl9DT0RFX0RFQURMSU5FX0VYQ0VFREVEEA4SGAoURVJST1JfQ09ERV9DQU5DRUxMRUQQDxIXChNFUlJPUl9DT0RFX0lOVEVSTkFMEBASIQodRVJST1JfQ09ERV9NRU1CRVJTSElQX1JFRlVTRUQQERIdChlFUlJPUl9DT0RFX1FVT1RBX0VYQ0VFREVEEBISHQoZRVJST1JfQ09ERV9TUEFDRV9FWENFRURFRBATEhsKF0VSUk9SX0NPREVfU0VTU0lPTl9GVUxMEBQSHgoaRVJST1JfQ09ERV9MRUFTRVNfRVhDRUVERUQQFRIcChhFUlJPUl9DT0RFX0tFWV9OT1RfRk9VTkQQFhIeChpFUlJPUl9DT0RFX0hJU1RPUllfQ0hBTkdFRBAXEh4KGkVSUk9SX0NPREVfVU5BVVRIRU5USUNBVEVEEBgSIAocRVJST1JfQ09ERV9QRVJNSVNTSU9OX0RFTklFRBAZYgZwcm90bzM");
+  fileDesc("ChZxdW9yYXRlL3YxL3R5cGVzLnByb3RvEgpxdW9yYXRlLnYxIoYCCgVFbnRyeRIMCgRwYXRoGAEgASgJEg0KBXZhbHVlGAIgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgDIAEoAxIUCgxtb2RfcmV2aXNpb24YBCABKAMSDwoHdmVyc2lvbhgFIAEoAxIQCghsZWFzZV9pZBgGIAEoAxIVCg12YWx1ZV9vbWl0dGVkGAcgASgIEgwKBHVzZXIYCCABKAkSGAoLbGVhc2VfYWxpYXMYCSABKANIAIgBARITCgZxdWV1ZWQYCiABKAhIAYgBARIPCgd0aW1lX21zGAsgASgDEg4KBnR0bF9tcxgMIAEoA0IOCgxfbGVhc2VfYWxpYXNCCQoHX3F1ZXVlZCJzCgVFdmVudBIjCgRraW5kGAEgASgOMhUucXVvcmF0ZS52MS5FdmVudEtpbmQSIAoFZW50cnkYAiABKAsyES5xdW9yYXRlLnYxLkVudHJ5EiMKCHByZXZpb3VzGAMgASgLMhEucXVvcmF0ZS52MS5FbnRyeSJbCgVGZW5jZRILCgNrZXkYASABKAkSDQoFdG9rZW4YAiABKAMSDgoGc2hhcmVkGAMgASgIEiYKBm90aGVycxgEIAMoCzIWLnF1b3JhdGUudjEuT3RoZXJGZW5jZSI4CgpPdGhlckZlbmNlEgsKA2tleRgBIAEoCRINCgV0b2tlbhgCIAEoAxIOCgZzaGFyZWQYAyABKAgiWAoLTG9ja1JlcXVlc3QSIgoEa2luZBgBIAEoDjIULnF1b3JhdGUudjEuTG9ja0tpbmQSDwoHcGVybWl0cxgCIAEoAxIUCgxvbmx5X2lmX2ZyZWUYAyABKAgiSwoLRXhhY3RseU9uY2USEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBCI3CgxUcmFjZUNvbnRleHQSEwoLdHJhY2VwYXJlbnQYASABKAkSEgoKdHJhY2VzdGF0ZRgCIAEoCSJnCgVFcnJvchIjCgRjb2RlGAEgASgOMhUucXVvcmF0ZS52MS5FcnJvckNvZGUSDwoHbWVzc2FnZRgCIAEoCRIQCghyZXZpc2lvbhgDIAEoAxIWCg5yZXRyeV9hZnRlcl9tcxgEIAEoAyI8CgpDbGllbnRJbmZvEgwKBGhvc3QYASABKAkSCwoDcGlkGAIgASgNEhMKC2FwcGxpY2F0aW9uGAMgASgJIlwKD1N0cmVhbUhlYXJ0YmVhdBIPCgduZXh0X21zGAEgASgNEhEKCW5vX3F1b3J1bRgCIAEoCBIUCgxoYXNfcmVxdWVzdHMYAyABKAgSDwoHc3RhbGxlZBgEIAEoCCpSCglFdmVudEtpbmQSGgoWRVZFTlRfS0lORF9VTlNQRUNJRklFRBAAEhIKDkVWRU5UX0tJTkRfUFVUEAESFQoRRVZFTlRfS0lORF9ERUxFVEUQAip8CghMb2NrS2luZBIZChVMT0NLX0tJTkRfVU5TUEVDSUZJRUQQABITCg9MT0NLX0tJTkRfTVVURVgQARISCg5MT0NLX0tJTkRfUkVBRBACEhMKD0xPQ0tfS0lORF9XUklURRADEhcKE0xPQ0tfS0lORF9TRU1BUEhPUkUQBCpmCgtDb25zaXN0ZW5jeRIbChdDT05TSVNURU5DWV9VTlNQRUNJRklFRBAAEhwKGENPTlNJU1RFTkNZX0xJTkVBUklaQUJMRRABEhwKGENPTlNJU1RFTkNZX1NFUklBTElaQUJMRRACKpcGCglFcnJvckNvZGUSGgoWRVJST1JfQ09ERV9VTlNQRUNJRklFRBAAEh8KG0VSUk9SX0NPREVfSU5WQUxJRF9BUkdVTUVOVBABEhgKFEVSUk9SX0NPREVfVE9PX0xBUkdFEAISHgoaRVJST1JfQ09ERV9MRUFTRV9OT1RfRk9VTkQQAxIbChdFUlJPUl9DT0RFX0xFQVNFX0VYSVNUUxAEEh4KGkVSUk9SX0NPREVfU0VTU0lPTl9FWFBJUkVEEAUSIQodRVJST1JfQ09ERV9TRVFVRU5DRV9GT1JHT1RURU4QBhIVChFFUlJPUl9DT0RFX0ZFTkNFRBAHEhgKFEVSUk9SX0NPREVfQ09NUEFDVEVEEAgSHgoaRVJST1JfQ09ERV9GVVRVUkVfUkVWSVNJT04QCRIYChRFUlJPUl9DT0RFX05PX1FVT1JVTRAKEh4KGkVSUk9SX0NPREVfT1VUQ09NRV9VTktOT1dOEAsSGQoVRVJST1JfQ09ERV9PVkVSTE9BREVEEAwSGgoWRVJST1JfQ09ERV9VTkFWQUlMQUJMRRANEiAKHEVSUk9SX0NPREVfREVBRExJTkVfRVhDRUVERUQQDhIYChRFUlJPUl9DT0RFX0NBTkNFTExFRBAPEhcKE0VSUk9SX0NPREVfSU5URVJOQUwQEBIhCh1FUlJPUl9DT0RFX01FTUJFUlNISVBfUkVGVVNFRBAREh0KGUVSUk9SX0NPREVfUVVPVEFfRVhDRUVERUQQEhIdChlFUlJPUl9DT0RFX1NQQUNFX0VYQ0VFREVEEBMSGwoXRVJST1JfQ09ERV9TRVNTSU9OX0ZVTEwQFBIeChpFUlJPUl9DT0RFX0xFQVNFU19FWENFRURFRBAVEhwKGEVSUk9SX0NPREVfS0VZX05PVF9GT1VORBAWEh4KGkVSUk9SX0NPREVfSElTVE9SWV9DSEFOR0VEEBcSHgoaRVJST1JfQ09ERV9VTkFVVEhFTlRJQ0FURUQQGBIgChxFUlJPUl9DT0RFX1BFUk1JU1NJT05fREVOSUVEEBliBnByb3RvMw");
 
 /**
  * A key and its value at one revision.
@@ -188,6 +188,14 @@ export type Fence = Message<"quorate.v1.Fence"> & {
    * @generated from field: bool shared = 3;
    */
   shared: boolean;
+
+  /**
+   * Up to 127 further locks, all of which must be held too. Needs feature level 17; a node of an older release
+   * ignores them.
+   *
+   * @generated from field: repeated quorate.v1.OtherFence others = 4;
+   */
+  others: OtherFence[];
 };
 
 /**
@@ -196,6 +204,76 @@ export type Fence = Message<"quorate.v1.Fence"> & {
  */
 export const FenceSchema: GenMessage<Fence> = /*@__PURE__*/
   messageDesc(file_quorate_v1_types, 2);
+
+/**
+ * One of the further locks of a fence. The fields are those of Fence.
+ *
+ * @generated from message quorate.v1.OtherFence
+ */
+export type OtherFence = Message<"quorate.v1.OtherFence"> & {
+  /**
+   * Path of the lock or election.
+   *
+   * @generated from field: string key = 1;
+   */
+  key: string;
+
+  /**
+   * The fencing token.
+   *
+   * @generated from field: int64 token = 2;
+   */
+  token: bigint;
+
+  /**
+   * Accept any entry in the queue that has this token.
+   *
+   * @generated from field: bool shared = 3;
+   */
+  shared: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.OtherFence.
+ * Use `create(OtherFenceSchema)` to create a new message.
+ */
+export const OtherFenceSchema: GenMessage<OtherFence> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_types, 3);
+
+/**
+ * How an entry contends for a lock. "The lock protocol" in the README has the steps.
+ *
+ * @generated from message quorate.v1.LockRequest
+ */
+export type LockRequest = Message<"quorate.v1.LockRequest"> & {
+  /**
+   * The kind of lock.
+   *
+   * @generated from field: quorate.v1.LockKind kind = 1;
+   */
+  kind: LockKind;
+
+  /**
+   * For a semaphore: the number of permits, at least 1.
+   *
+   * @generated from field: int64 permits = 2;
+   */
+  permits: bigint;
+
+  /**
+   * For a put: write nothing if the entry would have to wait.
+   *
+   * @generated from field: bool only_if_free = 3;
+   */
+  onlyIfFree: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.LockRequest.
+ * Use `create(LockRequestSchema)` to create a new message.
+ */
+export const LockRequestSchema: GenMessage<LockRequest> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_types, 4);
 
 /**
  * An idempotency key: identifies a mutation within a session, so that it is applied once even if it is retried. Only
@@ -231,7 +309,7 @@ export type ExactlyOnce = Message<"quorate.v1.ExactlyOnce"> & {
  * Use `create(ExactlyOnceSchema)` to create a new message.
  */
 export const ExactlyOnceSchema: GenMessage<ExactlyOnce> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_types, 3);
+  messageDesc(file_quorate_v1_types, 5);
 
 /**
  * The parent span of an operation, in W3C Trace Context format. Unary calls use metadata keys with these names instead.
@@ -259,7 +337,7 @@ export type TraceContext = Message<"quorate.v1.TraceContext"> & {
  * Use `create(TraceContextSchema)` to create a new message.
  */
 export const TraceContextSchema: GenMessage<TraceContext> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_types, 4);
+  messageDesc(file_quorate_v1_types, 6);
 
 /**
  * The reason why a call failed. Every code except OUTCOME_UNKNOWN means that the mutation was not applied.
@@ -303,7 +381,7 @@ export type Error = Message<"quorate.v1.Error"> & {
  * Use `create(ErrorSchema)` to create a new message.
  */
 export const ErrorSchema: GenMessage<Error> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_types, 5);
+  messageDesc(file_quorate_v1_types, 7);
 
 /**
  * The process that opened a session, as it describes itself. The server truncates each text to 128 characters.
@@ -338,7 +416,7 @@ export type ClientInfo = Message<"quorate.v1.ClientInfo"> & {
  * Use `create(ClientInfoSchema)` to create a new message.
  */
 export const ClientInfoSchema: GenMessage<ClientInfo> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_types, 6);
+  messageDesc(file_quorate_v1_types, 8);
 
 /**
  * Shows that a node is alive while its client waits on a stream. The first heartbeat is sent within 400 ms of the
@@ -381,7 +459,7 @@ export type StreamHeartbeat = Message<"quorate.v1.StreamHeartbeat"> & {
  * Use `create(StreamHeartbeatSchema)` to create a new message.
  */
 export const StreamHeartbeatSchema: GenMessage<StreamHeartbeat> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_types, 7);
+  messageDesc(file_quorate_v1_types, 9);
 
 /**
  * Kinds of Event.
@@ -418,6 +496,54 @@ export const EventKindSchema: GenEnum<EventKind> = /*@__PURE__*/
   enumDesc(file_quorate_v1_types, 0);
 
 /**
+ * The kind of a lock, which decides the queue of its entries, and whom they wait for.
+ *
+ * @generated from enum quorate.v1.LockKind
+ */
+export enum LockKind {
+  /**
+   * The same as LOCK_KIND_MUTEX.
+   *
+   * @generated from enum value: LOCK_KIND_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED = 0,
+
+  /**
+   * A mutex or election. Its queue is the lock's key.
+   *
+   * @generated from enum value: LOCK_KIND_MUTEX = 1;
+   */
+  MUTEX = 1,
+
+  /**
+   * A reader of a read-write lock. Its queue is KEY/read.
+   *
+   * @generated from enum value: LOCK_KIND_READ = 2;
+   */
+  READ = 2,
+
+  /**
+   * A writer of a read-write lock. Its queue is KEY/write.
+   *
+   * @generated from enum value: LOCK_KIND_WRITE = 3;
+   */
+  WRITE = 3,
+
+  /**
+   * A permit of a semaphore. Its queue is KEY/turn, and the holders are in KEY/held.
+   *
+   * @generated from enum value: LOCK_KIND_SEMAPHORE = 4;
+   */
+  SEMAPHORE = 4,
+}
+
+/**
+ * Describes the enum quorate.v1.LockKind.
+ */
+export const LockKindSchema: GenEnum<LockKind> = /*@__PURE__*/
+  enumDesc(file_quorate_v1_types, 1);
+
+/**
  * The consistency level of a read.
  *
  * @generated from enum quorate.v1.Consistency
@@ -449,7 +575,7 @@ export enum Consistency {
  * Describes the enum quorate.v1.Consistency.
  */
 export const ConsistencySchema: GenEnum<Consistency> = /*@__PURE__*/
-  enumDesc(file_quorate_v1_types, 1);
+  enumDesc(file_quorate_v1_types, 2);
 
 /**
  * Stable error codes. Unary calls return the name of the code in the trailer "quorate-error".
@@ -649,5 +775,5 @@ export enum ErrorCode {
  * Describes the enum quorate.v1.ErrorCode.
  */
 export const ErrorCodeSchema: GenEnum<ErrorCode> = /*@__PURE__*/
-  enumDesc(file_quorate_v1_types, 2);
+  enumDesc(file_quorate_v1_types, 3);
 

@@ -13,7 +13,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { ClientInfo, Entry, Error, Event, ExactlyOnce, Fence, StreamHeartbeat, TraceContext } from "./types_pb.js";
+import type { ClientInfo, Entry, Error, Event, ExactlyOnce, Fence, LockRequest, OtherFence, StreamHeartbeat, TraceContext } from "./types_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeEntry(w: WireWriter, m: Written<Entry>): void {
@@ -161,6 +161,11 @@ export function readEvent(r: WireReader, end: number): Event {
 
 export function writeFence(w: WireWriter, m: Written<Fence>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.others.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeOtherFence(w, m.others[i]!);
+    w.lengthFrom(end, 34);
+  }
   if (m.shared !== false) {
     w.bool(m.shared, 24);
   }
@@ -178,6 +183,7 @@ export function readFence(r: WireReader, end: number): Fence {
     key: "",
     token: 0n,
     shared: false,
+    others: [],
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -189,6 +195,87 @@ export function readFence(r: WireReader, end: number): Fence {
         break;
       case 24:
         m.shared = r.bool();
+        break;
+      case 34:
+        m.others.push(readOtherFence(r, r.end(end)));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeOtherFence(w: WireWriter, m: Written<OtherFence>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.shared !== false) {
+    w.bool(m.shared, 24);
+  }
+  if (m.token != 0) {
+    w.int64(m.token, 16);
+  }
+  if (m.key !== "") {
+    w.string(m.key, 10);
+  }
+}
+
+export function readOtherFence(r: WireReader, end: number): OtherFence {
+  const m: OtherFence = {
+    $typeName: "quorate.v1.OtherFence",
+    key: "",
+    token: 0n,
+    shared: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.key = r.string(end);
+        break;
+      case 16:
+        m.token = r.int64();
+        break;
+      case 24:
+        m.shared = r.bool();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeLockRequest(w: WireWriter, m: Written<LockRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.onlyIfFree !== false) {
+    w.bool(m.onlyIfFree, 24);
+  }
+  if (m.permits != 0) {
+    w.int64(m.permits, 16);
+  }
+  if (m.kind !== 0) {
+    w.uint32(m.kind, 8);
+  }
+}
+
+export function readLockRequest(r: WireReader, end: number): LockRequest {
+  const m: LockRequest = {
+    $typeName: "quorate.v1.LockRequest",
+    kind: 0,
+    permits: 0n,
+    onlyIfFree: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.kind = r.uint32();
+        break;
+      case 16:
+        m.permits = r.int64();
+        break;
+      case 24:
+        m.onlyIfFree = r.bool();
         break;
       default:
         r.leave();

@@ -4,7 +4,7 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { Entry, Error, Event, EventKind, StreamHeartbeat } from "./types_pb.js";
+import type { Entry, Error, Event, EventKind, LockRequest, StreamHeartbeat } from "./types_pb.js";
 import { file_quorate_v1_types } from "./types_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/watch.proto.
  */
 export const file_quorate_v1_watch: GenFile = /*@__PURE__*/
-  fileDesc("ChZxdW9yYXRlL3YxL3dhdGNoLnByb3RvEgpxdW9yYXRlLnYxIm8KDFdhdGNoUmVxdWVzdBIpCgZjcmVhdGUYASABKAsyFy5xdW9yYXRlLnYxLldhdGNoQ3JlYXRlSAASKQoGY2FuY2VsGAIgASgLMhcucXVvcmF0ZS52MS5XYXRjaENhbmNlbEgAQgkKB3JlcXVlc3QiswIKC1dhdGNoQ3JlYXRlEhAKCHdhdGNoX2lkGAEgASgEEgwKBHBhdGgYAiABKAkSEQoJcmVjdXJzaXZlGAMgASgIEhYKDnN0YXJ0X3JldmlzaW9uGAQgASgDEg8KB2luaXRpYWwYBSABKAgSEAoIcHJldmlvdXMYBiABKAgSJgoHZXhjbHVkZRgHIAMoDjIVLnF1b3JhdGUudjEuRXZlbnRLaW5kEhAKCHByb2dyZXNzGAggASgIEhIKCmhpc3RvcnlfaWQYCSABKAkSFgoOc2hhcmVkX3JlcGxpZXMYCiABKAgSGAoLbm90aWZ5X3R1cm4YCyABKAhIAIgBARIXCgpoZWFydGJlYXRzGAwgASgISAGIAQFCDgoMX25vdGlmeV90dXJuQg0KC19oZWFydGJlYXRzIh8KC1dhdGNoQ2FuY2VsEhAKCHdhdGNoX2lkGAEgASgEIoMDCgpXYXRjaFJlcGx5EhAKCHdhdGNoX2lkGAEgASgEEisKB2NyZWF0ZWQYAiABKAsyGC5xdW9yYXRlLnYxLldhdGNoQ3JlYXRlZEgAEisKB2luaXRpYWwYAyABKAsyGC5xdW9yYXRlLnYxLldhdGNoSW5pdGlhbEgAEikKBmV2ZW50cxgEIAEoCzIXLnF1b3JhdGUudjEuV2F0Y2hFdmVudHNIABItCghwcm9ncmVzcxgFIAEoCzIZLnF1b3JhdGUudjEuV2F0Y2hQcm9ncmVzc0gAEicKBWVuZGVkGAYgASgLMhYucXVvcmF0ZS52MS5XYXRjaEVuZGVkSAASJQoEdHVybhgJIAEoCzIVLnF1b3JhdGUudjEuV2F0Y2hUdXJuSAASMAoJaGVhcnRiZWF0GAogASgLMhsucXVvcmF0ZS52MS5TdHJlYW1IZWFydGJlYXRIABISCgpoaXN0b3J5X2lkGAcgASgJEhAKCGFsc29fZm9yGAggAygEQgcKBXJlcGx5InYKDFdhdGNoQ3JlYXRlZBIQCghyZXZpc2lvbhgBIAEoAxIaCg1ub3RpZmllc190dXJuGAIgASgISACIAQESFwoKaGVhcnRiZWF0cxgDIAEoCEgBiAEBQhAKDl9ub3RpZmllc190dXJuQg0KC19oZWFydGJlYXRzIh0KCVdhdGNoVHVybhIQCghyZXZpc2lvbhgBIAEoAyJSCgxXYXRjaEluaXRpYWwSIgoHZW50cmllcxgBIAMoCzIRLnF1b3JhdGUudjEuRW50cnkSEAoIcmV2aXNpb24YAiABKAMSDAoEbW9yZRgDIAEoCCJQCgtXYXRjaEV2ZW50cxIhCgZldmVudHMYASADKAsyES5xdW9yYXRlLnYxLkV2ZW50EhAKCHJldmlzaW9uGAIgASgDEgwKBG1vcmUYAyABKAgiIQoNV2F0Y2hQcm9ncmVzcxIQCghyZXZpc2lvbhgBIAEoAyIuCgpXYXRjaEVuZGVkEiAKBWVycm9yGAEgASgLMhEucXVvcmF0ZS52MS5FcnJvcjJNCgxXYXRjaFNlcnZpY2USPQoFV2F0Y2gSGC5xdW9yYXRlLnYxLldhdGNoUmVxdWVzdBoWLnF1b3JhdGUudjEuV2F0Y2hSZXBseSgBMAFiBnByb3RvMw", [file_quorate_v1_types]);
+  fileDesc("ChZxdW9yYXRlL3YxL3dhdGNoLnByb3RvEgpxdW9yYXRlLnYxIm8KDFdhdGNoUmVxdWVzdBIpCgZjcmVhdGUYASABKAsyFy5xdW9yYXRlLnYxLldhdGNoQ3JlYXRlSAASKQoGY2FuY2VsGAIgASgLMhcucXVvcmF0ZS52MS5XYXRjaENhbmNlbEgAQgkKB3JlcXVlc3Qi4gIKC1dhdGNoQ3JlYXRlEhAKCHdhdGNoX2lkGAEgASgEEgwKBHBhdGgYAiABKAkSEQoJcmVjdXJzaXZlGAMgASgIEhYKDnN0YXJ0X3JldmlzaW9uGAQgASgDEg8KB2luaXRpYWwYBSABKAgSEAoIcHJldmlvdXMYBiABKAgSJgoHZXhjbHVkZRgHIAMoDjIVLnF1b3JhdGUudjEuRXZlbnRLaW5kEhAKCHByb2dyZXNzGAggASgIEhIKCmhpc3RvcnlfaWQYCSABKAkSFgoOc2hhcmVkX3JlcGxpZXMYCiABKAgSHAoPbm90aWZ5X2FjcXVpcmVkGAsgASgISACIAQESFwoKaGVhcnRiZWF0cxgMIAEoCEgBiAEBEiUKBGxvY2sYDSABKAsyFy5xdW9yYXRlLnYxLkxvY2tSZXF1ZXN0QhIKEF9ub3RpZnlfYWNxdWlyZWRCDQoLX2hlYXJ0YmVhdHMiHwoLV2F0Y2hDYW5jZWwSEAoId2F0Y2hfaWQYASABKAQiiwMKCldhdGNoUmVwbHkSEAoId2F0Y2hfaWQYASABKAQSKwoHY3JlYXRlZBgCIAEoCzIYLnF1b3JhdGUudjEuV2F0Y2hDcmVhdGVkSAASKwoHaW5pdGlhbBgDIAEoCzIYLnF1b3JhdGUudjEuV2F0Y2hJbml0aWFsSAASKQoGZXZlbnRzGAQgASgLMhcucXVvcmF0ZS52MS5XYXRjaEV2ZW50c0gAEi0KCHByb2dyZXNzGAUgASgLMhkucXVvcmF0ZS52MS5XYXRjaFByb2dyZXNzSAASJwoFZW5kZWQYBiABKAsyFi5xdW9yYXRlLnYxLldhdGNoRW5kZWRIABItCghhY3F1aXJlZBgJIAEoCzIZLnF1b3JhdGUudjEuV2F0Y2hBY3F1aXJlZEgAEjAKCWhlYXJ0YmVhdBgKIAEoCzIbLnF1b3JhdGUudjEuU3RyZWFtSGVhcnRiZWF0SAASEgoKaGlzdG9yeV9pZBgHIAEoCRIQCghhbHNvX2ZvchgIIAMoBEIHCgVyZXBseSJ+CgxXYXRjaENyZWF0ZWQSEAoIcmV2aXNpb24YASABKAMSHgoRbm90aWZpZXNfYWNxdWlyZWQYAiABKAhIAIgBARIXCgpoZWFydGJlYXRzGAMgASgISAGIAQFCFAoSX25vdGlmaWVzX2FjcXVpcmVkQg0KC19oZWFydGJlYXRzIiEKDVdhdGNoQWNxdWlyZWQSEAoIcmV2aXNpb24YASABKAMiUgoMV2F0Y2hJbml0aWFsEiIKB2VudHJpZXMYASADKAsyES5xdW9yYXRlLnYxLkVudHJ5EhAKCHJldmlzaW9uGAIgASgDEgwKBG1vcmUYAyABKAgiUAoLV2F0Y2hFdmVudHMSIQoGZXZlbnRzGAEgAygLMhEucXVvcmF0ZS52MS5FdmVudBIQCghyZXZpc2lvbhgCIAEoAxIMCgRtb3JlGAMgASgIIiEKDVdhdGNoUHJvZ3Jlc3MSEAoIcmV2aXNpb24YASABKAMiLgoKV2F0Y2hFbmRlZBIgCgVlcnJvchgBIAEoCzIRLnF1b3JhdGUudjEuRXJyb3IyTQoMV2F0Y2hTZXJ2aWNlEj0KBVdhdGNoEhgucXVvcmF0ZS52MS5XYXRjaFJlcXVlc3QaFi5xdW9yYXRlLnYxLldhdGNoUmVwbHkoATABYgZwcm90bzM", [file_quorate_v1_types]);
 
 /**
  * @generated from message quorate.v1.WatchRequest
@@ -126,19 +126,26 @@ export type WatchCreate = Message<"quorate.v1.WatchCreate"> & {
   sharedReplies: boolean;
 
   /**
-   * `path` is an entry in the queue of a lock or election. Send `turn` when that entry holds the lock.
+   * `path` is an entry in the queue of a lock or election. Send `acquired` when that entry holds the lock.
    *
-   * @generated from field: optional bool notify_turn = 11;
+   * @generated from field: optional bool notify_acquired = 11;
    */
-  notifyTurn?: boolean | undefined;
+  notifyAcquired?: boolean | undefined;
 
   /**
-   * Requests heartbeats on the stream until this watch ends or receives `turn`. After that `turn`, or if this is
+   * Requests heartbeats on the stream until this watch ends or receives `acquired`. After that, or if this is
    * explicitly false, progress notifications take their place: the node sends them only while it is current.
    *
    * @generated from field: optional bool heartbeats = 12;
    */
   heartbeats?: boolean | undefined;
+
+  /**
+   * With `notify_acquired`: the `lock` of the entry's put. A mutex if it is absent.
+   *
+   * @generated from field: quorate.v1.LockRequest lock = 13;
+   */
+  lock?: LockRequest | undefined;
 };
 
 /**
@@ -225,12 +232,12 @@ export type WatchReply = Message<"quorate.v1.WatchReply"> & {
     case: "ended";
   } | {
     /**
-     * The response to `notify_turn`. It is sent at most once, and the watch continues.
+     * The response to `notify_acquired`. It is sent at most once, and the watch continues.
      *
-     * @generated from field: quorate.v1.WatchTurn turn = 9;
+     * @generated from field: quorate.v1.WatchAcquired acquired = 9;
      */
-    value: WatchTurn;
-    case: "turn";
+    value: WatchAcquired;
+    case: "acquired";
   } | {
     /**
      * The response to `heartbeats`. It belongs to the stream, so the reply has no other fields.
@@ -275,11 +282,11 @@ export type WatchCreated = Message<"quorate.v1.WatchCreated"> & {
   revision: bigint;
 
   /**
-   * Confirms `notify_turn`.
+   * Confirms `notify_acquired`.
    *
-   * @generated from field: optional bool notifies_turn = 2;
+   * @generated from field: optional bool notifies_acquired = 2;
    */
-  notifiesTurn?: boolean | undefined;
+  notifiesAcquired?: boolean | undefined;
 
   /**
    * Confirms `heartbeats`.
@@ -297,12 +304,12 @@ export const WatchCreatedSchema: GenMessage<WatchCreated> = /*@__PURE__*/
   messageDesc(file_quorate_v1_watch, 4);
 
 /**
- * @generated from message quorate.v1.WatchTurn
+ * @generated from message quorate.v1.WatchAcquired
  */
-export type WatchTurn = Message<"quorate.v1.WatchTurn"> & {
+export type WatchAcquired = Message<"quorate.v1.WatchAcquired"> & {
   /**
-   * A revision at which the watched entry held the lock. 0 if the server cannot decide that: the client must then read
-   * the queue itself. This is not a progress notification: events of earlier revisions may still follow.
+   * A revision at which the watched entry held the lock. This is not a progress notification: events of earlier
+   * revisions may still follow.
    *
    * @generated from field: int64 revision = 1;
    */
@@ -310,10 +317,10 @@ export type WatchTurn = Message<"quorate.v1.WatchTurn"> & {
 };
 
 /**
- * Describes the message quorate.v1.WatchTurn.
- * Use `create(WatchTurnSchema)` to create a new message.
+ * Describes the message quorate.v1.WatchAcquired.
+ * Use `create(WatchAcquiredSchema)` to create a new message.
  */
-export const WatchTurnSchema: GenMessage<WatchTurn> = /*@__PURE__*/
+export const WatchAcquiredSchema: GenMessage<WatchAcquired> = /*@__PURE__*/
   messageDesc(file_quorate_v1_watch, 5);
 
 /**

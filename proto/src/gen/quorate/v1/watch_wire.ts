@@ -4,9 +4,9 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { WatchCancel, WatchCreate, WatchCreated, WatchEnded, WatchEvents, WatchInitial, WatchProgress, WatchReply, WatchRequest, WatchTurn } from "./watch_pb.js";
+import type { WatchAcquired, WatchCancel, WatchCreate, WatchCreated, WatchEnded, WatchEvents, WatchInitial, WatchProgress, WatchReply, WatchRequest } from "./watch_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
-import { readEntry, readError, readEvent, readStreamHeartbeat, writeEntry, writeError, writeEvent, writeStreamHeartbeat } from "./types_wire.js";
+import { readEntry, readError, readEvent, readLockRequest, readStreamHeartbeat, writeEntry, writeError, writeEvent, writeLockRequest, writeStreamHeartbeat } from "./types_wire.js";
 
 export function writeWatchRequest(w: WireWriter, m: Written<WatchRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
@@ -47,11 +47,16 @@ export function readWatchRequest(r: WireReader, end: number): WatchRequest {
 
 export function writeWatchCreate(w: WireWriter, m: Written<WatchCreate>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.lock !== undefined) {
+    const end = w.length;
+    writeLockRequest(w, m.lock);
+    w.lengthFrom(end, 106);
+  }
   if (m.heartbeats !== undefined) {
     w.bool(m.heartbeats, 96);
   }
-  if (m.notifyTurn !== undefined) {
-    w.bool(m.notifyTurn, 88);
+  if (m.notifyAcquired !== undefined) {
+    w.bool(m.notifyAcquired, 88);
   }
   if (m.sharedReplies !== false) {
     w.bool(m.sharedReplies, 80);
@@ -134,10 +139,14 @@ export function readWatchCreate(r: WireReader, end: number): WatchCreate {
         m.sharedReplies = r.bool();
         break;
       case 88:
-        m.notifyTurn = r.bool();
+        m.notifyAcquired = r.bool();
         break;
       case 96:
         m.heartbeats = r.bool();
+        break;
+      case 106:
+        if (m.lock !== undefined) r.leave();
+        m.lock = readLockRequest(r, r.end(end));
         break;
       default:
         r.leave();
@@ -179,9 +188,9 @@ export function writeWatchReply(w: WireWriter, m: Written<WatchReply>): void {
     writeStreamHeartbeat(w, m.reply.value);
     w.lengthFrom(end, 82);
   }
-  if (m.reply.case === "turn") {
+  if (m.reply.case === "acquired") {
     const end = w.length;
-    writeWatchTurn(w, m.reply.value);
+    writeWatchAcquired(w, m.reply.value);
     w.lengthFrom(end, 74);
   }
   if (m.alsoFor.length !== 0) {
@@ -263,7 +272,7 @@ export function readWatchReply(r: WireReader, end: number): WatchReply {
         break;
       case 74:
         if (m.reply.case !== undefined) r.leave();
-        m.reply = { case: "turn", value: readWatchTurn(r, r.end(end)) };
+        m.reply = { case: "acquired", value: readWatchAcquired(r, r.end(end)) };
         break;
       case 82:
         if (m.reply.case !== undefined) r.leave();
@@ -282,8 +291,8 @@ export function writeWatchCreated(w: WireWriter, m: Written<WatchCreated>): void
   if (m.heartbeats !== undefined) {
     w.bool(m.heartbeats, 24);
   }
-  if (m.notifiesTurn !== undefined) {
-    w.bool(m.notifiesTurn, 16);
+  if (m.notifiesAcquired !== undefined) {
+    w.bool(m.notifiesAcquired, 16);
   }
   if (m.revision != 0) {
     w.int64(m.revision, 8);
@@ -301,7 +310,7 @@ export function readWatchCreated(r: WireReader, end: number): WatchCreated {
         m.revision = r.int64();
         break;
       case 16:
-        m.notifiesTurn = r.bool();
+        m.notifiesAcquired = r.bool();
         break;
       case 24:
         m.heartbeats = r.bool();
@@ -314,16 +323,16 @@ export function readWatchCreated(r: WireReader, end: number): WatchCreated {
   return m;
 }
 
-export function writeWatchTurn(w: WireWriter, m: Written<WatchTurn>): void {
+export function writeWatchAcquired(w: WireWriter, m: Written<WatchAcquired>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
   if (m.revision != 0) {
     w.int64(m.revision, 8);
   }
 }
 
-export function readWatchTurn(r: WireReader, end: number): WatchTurn {
-  const m: WatchTurn = {
-    $typeName: "quorate.v1.WatchTurn",
+export function readWatchAcquired(r: WireReader, end: number): WatchAcquired {
+  const m: WatchAcquired = {
+    $typeName: "quorate.v1.WatchAcquired",
     revision: 0n,
   };
   while (r.at < end) {

@@ -115,7 +115,8 @@ function toPutResponse(result: PutResult, budget: ResponseBudget): Written<PutRe
   const response: Written<PutResponse> = {
     $typeName: "quorate.v1.PutResponse",
     revision: result.revision,
-    path: pathOf(result.key),
+    // A put that is only for a free lock may have written no key.
+    path: result.key === "" ? "" : pathOf(result.key),
     leaseId: result.lease ?? 0,
   };
   if (result.previous !== undefined) response.previous = toEntryWithin(budget, result.previous);
