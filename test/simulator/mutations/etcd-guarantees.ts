@@ -24,18 +24,13 @@ const watchStream = "server/src/api/etcd/watch/watch-stream.ts";
 export const etcdGuaranteeMutations: readonly Mutation[] = [
   bug(
     "etcd-entries-not-in-queue",
-    "the SDK and the fences ignore the entries of etcd clients, so each API has a holder of its own",
+    "grants and fences ignore the entries of etcd clients, so each API has a holder of its own",
     ["MUTEX", "FENCE"],
     ["etcdLocks", "locks"],
     {
       file: "server/src/state-machine/keys/etcd-contenders.ts",
       find: "if (entered !== undefined) this.#positions.add(entered);",
       replace: "",
-    },
-    {
-      file: "sdk/src/recipes/ownership/ownership-decision.ts",
-      find: "if (isBehindEtcd) {",
-      replace: "if (false) {",
     },
   ),
   bug(

@@ -1,50 +1,44 @@
 import type { Mutation } from "./mutation.js";
 
-const permitWait = "sdk/src/recipes/locks/permit-wait.ts";
+const standing = "server/src/state-machine/lock-standing.ts";
 const detached = "sdk/src/recipes/locks/detached-lock.ts";
 
 /** Bugs in semaphores, detached locks and `withLock`. */
 export const lockMutations: readonly Mutation[] = [
   {
-    name: "web-lock-ignores-the-other-mode",
-    wrong: "a lock manager grants shared and exclusive requests together",
+    name: "reader-overtakes-writers",
+    wrong: "a read lock is granted while a writer has its lock",
     violates: ["MUTEX"],
     theme: "coordination",
     options: { workloads: ["sharedLocks"] },
-    edits: [
-      {
-        file: "sdk/src/recipes/locks/read-write-lock.ts",
-        find: "others: [other]",
-        replace: "others: listeners ? [] : [other]",
-      },
-    ],
+    edits: [{ file: standing, find: "firstContender(mvcc, `${key}/write`),", replace: "" }],
   },
   {
     name: "permits-miscounted",
     wrong: "a semaphore gives one permit too many",
     violates: ["MUTEX"],
     theme: "coordination",
-    edits: [
-      {
-        file: permitWait,
-        find: "if (holders.length + ahead.length < permits) break;",
-        replace: "if (holders.length + ahead.length <= permits) break;",
-      },
-    ],
+    edits: [{ file: standing, find: "< mode.permits", replace: "<= mode.permits" }],
   },
   {
     name: "earlier-waiters-not-counted",
     wrong: "a waiter reserves no permits for the waiters ahead of it",
     violates: ["MUTEX"],
     theme: "coordination",
-    edits: [{ file: permitWait, find: "holders.length + ahead.length", replace: "holders.length" }],
+    edits: [{ file: standing, find: "holders + mvcc.permitEntries.count(queue, token)", replace: "holders" }],
   },
   {
     name: "new-holder-not-counted",
-    wrong: "a waiter that follows the semaphore forgets an earlier waiter that became a holder",
+    wrong: "a waiter counts only the holders that are older than itself",
     violates: ["MUTEX"],
     theme: "coordination",
-    edits: [{ file: permitWait, find: "before.add(event.path);", replace: "continue;" }],
+    edits: [
+      {
+        file: standing,
+        find: "holdersBeside(queue), mvcc.revision + 1",
+        replace: "holdersBeside(queue), token",
+      },
+    ],
   },
   {
     name: "detached-lock-released-by-its-acquirer",

@@ -26,9 +26,9 @@ export const ownershipMutations: readonly Mutation[] = [
     options: { workloads: ["sharedLocks"] },
     edits: [
       {
-        file: "sdk/src/recipes/locks/read-write-lock.ts",
-        find: "others: [other]",
-        replace: "others: shared ? [other] : []",
+        file: "server/src/state-machine/lock-standing.ts",
+        find: "firstContender(mvcc, `${key}/read`),",
+        replace: "",
       },
     ],
   },
@@ -51,9 +51,9 @@ export const ownershipMutations: readonly Mutation[] = [
     theme: "queues",
     edits: [
       {
-        file: "sdk/src/recipes/ownership/queue.ts",
-        find: "node.entry?.createRevision === token",
-        replace: "node.entry !== undefined",
+        file: "sdk/src/recipes/ownership/own-entry.ts",
+        find: "own.entry?.createRevision === token",
+        replace: "own.entry !== undefined",
       },
     ],
   },

@@ -203,14 +203,14 @@ export const stateMutations: readonly Mutation[] = [
   },
   {
     name: "lock-granted-without-looking-again",
-    wrong: "who waited for its predecessor to go takes the lock without looking whether it is first",
+    wrong: "the first waiter at a node is notified after any delete below the lock",
     violates: ["MUTEX"],
     edits: [
       {
-        file: "sdk/src/recipes/ownership/ownership-wait.ts",
-        find: "if (decision.isOwnEntryGone) throw goneError(client, entry);",
+        file: "server/src/operations/watches/lock-waiters.ts",
+        find: "events: () => this.#check(group),",
         replace:
-          "if (decision.isOwnEntryGone) throw goneError(client, entry); if (check.next === undefined && !client.lapsed) return;",
+          'events: () => { for (const waiter of this.#take(group, group.entries.ceiling("") ?? "")) waiter.acquired(machine.revision); },',
       },
     ],
   },

@@ -1,14 +1,10 @@
 import { afterEach, beforeEach, expect, it, type MockInstance, vi } from "vitest";
-import { op } from "../../../sdk/src/kv/op.js";
-import { listRequest, txnRequest } from "../../../sdk/src/kv/request.js";
-import { sequentialPath } from "../../../sdk/src/kv/sequential-path.js";
-import { frontOfQueue, placeInQueue } from "../../../sdk/src/recipes/ownership/queue.js";
-import { toList, toTxn } from "../../../server/src/api/native/requests.js";
 import { type CommandBody, type Result, StateMachine } from "../../../server/src/state-machine/index.js";
-import { OrderedCursor } from "../../../server/src/state-machine/keys/ordered-keys.js";
+import { OrderedCursor, OrderedKeys } from "../../../server/src/state-machine/keys/ordered-keys.js";
 
 let machine: StateMachine;
 let steps: MockInstance;
+let seeks: MockInstance;
 
 /** Creates a lock key with 2,000 descendants that are not queue entries. */
 beforeEach(() => {
@@ -18,10 +14,12 @@ beforeEach(() => {
     apply({ kind: "put", key: `/app/data/${i}`, value: "", lease: 0, ...flags });
   }
   steps = vi.spyOn(OrderedCursor.prototype, "next");
+  seeks = vi.spyOn(OrderedKeys.prototype, "ceiling");
 });
 
 afterEach(() => {
   steps.mockRestore();
+  seeks.mockRestore();
 });
 
 function apply(body: CommandBody): Result | undefined {
@@ -29,19 +27,11 @@ function apply(body: CommandBody): Result | undefined {
   return machine.apply(machine.appliedIndex + 1, 1, [command]).results[0];
 }
 
-it("the cost of applying a lock operation does not grow with the number of keys below the lock", () => {
-  const entered = { then: [op.put("/app", "", { sequential: true }), frontOfQueue("/app", "own")] };
-  expect(apply(toTxn(txnRequest(entered, undefined, 0)))).toMatchObject({ kind: "txn", succeeded: true });
-  expect(steps.mock.calls.length).toBeLessThan(100);
-});
-
-it("the cost of a waiter's queue check does not grow with the number of keys below the lock", async () => {
-  const list = vi.fn(async (path: string, options = {}) => {
-    expect(machine.read(toList(listRequest(path, options)))).toMatchObject({ kind: "range" });
-    return { revision: machine.revision, nodes: [], more: false };
-  });
-  const entry = { key: "/app", path: sequentialPath("/app", 1), token: 1 };
-  await placeInQueue({ list }, entry, new AbortController().signal);
-  expect(list).toHaveBeenCalledOnce();
-  expect(steps.mock.calls.length).toBeLessThan(100);
+it("the cost of taking and releasing a lock does not grow with the number of keys below it", () => {
+  const { lease } = apply({ kind: "grant", ttlMs: 10_000, lease: 0, session: false });
+  const lock = { kind: "mutex", permits: 0, onlyIfFree: false };
+  const { key, revision } = apply({ kind: "put", key: "/app", value: "", lease, sequential: true, lock });
+  expect(machine.standingOf("/app", lock, revision)).toBe("holds");
+  expect(apply({ kind: "delete", key, subtree: true })).toMatchObject({ deleted: 1 });
+  expect(steps.mock.calls.length + seeks.mock.calls.length).toBeLessThan(100);
 });
