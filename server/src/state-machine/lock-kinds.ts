@@ -31,7 +31,8 @@ export function checkOneKind(mvcc: Mvcc, queue: Key): ErrorResult | undefined {
   // One lookup shows that a mutex has no inner queue, of which `held` would come first.
   const hasInner = (mvcc.live.ceiling(`${queue}/held/`) ?? subtreeEnd(queue)) < subtreeEnd(queue);
   for (const [rival, key, kind] of [...(hasInner ? innerRivals(queue) : []), ...outerRivals(queue)]) {
-    const first = firstQueued(mvcc, rival);
+    // Readers and permits are held behind ordinary keys too. A mutex is not, so its search can end at one.
+    const first = firstQueued(mvcc, rival, rival === key ? undefined : isItem);
     if (first !== undefined && !isItem(first)) return inUse(key, `${kind} (${shownKey(first.key)})`);
   }
   // An etcd client counts as a writer of a read-write lock, but does not wait for a semaphore's next holder.
