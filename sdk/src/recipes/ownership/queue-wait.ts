@@ -1,5 +1,5 @@
 import { holdersOf } from "#common/recipes/lock-queues";
-import { DeadlineExceeded, Fenced, type QuorateError } from "../../errors/quorate-error.js";
+import { DeadlineExceeded, Fenced, InvalidArgument, type QuorateError } from "../../errors/quorate-error.js";
 import type { LockMode } from "../../kv/lock-put.js";
 import { op } from "../../kv/op.js";
 import { sequentialPath } from "../../kv/sequential-path.js";
@@ -54,9 +54,12 @@ export async function waitInQueue(
   const { entry, holdsLock } = request.entered ?? (await enterQueue(client, request, signal));
   listeners.onQueued?.(entry);
   const own = new OwnEntry(client, entry, holdsLock ? undefined : mode);
+  /** Set if the node has ended the wait, because the entry can never hold its lock. */
+  let refusal: InvalidArgument | undefined;
   // The entry may have been deleted because the session was revoked. The response to a removal shows that,
   // and aborts `stop` with the session's error, which takes precedence.
   own.onGone((reason) => {
+    if (reason instanceof InvalidArgument) refusal = reason;
     void waitForRemoval(client, leaveQueue(client, entry), signal).then(() => stop.abort(reason));
   });
   // A semaphore's waiter must write as soon as it is notified, and cannot afford to find a failed node only then.
@@ -78,8 +81,9 @@ export async function waitInQueue(
     own.stop();
     const removal = leaveQueue(client, entry);
     listeners.onLeave?.(removal);
+    keepDespiteAbort(refusal);
     // An abort does not wait. After an error, the caller's next attempt must not find the entry.
-    if (signal.aborted) throw error;
+    if (signal.aborted) throw refusal ?? error;
     if (!(error instanceof Fenced)) keepDespiteAbort(error);
     await waitForRemoval(client, removal, signal);
     throw error;
