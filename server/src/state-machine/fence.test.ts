@@ -33,6 +33,17 @@ describe("fences", () => {
     expect(t.text("/x")).toBe("1");
   });
 
+  it("a fence of several locks requires each of them, and names the one that is lost", () => {
+    const { t, first, tokens } = locked();
+    const own = queued("/a", t.run(put("/a", "", { sequential: true, lease: first })).revision);
+    const [held, waiting] = tokens.map((token) => queued("/lock", token));
+    const write = (fence: Fence, ...others: Fence[]) => t.run(put("/x"), { ...fence, others });
+    const lost = { code: "FENCED", message: `"/lock" is not held under token ${waiting.token}` };
+    expect([write(own, held, waiting), write(waiting, own)]).toMatchObject([lost, lost]);
+    expect(t.text("/x")).toBeUndefined();
+    expect(write(own, held, { ...waiting, owner: "anyQueued" }).kind).toBe("put");
+  });
+
   it("a shared fence accepts the token of any queued entry, and no other", () => {
     const { t, first, tokens } = locked();
     const shared = (token: number): Fence => ({ key: "/lock", token, owner: "anyQueued" });

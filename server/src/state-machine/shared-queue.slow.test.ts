@@ -100,7 +100,13 @@ describe("from feature level 14", () => {
         t.flush();
         if (action === "restart") t.restart();
         const expected = entries().flatMap((entry) => (entered.has(entry.createRevision) ? entry.key : []));
-        expect(t.machine.lockHolder("/l")?.key).toBe(expected[0]);
+        const isHolder = ({ createRevision: token }) =>
+          t.machine.checkFence({ key: "/l", token, owner: "firstContender" }) === undefined;
+        expect(
+          entries()
+            .filter(isHolder)
+            .map((entry) => entry.key),
+        ).toEqual(expected.slice(0, 1));
         if (t.machine.revision > 0) past.set(t.machine.revision, expected);
       }
       for (const [revision, expected] of past) {

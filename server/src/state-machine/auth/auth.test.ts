@@ -86,6 +86,35 @@ describe("a command", () => {
     expect(machine.machine.read(range("/held/x"))).toMatchObject({ count: 1 });
   });
 
+  it.each([
+    ["mutex", "/l", ["/l"]],
+    ["read", "/l/read", ["/l/read"]],
+    ["write", "/l/write", ["/l/write"]],
+    ["semaphore", "/l/turn", ["/l/turn", "/l/held"]],
+  ])("a %s entry needs permission to list its lock, and to write its queues", (kind, queue, written) => {
+    const rules = [
+      allow("/l", { rights: ["list"] }),
+      ...written.map((key) => allow(key, { rights: ["write"] })),
+    ];
+    const lock = { kind, permits: kind === "semaphore" ? 1 : 0, onlyIfFree: false };
+    const contend = (given: Rule[]) => as(guarded(given), anna, put(queue, "", { sequential: true, lock }));
+    expect(contend(rules)).toBe("put");
+    for (const at of rules.keys()) expect(contend(rules.toSpliced(at, 1))).toBe("PERMISSION_DENIED");
+    const partly = allow("/l/other", { deny: true, rights: ["list"] });
+    expect(contend([...rules, partly])).toBe("PERMISSION_DENIED");
+  });
+
+  it("a fence needs permission to list each of its locks", () => {
+    const machine = guarded([allow("/a"), allow("/l", { rights: ["list"] })]);
+    const under = (...keys: string[]) => {
+      const [first, ...others] = keys.map((key): Fence => ({ key, token: 1, owner: "firstContender" }));
+      return as(machine, anna, put("/a"), { ...first, others });
+    };
+    expect(under("/l/1", "/l/2", "/l/3")).toBe("FENCED");
+    expect(under("/l/1", "/l/2", "/held")).toBe("PERMISSION_DENIED");
+    expect(under("/held", "/l/2")).toBe("PERMISSION_DENIED");
+  });
+
   it("a subtree operation is rejected if any part of the subtree is denied", () => {
     const machine = guarded([allow(""), allow("/a/secret", { deny: true, rights: ["list", "delete"] })]);
     const subtree = (key: string): DeleteRange => ({ ...del(key), subtree: true });
