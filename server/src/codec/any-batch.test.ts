@@ -34,6 +34,21 @@ const fence = fc.record(
   },
   plain,
 );
+const otherLock = fc.record(
+  { key: latin1(9), token: number, owner: fc.constantFrom("firstContender" as const, "anyQueued" as const) },
+  plain,
+);
+const jointFence = fc
+  .tuple(fence, fc.array(otherLock, { minLength: 1, maxLength: 12 }))
+  .map(([first, others]) => ({ ...first, others }));
+const lock = fc.record(
+  {
+    kind: fc.constantFrom("mutex" as const, "read" as const, "write" as const, "semaphore" as const),
+    permits: number,
+    onlyIfFree: fc.boolean(),
+  },
+  plain,
+);
 const put = fc.record(
   {
     kind: fc.constant("put" as const),
@@ -46,6 +61,7 @@ const put = fc.record(
     ignoreLease: fc.boolean(),
     ttlMs: number.map((ms) => ms || undefined),
     unlessEtcdQueued: fc.constantFrom(true as const, undefined),
+    lock: fc.option(lock, { nil: undefined, freq: 2 }),
   },
   plain,
 );
@@ -58,7 +74,7 @@ const command: fc.Arbitrary<Command> = fc.record(
     user: fc.constantFrom(undefined, "anna"),
     attributed: fc.constantFrom(undefined, true as const),
     byOperator: fc.constantFrom(undefined, true as const),
-    fence: fc.option(fence, { nil: undefined, freq: 4 }),
+    fence: fc.option(fc.oneof(fence, jointFence), { nil: undefined, freq: 4 }),
     body: fc.oneof({ weight: 5, arbitrary: put }, fc.constant(del("/gone"))),
   },
   plain,

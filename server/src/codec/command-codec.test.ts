@@ -46,6 +46,10 @@ describe("command codec", () => {
   const bodies: CommandBody[] = [
     put("/k\0\xff", "\0\xff", { lease: 2 ** 52, sequential: true, returnPrevious: true }),
     put("/k", "", { ignoreValue: true, ignoreLease: true }),
+    put("/l", "", { sequential: true, lease: 1, lock: { kind: "mutex", permits: 0, onlyIfFree: false } }),
+    put("/l/read", "", { lock: { kind: "read", permits: 0, onlyIfFree: true } }),
+    put("/l/write", "", { lock: { kind: "write", permits: 0, onlyIfFree: false } }),
+    put("/l/turn", "", { lock: { kind: "semaphore", permits: 2 ** 52, onlyIfFree: true } }),
     del("/k", { subtree: true, returnPrevious: true }),
     del("/k", { end: "/l" }),
     del("/k", { end: "" }),
@@ -136,6 +140,16 @@ describe("command codec", () => {
       expect(decodeBatch(bytes).commands[0]?.fence).toEqual(fence);
     },
   );
+
+  it("keeps the further locks of a fence", () => {
+    const others = [
+      { key: "/caf\xc3\xa9", token: 2 ** 52, owner: "firstContender" },
+      { key: "/rw/read", token: 6, owner: "anyQueued" },
+    ];
+    const fence = { key: "/lock", token: 5, owner: "firstContender", others };
+    const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [{ ...plain, fence, body: put("/a") }] });
+    expect(decodeBatch(bytes).commands[0]?.fence).toEqual(fence);
+  });
 
   it("a new command is attributed to its user, and may grant a lease with any ID", () => {
     const proposed = (command) =>

@@ -7,10 +7,10 @@ import { put, TestMachine } from "../state-machine/machine.test-support.js";
 import { StateReader } from "./state-reader.js";
 
 /** Creates a node that has partly applied an entry with 100 puts. */
-function halfApplied() {
+function halfApplied(first = put("/0")) {
   const { machine } = new TestMachine();
   const barrier = new ApplyBarrier();
-  const puts = Array.from({ length: 100 }, (_, at) => sessionless(put(`/${at}`)));
+  const puts = Array.from({ length: 100 }, (_, at) => sessionless(at === 0 ? first : put(`/${at}`)));
   machine.beginStep(1);
   const entry = machine.begin(1, 1, puts);
   entry.step();
@@ -53,4 +53,13 @@ it("reads the state that a snapshot installed during the wait, and revokes the v
   }));
   expect([found.revision, found.quotas]).toEqual([1, []]);
   expect(() => found.view.revision).toThrow(/revoked/);
+});
+
+it("does not say that an entry holds its lock while a later command is half-applied", () => {
+  const { machine, entry, state } = halfApplied(put("/l", "", { sequential: true }));
+  const holdsLock = () =>
+    state.holdsLock("/l", { kind: "mutex", permits: 0, onlyIfFree: false }, { key: "/l/1", revision: 1 });
+  expect([holdsLock(), machine.isApplied]).toEqual([false, false]);
+  entry.finish();
+  expect(holdsLock()).toBe(true);
 });

@@ -5,10 +5,12 @@ import {
   GetRequestSchema,
   GrantRequestSchema,
   ListRequestSchema,
+  LockKind,
   PutRequestSchema,
   TxnRequestSchema,
 } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
+import { bounds } from "../../bounds.js";
 import { checkedGrant } from "../../operations/limits/mutation-bounds.js";
 import type { Txn } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
@@ -21,6 +23,8 @@ function compareWith(target: Target, value: bigint): unknown {
   return toTxn(create(TxnRequestSchema, { compares: [compare] }));
 }
 
+const entry = { path: "/a", sequential: true, leaseId: 1n };
+
 /** Every numeric request field that becomes part of a command or a read. */
 const numbers: Record<string, (value: bigint) => unknown> = {
   version: (value) => compareWith("version", value),
@@ -28,6 +32,12 @@ const numbers: Record<string, (value: bigint) => unknown> = {
   modRevision: (value) => compareWith("modRevision", value),
   "ttl of a grant": (value) => checkedGrant(toGrant(create(GrantRequestSchema, { ttlMs: value }))),
   "fencing token": (value) => toFence(create(FenceSchema, { key: "/a", token: value })),
+  "token of a further lock": (value) =>
+    toFence(create(FenceSchema, { key: "/a", token: 1n, others: [{ key: "/b", token: value }] })),
+  "number of permits": (permits) =>
+    toPut(
+      create(PutRequestSchema, { ...entry, path: "/a/turn", lock: { kind: LockKind.SEMAPHORE, permits } }),
+    ),
   "revision of a get": (value) => toGet(create(GetRequestSchema, { path: "/a", revision: value })),
   "revision of a list": (value) => toList(create(ListRequestSchema, { path: "/a", revision: value })),
   "limit of a list": (value) => toList(create(ListRequestSchema, { path: "/a", limit: value })),
@@ -95,4 +105,52 @@ describe("a path", () => {
   it.each([" ", "~", "\u00a0", "é", "\u{1f511}"])("accepts a path containing %j", (character) => {
     expect(() => toGet(create(GetRequestSchema, { path: `/a${character}b` }))).not.toThrow();
   });
+});
+
+describe("a put with `lock`", () => {
+  it.each([
+    ["/a", { kind: LockKind.UNSPECIFIED }, { kind: "mutex", permits: 0, onlyIfFree: false }],
+    ["/a/read", { kind: LockKind.MUTEX, onlyIfFree: true }, { kind: "mutex", permits: 0, onlyIfFree: true }],
+    ["/a/read", { kind: LockKind.READ }, { kind: "read" }],
+    ["/a/write", { kind: LockKind.WRITE }, { kind: "write" }],
+    ["/a/turn", { kind: LockKind.SEMAPHORE, permits: 3n }, { kind: "semaphore", permits: 3 }],
+  ])("joins %s, also behind etcd clients", (path, given, lock) => {
+    const command = toPut(create(PutRequestSchema, { ...entry, path, lock: given }));
+    expect(command).toMatchObject({ key: path, lock, unlessEtcdQueued: undefined });
+  });
+
+  it.each([
+    [{ sequential: false }, "must be sequential"],
+    [{ leaseId: 0n }, "have a lease"],
+    [{ lock: { kind: 9 } }, "unknown kind of lock 9"],
+    [{ lock: { kind: LockKind.READ } }, "is KEY/read"],
+    [{ path: "/read", lock: { kind: LockKind.READ } }, "is KEY/read"],
+    [{ path: "/a/read", lock: { kind: LockKind.WRITE } }, "is KEY/write"],
+    [{ path: "/a/held", lock: { kind: LockKind.SEMAPHORE, permits: 1n } }, "is KEY/turn"],
+    [{ path: "/a/turn", lock: { kind: LockKind.SEMAPHORE } }, "a semaphore needs `permits`"],
+    [{ lock: { permits: 1n } }, "no other kind of lock has any"],
+  ])("is rejected if it is malformed (%#)", (fields, reason) => {
+    expect(() => toPut(create(PutRequestSchema, { ...entry, lock: {}, ...fields }))).toThrow(
+      expect.objectContaining({ code: "INVALID_ARGUMENT", message: expect.stringContaining(reason) }),
+    );
+  });
+
+  it("is rejected in a transaction", () => {
+    const otherwise = [{ operation: { case: "put", value: { ...entry, lock: {} } } }];
+    expect(() => toTxn(create(TxnRequestSchema, { otherwise }))).toThrow("cannot be part of a transaction");
+  });
+});
+
+it("a fence has a limited number of locks, each with its own rule", () => {
+  const fenceOf = (locks: number) => {
+    const others = Array.from({ length: locks - 1 }, (_, at) => ({ key: "/b", token: 2n, shared: at === 0 }));
+    return toFence(create(FenceSchema, { key: "/a", token: 1n, others }));
+  };
+  expect(fenceOf(1).others).toBeUndefined();
+  expect(fenceOf(3).others).toEqual([
+    { key: "/b", token: 2, owner: "anyQueued" },
+    { key: "/b", token: 2, owner: "firstContender" },
+  ]);
+  expect(fenceOf(bounds.fenceLocksMax).others).toHaveLength(127);
+  expect(() => fenceOf(bounds.fenceLocksMax + 1)).toThrow(expect.objectContaining({ code: "TOO_LARGE" }));
 });

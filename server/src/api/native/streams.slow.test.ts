@@ -213,6 +213,8 @@ async function settled(measure: () => number): Promise<number> {
 }
 
 it("withholds progress only from lock holders while the node is not current", async () => {
+  const { key: path } = node.state.run(put("/a", "", { sequential: true, lease: node.state.session() }));
+  Array.from(node.watches.dispatch(node.state.applied.changes));
   const call = openWatches();
   const replies: WatchReply[] = [];
   call.on("data", (reply) => replies.push(reply));
@@ -220,14 +222,14 @@ it("withholds progress only from lock holders while the node is not current", as
     replies.filter(({ reply }) => reply.case === kind).map(({ watchId }) => Number(watchId));
   const watches = [
     { watchId: 1n, heartbeats: false },
-    { watchId: 2n, heartbeats: true, notifyTurn: true },
+    { watchId: 2n, heartbeats: true, notifyAcquired: true },
     { watchId: 3n, heartbeats: false },
     { watchId: 4n, heartbeats: true },
     { watchId: 5n },
   ];
   for (const watch of watches)
-    call.write(request({ case: "create", value: { path: "/a", progress: true, ...watch } }));
-  await eventuallyPasses(() => expect([idsOf("created").length, idsOf("turn")]).toEqual([5, [2]]));
+    call.write(request({ case: "create", value: { path, progress: true, ...watch } }));
+  await eventuallyPasses(() => expect([idsOf("created").length, idsOf("acquired")]).toEqual([5, [2]]));
   await pause(apiBounds.holderProgressAgeMs + 100);
   replies.length = 0;
   node.waiting = [];
