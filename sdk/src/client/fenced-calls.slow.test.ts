@@ -116,9 +116,11 @@ it.each(Object.keys(fenced))("%s takes a fence, and gets the implicit one", asyn
     seen.implicit = await write({});
     seen.explicit = await write({ fence: lock });
     node.watches.withholdsEvents = false;
+    const { sessionSignal } = client;
     await node.store.endLease(client.sessionId);
-    await client.get("/probe").catch(() => undefined);
-    await untilAborted(signal);
+    // The lock's watch may report the loss before the client knows that its session has ended.
+    node.breakSessions();
+    await Promise.all([untilAborted(signal), untilAborted(sessionSignal)]);
     await client.lock("/held");
     lost.open();
     seen.withoutContext = await withoutContext;
