@@ -17,7 +17,6 @@ it("an error names the call that the application made, and not the requests behi
     "message.done": (signal) => message.done({ signal }),
     "queue.count": (signal) => mail.count({ signal }),
     "queue.redrive": (signal) => mail.redrive({ signal }),
-    tryLock: (signal) => client.tryLock("/l/a", { signal }),
     renewLock: (signal) => client.renewLock(detached, { signal }),
     releaseLock: (signal) => client.releaseLock(detached, { signal }),
     grantLease: (signal) => client.grantLease(5_000, { signal }),
@@ -27,6 +26,8 @@ it("an error names the call that the application made, and not the requests behi
     expect(error.message).toBe(`${name}: aborted before it was sent`);
     expect(error.stack).toContain(error.message);
   }
+  // Like every acquisition, it names its lock.
+  await expect(client.tryLock("/l/a", { signal: AbortSignal.abort() })).rejects.toThrow(/^\/l\/a: aborted/);
 });
 
 it("an error inside the function of a lock keeps the name of its own call", async () => {

@@ -97,7 +97,7 @@ it.each([
   const waiter = await open(first);
   await holder.lock("/lock");
   const next = expect(waiter.lock("/lock")).rejects.toMatchObject({ code: "CLOSED" });
-  await eventually(() => first.watches.creates.some(({ notifyTurn }) => notifyTurn));
+  await eventually(() => first.watches.creates.some(({ notifyAcquired }) => notifyAcquired));
   second.leaderEndpoint = second.endpoint;
   first.announceLeader(second.endpoint);
   await (follows ? eventually(() => second.watches.creates.length > 0) : pause(300));

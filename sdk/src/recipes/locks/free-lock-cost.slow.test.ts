@@ -21,6 +21,8 @@ const below = (node, directory) =>
 
 const free = {
   lock: (client, options) => client.lock("/l", options),
+  tryLock: (client, options) => client.tryLock("/l", options),
+  trySemaphore: (client, options) => client.trySemaphore("/l", 1, options),
   readLock: (client, options) => client.readLock("/l", options),
   writeLock: (client, options) => client.writeLock("/l", options),
   semaphore: (client, options) => client.semaphore("/l", 1, options),
@@ -28,12 +30,13 @@ const free = {
 };
 
 describe.each(Object.entries(free))("a free %s", (_name, acquire) => {
-  it("takes one transaction, and its token is a valid fence", async () => {
+  it("takes one put, its token is a valid fence, and its release takes one delete", async () => {
     const node = await startNode();
     const client = await open(node);
     let held: unknown;
-    expect(await roundTrips(node, async () => (held = await acquire(client)))).toEqual([["txn"]]);
+    expect(await roundTrips(node, async () => (held = await acquire(client)))).toEqual([["put"]]);
     await client.put("/data", "", { fence: held });
+    expect(await roundTrips(node, () => held[Symbol.asyncDispose]())).toEqual([["delete"]]);
   });
 
   it("is acquired once if the response is lost", async () => {
@@ -62,11 +65,11 @@ describe.each(Object.entries(free))("a free %s", (_name, acquire) => {
   });
 });
 
-it("a read lock takes one transaction beside any number of readers", async () => {
+it("a read lock takes one put beside any number of readers", async () => {
   const node = await startNode();
   const client = await open(node);
   await Promise.all(Array.from({ length: 40 }, () => client.readLock("/l")));
-  expect(await roundTrips(node, () => client.readLock("/l"))).toEqual([["txn"]]);
+  expect(await roundTrips(node, () => client.readLock("/l"))).toEqual([["put"]]);
 });
 
 it.each([
@@ -86,14 +89,14 @@ it.each([
 });
 
 describe("a semaphore", () => {
-  it("that is in use gives a free permit without a read", async () => {
+  it("that is in use gives a free permit for one put", async () => {
     const node = await startNode();
     const client = await open(node);
     await client.semaphore("/l", 3);
-    expect(await roundTrips(node, () => client.semaphore("/l", 3))).toEqual([["txn"], ["txn"]]);
+    expect(await roundTrips(node, () => client.semaphore("/l", 3))).toEqual([["put"]]);
   });
 
-  it("counts more holders than a transaction lists", async () => {
+  it("counts many holders", async () => {
     const client = await open(await startNode());
     await Promise.all(Array.from({ length: 20 }, () => client.semaphore("/l", 20)));
     const waits = Promise.withResolvers();
@@ -118,7 +121,7 @@ describe("a semaphore", () => {
 it("a free detached lock gets its lease and moves to it in one round trip", async () => {
   const node = await startNode();
   const client = await open(node);
-  expect(await roundTrips(node, () => client.lockDetached("/l", 5_000))).toEqual([["txn"], ["grant", "put"]]);
+  expect(await roundTrips(node, () => client.lockDetached("/l", 5_000))).toEqual([["put"], ["grant", "put"]]);
 });
 
 it("lockAll takes the free keys behind a busy one in one round trip", async () => {

@@ -25,7 +25,7 @@ const queue = (node: ScriptedNode): string[] =>
 async function releaseUnanswered(node: ScriptedNode, lock: Lock): Promise<{ promise: Promise<void> }> {
   let deletes = 0;
   node.onOperation = (operation) => {
-    if (operation.operation.case !== "txn") return { kind: "serve" };
+    if (operation.operation.case !== "delete") return { kind: "serve" };
     deletes += 1;
     return { kind: "ignore" };
   };
@@ -119,32 +119,27 @@ describe("a lock", () => {
     await client.put("/l/a", "two shirts", { sequential: true });
     await expect(client.lock("/l/a")).rejects.toMatchObject({
       code: "INVALID_ARGUMENT",
-      message: expect.stringContaining("is a sequential key"),
+      message: expect.stringContaining("an ordinary sequential key is ahead"),
     });
     await expect(client.tryLock("/l/a")).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
-    await eventually(() => queue(node).length === 1);
+    expect(queue(node)).toHaveLength(1);
     expect(await client.leader("/l/a")).toBeUndefined();
   });
 
-  it("reads only a small part of a long lock queue to find the predecessor", async () => {
+  it("a waiter reads nothing of a long queue, and watches only its own entry", async () => {
     const node = await startNode();
     const client = await open(node);
-    const others = Array.from({ length: 20 }, () => "/other");
-    for (let waiters = 0; waiters < 500; waiters += 1) {
-      const queued = node.store.put("/l/write", "", { sequential: true, lease: client.sessionId });
-      await Promise.all([queued, ...others.map((path) => node.store.put(path))]);
-    }
-    const before = queue(node);
-    const stop = new AbortController();
-    // The server reports the grant of a mutex, but a writer must find its predecessor itself.
-    const waits = expect(client.writeLock("/l", { signal: stop.signal })).rejects.toThrow("aborted");
-    await eventually(() => node.watches.creates.some(({ path }) => path === before.at(-1)));
-    const nodesRead = node.results.flatMap(({ result }) =>
-      result.case === "list" ? result.value.nodes : [],
+    const lease = await node.store.createSession(60_000);
+    await Promise.all(
+      Array.from({ length: 500 }, () => node.store.put("/l/write", "", { sequential: true, lease })),
     );
-    expect(nodesRead.length).toBeLessThan(50);
-    stop.abort();
-    await waits;
+    const waits = client.writeLock("/l");
+    await eventually(() => node.watches.creates.length === 1);
+    await node.store.endLease(lease);
+    await using lock = await waits;
+    expect(node.watches.creates.map(({ path }) => path)).toEqual([lock.path]);
+    const sent = node.operations.map(({ operation }) => operation.case);
+    expect(sent.filter((kind) => kind !== "keepAlive")).toEqual(["put"]);
   });
 
   it("a holder detects that its entry was deleted and recreated, even if those events were compacted", async () => {
@@ -225,7 +220,7 @@ describe("a lock", () => {
     const client = await open(node);
     let silent = true;
     node.onOperation = (operation) =>
-      silent && operation.operation.case === "txn" ? { kind: "apply-silently" } : { kind: "serve" };
+      silent && operation.operation.case === "put" ? { kind: "apply-silently" } : { kind: "serve" };
     await expect(client.lock("/l", { timeoutMs: 100 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
     await eventually(() => queue(node).length === 1);
     silent = false;

@@ -184,10 +184,11 @@ describe("several locks", () => {
     await client.transact(async (tx) => tx.put("/b", `${(await tx.get("/a"))?.text()}`), { fence });
     expect((await client.txn({ then: [op.get("/b")], fence })).results).toHaveLength(1);
     expect(await client.delete("/b", { fence })).toMatchObject({ deleted: 1 });
-    await expect(client.grantLease(5_000, { fence })).rejects.toThrow("takes only one lock");
+    const { id } = await client.grantLease(5_000, { fence });
+    await client.revokeLease(id, { fence });
+    expect(node.store.leases).not.toContain(id);
   });
 
-  // The node is a real server, so this also pins the wording by which the SDK recognizes the rejection.
   it.each(
     Object.entries({
       put: (fence) => client.put("/a", "", { fence }),
@@ -198,6 +199,8 @@ describe("several locks", () => {
       "failing txn": (fence) => client.txn({ compares: [compare.exists("/no")], fence }),
       read: (fence) => client.txn({ then: [op.get("/a")], fence }),
       transact: (fence) => client.transact((tx) => tx.put("/a", ""), { fence }),
+      grant: (fence) => client.grantLease(5_000, { fence }),
+      revoke: async (fence) => client.revokeLease((await client.grantLease(5_000)).id, { fence }),
       send: (fence) => client.queue("/mail").send("", { fence }),
     }),
   )("the cluster rejects a %s if only the last of its locks is lost", async (_name, write) => {
@@ -207,22 +210,23 @@ describe("several locks", () => {
     await other.delete(fence.locks[2].path);
     await expect(write(fence)).rejects.toMatchObject({
       code: "FENCED",
-      message: expect.stringContaining("one of the locks that fence this write"),
+      message: expect.stringContaining(`"/l/102" is not held under token ${fence.locks[2].token}`),
     });
     expect(queued().filter((path) => !path.startsWith("/l/"))).toEqual([]);
   });
 
-  it("refuses a list of locks that lockAll did not return, which may name a waiter", async () => {
-    const fence = { locks: [await client.lock("/l/a"), await client.lock("/l/b")] };
-    await expect(client.put("/a", "", { fence })).rejects.toThrow(/^put: .*result of lockAll/);
+  it("accepts any list of locks as a fence, but not one that names a waiter", async () => {
+    const locks = [await client.lock("/l/a"), await client.readLock("/l/b"), await client.readLock("/l/b")];
+    await client.put("/a", "", { fence: { locks } });
+    await node.store.put("/l/a", "", { sequential: true, lease: client.sessionId });
+    const fence = { locks: [...locks, { key: "/l/a", token: node.store.revision }] };
+    await expect(client.put("/a", "", { fence })).rejects.toMatchObject({ code: "FENCED" });
   });
 
-  it("says that the locks count against the limit of a transaction", async () => {
-    const then = keysOf(65).map((key) => op.put(`/data${key}`, ""));
-    await expect(client.withLock(keysOf(65), () => client.txn({ then }))).rejects.toMatchObject({
-      code: "TOO_LARGE",
-      message: expect.stringMatching(/^txn: .*128 operations.*65 locks/),
-    });
+  it("100 locks leave a transaction all of its 128 operations", async () => {
+    const then = keysOf(128).map((key) => op.put(`/data${key}`, ""));
+    const { results } = await client.withLock(keysOf(100), () => client.txn({ then }));
+    expect(results).toHaveLength(128);
   });
 
   it("withLock runs its function under several keys, and releases them", async () => {

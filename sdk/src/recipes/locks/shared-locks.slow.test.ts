@@ -173,8 +173,11 @@ describe("a semaphore", () => {
 
   it("takes no permit if the queue entry is deleted while the put is in flight", async () => {
     const { node, clients } = await cluster(1);
-    // Only a semaphore that is in use is entered through its queue.
-    const other = await at(clients, 0).semaphore("/s", 2);
+    // Only a semaphore that is full is entered through its queue.
+    const [other, leaving] = [
+      await at(clients, 0).semaphore("/s", 2),
+      await at(clients, 0).semaphore("/s", 2),
+    ];
     node.watches.withholdsEvents = true;
     node.onOperation = ({ operation }) => {
       const [first] = operation.case === "txn" ? operation.value.then : [];
@@ -183,7 +186,8 @@ describe("a semaphore", () => {
       if (takes) for (const path of below(node, "/s/turn")) void node.store.delete(path);
       return { kind: "serve" };
     };
-    await expect(at(clients, 0).semaphore("/s", 2)).rejects.toMatchObject({ code: "FENCED" });
+    const waiting = at(clients, 0).semaphore("/s", 2, { onWait: () => void leaving.release() });
+    await expect(waiting).rejects.toMatchObject({ code: "FENCED" });
     expect(below(node, "/s/held")).toEqual([other.path]);
   });
 

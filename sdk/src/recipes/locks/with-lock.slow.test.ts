@@ -88,7 +88,7 @@ describe("withLock", () => {
     const node = await startNode();
     const client = await open(node, { requestTimeoutMs: 200 });
     const work = (): string => {
-      node.onOperation = ({ operation }) => ({ kind: operation.case === "txn" ? "ignore" : "serve" });
+      node.onOperation = ({ operation }) => ({ kind: operation.case === "delete" ? "ignore" : "serve" });
       return "done";
     };
     expect(await client.withLock("/l", work)).toBe("done");

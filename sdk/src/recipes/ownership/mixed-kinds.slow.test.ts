@@ -85,7 +85,6 @@ it("a key takes another kind once it is free, and the first of simultaneous requ
 it("a request that is being rejected does not make the key's own kind fail", async () => {
   const client = await open(await startNode());
   const first = await client.readLock(KEY);
-  // The second reader is queued before the mutex has removed its entry.
   const [mutex, second] = await Promise.allSettled([client.lock(KEY), client.readLock(KEY)]);
   expect(mutex).toMatchObject({ reason: refusal });
   expect([first.held, second.value?.held]).toEqual([true, true]);
@@ -101,7 +100,7 @@ it("a free mutex with a few keys below it takes one request", async () => {
     return { kind: "serve" };
   };
   await client.lock(KEY);
-  expect(sent).toEqual(["txn"]);
+  expect(sent).toEqual(["put"]);
 });
 
 it("a write lock can protect a directory of sequential keys", async () => {

@@ -81,7 +81,7 @@ describe("runWhileLocked and runWhileLeading", () => {
     await eventually(() => queue(node).length === 2);
     let refusals = 0;
     node.onOperation = ({ operation }) => {
-      if (operation.case !== "txn" || ++refusals > 2) return { kind: "serve" };
+      if (operation.case !== "put" || ++refusals > 2) return { kind: "serve" };
       return { kind: "answer", code: ErrorCode.SPACE_EXCEEDED };
     };
     await node.store.endLease(client.sessionId);

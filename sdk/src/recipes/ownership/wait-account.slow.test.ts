@@ -23,10 +23,10 @@ const queued = (node: ScriptedNode, count: number) =>
   eventually(() => [...node.store.entries.keys()].filter((path) => path.startsWith("/l/")).length === count);
 
 it.each([
-  ["lock", [], ["txn"]],
-  ["readLock", [], ["txn"]],
-  ["writeLock", [], ["txn"]],
-  ["semaphore", [2], ["txn"]],
+  ["lock", [], ["put"]],
+  ["readLock", [], ["put"]],
+  ["writeLock", [], ["put"]],
+  ["semaphore", [2], ["put"]],
 ])("a successful %s sends no request for an explanation or a warning", async (call, more, requests) => {
   const node = await startNode();
   const client = await open(node);
@@ -44,15 +44,13 @@ it("a lock that is acquired after a wait sends no request for an explanation", a
   await queued(node, 2);
   await held.release();
   await waiting;
-  expect(kinds.filter((kind) => kind !== "list")).toEqual(["txn", "txn"]);
-  // The scripted node does not announce a grant, so the waiter reads the queue before and after the release.
-  expect(kinds.filter((kind) => kind === "list").length).toBeLessThanOrEqual(2);
+  expect(kinds).toEqual(["put", "delete"]);
 });
 
 it("a timeout says that no node responded, and then reads nothing", async () => {
   const node = await startNode();
   const client = await open(node);
-  node.onOperation = ({ operation }) => ({ kind: operation.case === "txn" ? "ignore" : "serve" });
+  node.onOperation = ({ operation }) => ({ kind: operation.case === "put" ? "ignore" : "serve" });
   await expect(client.lock("/l", { timeoutMs: 1_000 })).rejects.toMatchObject({
     code: "DEADLINE_EXCEEDED",
     message: "/l: not acquired within 1 s: no node responded",
@@ -135,7 +133,7 @@ it("a lock of a distant cluster reads nothing for an explanation once it is acqu
   const kinds = record(node);
   await client.lockAll(["/k", "/l"], { timeoutMs: 2_000 });
   await sleep(2_500);
-  expect(kinds).toEqual(["txn", "txn"]);
+  expect(kinds).toEqual(["txn", "put"]);
 });
 
 it("calls that share an explanation each keep their own limit and signal, and what they have learned", async () => {

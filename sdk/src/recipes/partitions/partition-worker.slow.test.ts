@@ -88,7 +88,7 @@ describe("workers of a group", () => {
     const worker = await join(await open(node), "a");
     let refusals = 0;
     node.onOperation = ({ operation }) => {
-      if (operation.case !== "txn" || ++refusals > 8) return { kind: "serve" };
+      if (operation.case !== "put" || ++refusals > 8) return { kind: "serve" };
       return { kind: "answer", code: ErrorCode.QUOTA_EXCEEDED };
     };
     await eventually(() => worker.owned.length === 4);

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";
 import type { ListedNode, Listing } from "../../kv/outcome.js";
-import { ownerOf, placeInQueue } from "./queue.js";
+import { readCandidates } from "./candidates.js";
 
 const key = "/l";
 
@@ -55,41 +55,32 @@ const revision = fc.oneof(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 1, 
 /** Unrelated keys below the lock: directories, arbitrary names, and names that resemble queue entries. */
 const strays = fc.uniqueArray(fc.tuple(revision, fc.constantFrom("", "-x", "0")), { maxLength: 30 });
 
-describe("the queue for a key", () => {
-  it("finds a contender's predecessor and the first contender, ignoring unrelated keys", async () => {
+describe("the candidates of an election", () => {
+  it("are read in order, ignoring unrelated keys", async () => {
     const queues = fc.uniqueArray(revision, { minLength: 1, maxLength: 60 });
     await fc.assert(
-      fc.property(queues, strays, fc.nat(), async (queue, others, pick) => {
+      fc.asyncProperty(queues, strays, async (queue, others) => {
         queue.sort((left, right) => left - right);
         const created = new Map<string, number | undefined>();
         for (const [at, suffix] of others)
           created.set(`${named(at)}${suffix}`, at % 2 === 0 ? undefined : at + 1);
         for (const at of queue) created.set(named(at), at);
-        const directory = new Directory(created);
-        const place = pick % queue.length;
-        const token = queue[place] ?? 0;
-        const before = queue[place - 1];
-        const mine = { key, path: named(token), token };
-        const { signal } = new AbortController();
-        expect(await placeInQueue(directory, mine, signal)).toMatchObject({
-          present: true,
-          predecessor: before === undefined ? undefined : named(before),
-        });
-        expect((await ownerOf(directory, key, {}))?.createRevision).toBe(queue[0]);
-        const gone = { key, path: named(token), token: token + 1 };
-        expect(await placeInQueue(directory, gone, signal)).toMatchObject({ present: false });
+        const tokens = async (leaderOnly: boolean) => {
+          const { candidates } = await readCandidates(new Directory(created), key, {}, leaderOnly);
+          return candidates.map(({ createRevision }) => createRevision);
+        };
+        expect(await tokens(false)).toEqual(queue);
+        expect((await tokens(true))[0]).toBe(queue[0]);
       }),
       { numRuns: 300, seed: 1, endOnFailure: true },
     );
   });
 
-  it("reads only part of a lock queue, however long it is", async () => {
+  it("are not all read to find the leader, however many there are", async () => {
     const directory = new Directory(
       new Map(Array.from({ length: 2_500 }, (_, at) => [named(at + 1), at + 1])),
     );
-    const { signal } = new AbortController();
-    await placeInQueue(directory, { key, path: named(2_500), token: 2_500 }, signal);
-    expect(directory.reads).toBe(2);
-    expect(directory.nodesRead).toBe(32);
+    await readCandidates(directory, key, {}, true);
+    expect([directory.reads, directory.nodesRead]).toEqual([2, 1]);
   });
 });
