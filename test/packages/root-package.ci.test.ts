@@ -81,6 +81,13 @@ describe("the package quorate", () => {
     expect(files.filter((path) => /\bdist\b.*\.map$|\.tsbuildinfo$|\.test[.-]/.test(path))).toEqual([]);
   });
 
+  it("the quorate package contains the .proto files and their README, where that says they are", () => {
+    const filesIn = (path: string) => readdirSync(path, { recursive: true, encoding: "utf8" }).sort();
+    const shipped = join(installed, "packages/proto/quorate");
+    expect(filesIn(shipped)).toEqual(filesIn(join(root, "proto/quorate")));
+    expect(readFileSync(join(shipped, "README.md"), "utf8")).toContain("node_modules/quorate/packages/proto");
+  });
+
   it("the quorate package re-exports every entry point of its components", () => {
     const offered = (part: keyof typeof parts): Manifest["exports"] =>
       JSON.parse(
