@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { TwoMachines } from "../access/two-machines.js";
 import { hasLess, hasShell, hasTmux } from "../cli/screen.js";
+import { pythonWithGrpc } from "../cluster/python-grpc.js";
 import { SmallDisk } from "../cluster/small-disk.js";
 import { browserProgram } from "../console/browser.js";
 import { hasKubectl, hasSystemdAnalyze } from "../deploy/program.js";
@@ -86,6 +87,10 @@ export const optionalTools: readonly OptionalTool[] = [
   tool("python3-etcd3", () => pythonWithEtcd() !== undefined, {
     path: "test/etcd/clients.ci.test.ts",
     title: "Python",
+  }),
+  tool("python3-grpcio", () => pythonWithGrpc() !== undefined, {
+    path: "test/cluster/python-locks.ci.test.ts",
+    title: "failover",
   }),
   tool("go-etcd-client", hasGoClient, { path: "test/etcd/go-driver/" }),
   tool(
