@@ -18,5 +18,9 @@ export async function brokenWire(version: string, before: string): Promise<Broke
   const lines = stdout.split("\n").filter((line) => line !== "");
   if (code !== 0 && lines.length === 0) throw new Error(`buf breaking ended with ${code}`);
   const promised = placeOf(version, "interface.tar.gz: proto");
-  return lines.map((line) => ({ what: line.replace(`${root}/`, "").replace(/ See http.*/, ""), promised }));
+  // The changelog quotes this text, so it must not depend on the checkout's path or on line numbers.
+  return lines.map((line) => ({
+    what: line.replace(/^.*?([\w-]+\.proto):\d+:\d+:/, "$1: ").replace(/ See http.*/, ""),
+    promised,
+  }));
 }
