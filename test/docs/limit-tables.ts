@@ -114,6 +114,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       `${server.txnOperationsMax}, or up to ${count(maximumOf(options.txnOperationsMax))} with the leader's \`--txn-operations-max\``,
       TOO_LARGE,
     ],
+    ["Locks in one fence", count(server.fenceLocksMax), TOO_LARGE],
     ["Nesting depth", count(TXN_DEPTH_MAX), INVALID],
     ["Keys that one transaction compares and lists", count(operationBounds.txnKeysMax), TOO_LARGE],
     [
