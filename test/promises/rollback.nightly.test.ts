@@ -83,41 +83,39 @@ describe("an upgrade from the previous release", () => {
     return () => rmSync(checkout, { recursive: true });
   }, BUILD_MAX_MS);
 
-  const expiring = { ttlMs: 3_600_000 };
-
-  it("can be rolled back until the last node, while an old client keeps its lock and its expiring key", () =>
+  it("can be rolled back until the last node, while an old client keeps its lock", () =>
     losesNothing(old, 3, async (cluster) => {
       const oldSdk = await sdkOf(checkout);
       await using oldClient = await oldSdk.connect(cluster.endpoints, { sessionTtlMs: 30_000 });
       const lock = await oldClient.lock("/lock");
-      const { lease } = await oldClient.put("/old", "", expiring);
       for (const program of [SERVER, old, SERVER]) {
         for (const index of [0, 1]) await restart(cluster, [index], program);
       }
       for (const index of everyNode(cluster)) {
         await using client = await cluster.connectTo(index);
-        await expect(client.put("/new", "", expiring)).rejects.toThrow(/finish the upgrade/);
-        expect(await client.get("/new")).toBeUndefined();
+        await expect(client.lock("/new")).rejects.toThrow(/level 17.*finish the upgrade/);
+        expect((await client.list("/new")).nodes).toEqual([]);
       }
 
       await restart(cluster, [2], SERVER);
       await using client = await cluster.connectTo(2);
-      await client.put("/new", "", expiring);
-      await oldClient.put("/old-again", "", expiring);
-      expect((await client.get("/old"))?.lease).toBe(lease);
+      await eventuallyPasses(() => client.lock("/new"));
+      expect(await oldClient.tryLock("/new")).toBeUndefined();
+      expect(await client.tryLock("/lock")).toBeUndefined();
       expect(lock.signal.aborted).toBe(false);
     }));
 
   it.each([1, 3])("of %i nodes cannot be rolled back once the level has risen, and says why", (nodes) =>
     losesNothing(old, nodes, async (cluster) => {
       await restart(cluster, everyNode(cluster), SERVER);
-      await using client = await cluster.connectTo(0, { session: false });
-      await eventuallyPasses(() => client.put("/new", "", expiring));
+      await using client = await cluster.connectTo(0);
+      await eventuallyPasses(async () => (await client.lock("/new")).release());
+      await client.close();
       await cluster.shutDown(0);
       cluster.program = old;
       cluster.launch(0);
       expect(await cluster.waitForEnd(0)).not.toBe(0);
-      expect(cluster.log(0)).toMatch(/has state format 11, .* use the version that wrote it/);
+      expect(cluster.log(0)).toMatch(/too old for this cluster: start a version with level 17/);
       cluster.program = SERVER;
       cluster.launch(0);
       await eventually(() => readiness(cluster, 0), "node 0 to be ready");
