@@ -15,6 +15,11 @@ export function regressions(before: Results, now: Results): string[] {
   });
 }
 
+/** Whether a failed check only says that the nodes must be upgraded first. */
+export function needsUpgrade(failure: string): boolean {
+  return /needs feature level \d+.*finish the upgrade/s.test(failure);
+}
+
 /** Returns the failed checks. */
 export function failures(results: Results): string[] {
   return [...results].flatMap(([name, result]) => ("error" in result ? `${name}: ${result.error}` : []));

@@ -1,14 +1,23 @@
 import { root } from "../../cli/cli-run.js";
 import { checkoutOf } from "../checkout.js";
 import { previousRelease } from "../released.js";
-import { failures, regressions } from "./comparison.js";
+import { failures, needsUpgrade, regressions } from "./comparison.js";
 import { etcdScenarios } from "./etcd-scenarios.js";
+import { problemsUnderFaults } from "./faults.js";
 import { nativeScenarios } from "./native-scenarios.js";
 import { resultsOf } from "./pairing.js";
+import { problemsOfUpgrade } from "./upgrade.js";
 
 // Runs the scenarios for all four combinations of old and new clients and servers. A check that passes with
-// the old client and server must give the same result in every combination. All checks must pass with the new
-// client and server.
+// the old client and server must give the same result in every combination, except that a new client may ask
+// for the upgrade of an old server. All checks must pass with the new client and server. Then the two versions
+// run together, during an upgrade and under faults.
+
+function report(title: string, broken: readonly string[]): void {
+  console.log(`${title}: ${broken.length} broken`);
+  for (const line of broken) console.log(`  ${line}`);
+  if (broken.length > 0) process.exitCode = 1;
+}
 
 const args = process.argv.slice(2);
 if (args.length > 2 || args.some((arg) => arg.startsWith("-"))) {
@@ -29,9 +38,14 @@ for (const [client, server] of [
   ["new", "new"],
 ] as const) {
   const now = await resultsOf(scenarios, { client: checkouts[client], server: checkouts[server] });
-  const broken = new Set([...regressions(before, now), ...(client === server ? failures(now) : [])]);
-  console.log(`${client} client, ${server} server: ${broken.size} broken`);
-  for (const line of broken) console.log(`  ${line}`);
-  if (broken.size > 0) process.exitCode = 1;
+  const found = [...new Set([...regressions(before, now), ...(client === server ? failures(now) : [])])];
+  const waiting = server === "old" ? found.filter(needsUpgrade) : [];
+  report(
+    `${client} client, ${server} server`,
+    found.filter((line) => !waiting.includes(line)),
+  );
+  for (const line of waiting) console.log(`  needs new nodes: ${line.split(": ", 2).join(": ")}`);
 }
+report("an upgrade node by node", await problemsOfUpgrade(checkouts));
+report("both SDKs' locks under faults", await problemsUnderFaults(checkouts));
 process.exit();

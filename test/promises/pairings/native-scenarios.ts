@@ -97,8 +97,8 @@ function withoutTimes(name: string, value: unknown): unknown {
   return name === "queuedAt" || name === "acquiredAt" ? undefined : value;
 }
 
-const output: Scenario = async ({ connect, check, run, cluster }) => {
-  await using client = await connect();
+const output: Scenario = async ({ connect, check, run, cluster, versions }) => {
+  await using client = await connect({}, versions.server);
   await client.put("/a/b", "1");
   await client.lock("/lock");
   for (const line of [

@@ -7,12 +7,22 @@ import { sdkOf, serverOf } from "../checkout.js";
 
 /** The timeout of every request and check, far above what a busy test machine needs. */
 const TIMEOUT_MS = 60_000;
-const timeouts = { requestTimeoutMs: TIMEOUT_MS, connectTimeoutMs: TIMEOUT_MS, sessionTtlMs: TIMEOUT_MS };
+export const timeouts = {
+  requestTimeoutMs: TIMEOUT_MS,
+  connectTimeoutMs: TIMEOUT_MS,
+  sessionTtlMs: TIMEOUT_MS,
+};
 
 /** The built checkouts that the clients and the server come from. */
 export interface Versions {
   readonly client: string;
   readonly server: string;
+}
+
+/** The two built checkouts that are compared. */
+export interface Checkouts {
+  readonly old: string;
+  readonly new: string;
 }
 
 /** A new cluster of one version, and the clients of another. */
@@ -42,12 +52,6 @@ export async function resultsOf(
   const sdk = await sdkOf(versions.client);
   for (const [title, scenario] of Object.entries(scenarios)) {
     await using cluster = await startNode(versions.server);
-    const env = {
-      PATH: process.env.PATH,
-      QUORATE_ENDPOINTS: cluster.endpoints.join(),
-      QUORATE_TIMEOUT: `${TIMEOUT_MS}ms`,
-      QUORATE_CONTEXTS: join(cluster.dir, "contexts.json"),
-    };
     const fail = (name: string, error: unknown): void => void results.set(name, { error: String(error) });
     await scenario({
       versions,
@@ -55,11 +59,7 @@ export async function resultsOf(
       sdk,
       connect: async (options, checkout = versions.client) =>
         (await sdkOf(checkout)).connect(cluster.endpoints, { ...timeouts, ...options }),
-      async run(args, checkout = versions.client) {
-        const program = join(checkout, "cli", "bundle", "main.js");
-        return (await promisify(execFile)(process.execPath, [program, ...args], { env, timeout: TIMEOUT_MS }))
-          .stdout;
-      },
+      run: (args, checkout = versions.client) => runCli(checkout, cluster, args),
       async check(name, call) {
         try {
           const late = new Promise((_, reject) => setTimeout(reject, TIMEOUT_MS, "timed out").unref());
@@ -72,6 +72,23 @@ export async function resultsOf(
     }).catch((error: unknown) => fail(title, error));
   }
   return results;
+}
+
+/** Runs a checkout's command line, and returns its stdout. Rejects if it fails. */
+export async function runCli(
+  checkout: string,
+  cluster: LocalCluster,
+  args: readonly string[],
+): Promise<string> {
+  const env = {
+    PATH: process.env.PATH,
+    QUORATE_ENDPOINTS: cluster.endpoints.join(),
+    QUORATE_TIMEOUT: `${TIMEOUT_MS}ms`,
+    QUORATE_CONTEXTS: join(cluster.dir, "contexts.json"),
+  };
+  const program = join(checkout, "cli", "bundle", "main.js");
+  return (await promisify(execFile)(process.execPath, [program, ...args], { env, timeout: TIMEOUT_MS }))
+    .stdout;
 }
 
 /** Starts one node of a checkout, with the etcd API. */
