@@ -1,6 +1,5 @@
 import type { LockMode, Put } from "./command.js";
-import { firstContender, firstEtcdContender } from "./fence.js";
-import type { Entry } from "./keys/entry.js";
+import { type First, firstEtcdContender, searchQueue } from "./fence.js";
 import { type Key, parentOf, sequentialKey, shownKey } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
 import { isItem } from "./keys/permit-entries.js";
@@ -64,14 +63,14 @@ function standingAt(mvcc: Mvcc, queue: Key, mode: LockMode, token: number): Stan
   const key = lockKeyOf(queue, mode);
   switch (mode.kind) {
     case "mutex":
-      return exclusively(mvcc, queue, token, []);
+      return behind(firstsIn(mvcc, queue), token);
     case "write":
-      return exclusively(mvcc, queue, token, [
-        firstContender(mvcc, `${key}/read`),
-        firstEtcdContender(mvcc, key),
-      ]);
+      return behind(
+        [...firstsIn(mvcc, queue), ...firstsIn(mvcc, `${key}/read`), firstEtcdContender(mvcc, key)],
+        token,
+      );
     case "read":
-      return behind([firstContender(mvcc, `${key}/write`), firstEtcdContender(mvcc, key)], token);
+      return behind([...firstsIn(mvcc, `${key}/write`), firstEtcdContender(mvcc, key)], token);
     case "semaphore": {
       const holders = mvcc.permitEntries.count(holdersBeside(queue), mvcc.revision + 1);
       return holders + mvcc.permitEntries.count(queue, token) < mode.permits ? "holds" : "waits";
@@ -79,22 +78,17 @@ function standingAt(mvcc: Mvcc, queue: Key, mode: LockMode, token: number): Stan
   }
 }
 
-function exclusively(
-  mvcc: Mvcc,
-  queue: Key,
-  token: number,
-  others: readonly (Entry | undefined)[],
-): Standing {
-  const first = firstContender(mvcc, queue);
-  // The search has given up among other keys before it reached the entry, and so would that of a fence.
-  if (first === undefined && token <= mvcc.revision) return "obstructed";
-  return behind([first, ...others], token);
+/** Returns the oldest entry of each API in a queue. */
+function firstsIn(mvcc: Mvcc, queue: Key): First[] {
+  return [searchQueue(mvcc, queue), firstEtcdContender(mvcc, queue)];
 }
 
-/** `firsts` has the first entry of each queue that conflicts with the entry. */
-function behind(firsts: readonly (Entry | undefined)[], token: number): Standing {
-  const ahead = firsts.filter((entry): entry is Entry => entry !== undefined && entry.createRevision < token);
+/** `firsts` has the first entries of the queues that conflict with the entry. */
+function behind(firsts: readonly First[], token: number): Standing {
+  const ahead = firsts
+    .filter((first) => first !== undefined)
+    .filter((first) => first === "crowded" || first.createRevision < token);
   if (ahead.length === 0) return "holds";
   // An etcd client's entry stays in the queue without its lease, but has then been rewritten.
-  return ahead.some(isItem) ? "obstructed" : "waits";
+  return ahead.some((first) => first === "crowded" || isItem(first)) ? "obstructed" : "waits";
 }

@@ -11,7 +11,7 @@ export const lockMutations: readonly Mutation[] = [
     violates: ["MUTEX"],
     theme: "coordination",
     options: { workloads: ["sharedLocks"] },
-    edits: [{ file: standing, find: "firstContender(mvcc, `${key}/write`),", replace: "" }],
+    edits: [{ file: standing, find: "/write`), firstEtcdContender", replace: "/none`), firstEtcdContender" }],
   },
   {
     name: "permits-miscounted",

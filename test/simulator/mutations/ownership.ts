@@ -27,8 +27,8 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/state-machine/lock-standing.ts",
-        find: "firstContender(mvcc, `${key}/read`),",
-        replace: "",
+        find: "/read`)",
+        replace: "/none`)",
       },
     ],
   },
