@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { LockMode } from "./command.js";
 import { parentOf, sequentialKey } from "./keys/key.js";
-import { LOCKS_LEVEL } from "./limits.js";
+import { LOCKS_LEVEL, QUEUE_STRAYS_MAX } from "./limits.js";
 import { del, put, TestMachine, txn } from "./machine.test-support.js";
 
 const queues = { mutex: "/l", read: "/l/read", write: "/l/write", semaphore: "/l/turn" } as const;
@@ -161,4 +161,12 @@ describe("a semaphore", () => {
     rewritten.leave();
     expect(standings(...waiters)).toBe("gone holds holds");
   });
+});
+
+it("grants no lock beside a holder that too many other keys hide", () => {
+  const { t, enter, request } = lock();
+  enter("write");
+  for (let at = 0; at <= QUEUE_STRAYS_MAX; at += 1) t.run(put(`${sequentialKey(queues.write, 0)}-${at}`));
+  expect(request("read")).toMatchObject({ code: "INVALID_ARGUMENT" });
+  expect(request("write", 0, true)).toMatchObject({ code: "INVALID_ARGUMENT" });
 });
