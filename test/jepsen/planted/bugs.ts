@@ -70,9 +70,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   {
     name: "unchecked-fence",
     workloads: ["lock", "semaphore"],
-    edits: [
-      edit("state-machine/fence.ts", "owner !== undefined && owner.createRevision === fence.token", "true"),
-    ],
+    edits: [edit("state-machine/fence.ts", "ownerOf(mvcc, lock)?.createRevision !== lock.token", "false")],
   },
   {
     name: "older-token-accepted",

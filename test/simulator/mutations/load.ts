@@ -12,8 +12,8 @@ export const loadMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/operations/watches/lock-waiters.ts",
-        find: "    this.#check(lock);\n    return",
-        replace: "    listener(this.#node.machine.revision);\n    return",
+        find: "    this.#check(group);\n    return",
+        replace: "    waiter.acquired(this.#node.machine.revision);\n    return",
       },
     ],
   },

@@ -250,8 +250,8 @@ export const stateMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/state-machine/fence.ts",
-        find: "owner.createRevision === fence.token",
-        replace: "owner.createRevision >= fence.token",
+        find: "?.createRevision !== lock.token",
+        replace: "?.createRevision < lock.token || ownerOf(mvcc, lock) === undefined",
       },
     ],
   },
