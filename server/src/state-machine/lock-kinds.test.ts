@@ -1,5 +1,6 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import type { Put } from "./command.js";
+import { Mvcc } from "./keys/mvcc.js";
 import { LOCKS_LEVEL } from "./limits.js";
 import { put, TestMachine, txn } from "./machine.test-support.js";
 import type { Result } from "./results/result.js";
@@ -136,4 +137,13 @@ it.each([
   t.run(put(natives[present].queue, "", { sequential: true }));
   expect(verdictOf(t.run(withLock(t, present)))).toBe("put");
   expect(verdictOf(t.run(withLock(t, added)))).toBe("reject");
+});
+
+it("reads none of the ordinary sequential keys in a directory that is named like a queue", () => {
+  const t = machineAt(LOCKS_LEVEL);
+  for (let at = 0; at < 1_000; at += 1) t.run(put(natives.read.queue, "", { sequential: true }));
+  const request = withLock(t, "mutex");
+  const reads = vi.spyOn(Mvcc.prototype, "get");
+  expect(verdictOf(t.run(request))).toBe("put");
+  expect(reads.mock.calls.length).toBeLessThan(10);
 });

@@ -1,8 +1,8 @@
 import type { DeleteRange, Put } from "./command.js";
 import { firstEtcdContender, firstQueued } from "./fence.js";
+import { isItem } from "./keys/inner-entries.js";
 import { type Key, parentOf, shownKey, subtreeEnd } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
-import { isItem } from "./keys/permit-entries.js";
 import { reject } from "./results/rejection.js";
 import type { ErrorResult } from "./results/result.js";
 
@@ -31,9 +31,8 @@ export function checkOneKind(mvcc: Mvcc, queue: Key): ErrorResult | undefined {
   // One lookup shows that a mutex has no inner queue, of which `held` would come first.
   const hasInner = (mvcc.live.ceiling(`${queue}/held/`) ?? subtreeEnd(queue)) < subtreeEnd(queue);
   for (const [rival, key, kind] of [...(hasInner ? innerRivals(queue) : []), ...outerRivals(queue)]) {
-    // Readers and permits are held behind ordinary keys too. A mutex is not, so its search can end at one.
-    const first = firstQueued(mvcc, rival, rival === key ? undefined : isItem);
-    if (first !== undefined && !isItem(first)) return inUse(key, `${kind} (${shownKey(first.key)})`);
+    const first = rival === key ? mutexHolder(mvcc, key) : mvcc.innerEntries.first(rival);
+    if (first !== undefined) return inUse(key, `${kind} (${shownKey(first)})`);
   }
   // An etcd client counts as a writer of a read-write lock, but does not wait for a semaphore's next holder.
   const etcd = kindOf(queue) === "a semaphore" ? firstEtcdContender(mvcc, parentOf(queue)) : undefined;
@@ -46,6 +45,12 @@ export function checkOneKindAmong(writes: readonly (Put | DeleteRange)[]): Error
   const rivals = queues.size < 2 ? [] : [...queues].flatMap(outerRivals);
   const [, key, kind] = rivals.find(([rival]) => queues.has(rival)) ?? [];
   return key === undefined ? undefined : inUse(key, `${kind} by this transaction`);
+}
+
+/** Unlike a read lock or a permit, a mutex is not held behind an ordinary sequential key. */
+function mutexHolder(mvcc: Mvcc, key: Key): Key | undefined {
+  const first = firstQueued(mvcc, key);
+  return first === undefined || isItem(first) ? undefined : first.key;
 }
 
 function kindOf(queue: Key): string | undefined {

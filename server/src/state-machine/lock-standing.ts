@@ -1,8 +1,8 @@
 import type { LockMode, Put } from "./command.js";
 import { type First, firstEtcdContender, searchQueue } from "./fence.js";
+import { isItem } from "./keys/inner-entries.js";
 import { type Key, parentOf, sequentialKey, shownKey } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
-import { isItem } from "./keys/permit-entries.js";
 import { reject } from "./results/rejection.js";
 import type { ErrorResult, PutResult } from "./results/result.js";
 
@@ -72,8 +72,8 @@ function standingAt(mvcc: Mvcc, queue: Key, mode: LockMode, token: number): Stan
     case "read":
       return behind([...firstsIn(mvcc, `${key}/write`), firstEtcdContender(mvcc, key)], token);
     case "semaphore": {
-      const holders = mvcc.permitEntries.count(holdersBeside(queue), mvcc.revision + 1);
-      return holders + mvcc.permitEntries.count(queue, token) < mode.permits ? "holds" : "waits";
+      const holders = mvcc.innerEntries.count(holdersBeside(queue), mvcc.revision + 1);
+      return holders + mvcc.innerEntries.count(queue, token) < mode.permits ? "holds" : "waits";
     }
   }
 }

@@ -25,7 +25,7 @@ export const lockMutations: readonly Mutation[] = [
     wrong: "a waiter reserves no permits for the waiters ahead of it",
     violates: ["MUTEX"],
     theme: "coordination",
-    edits: [{ file: standing, find: "holders + mvcc.permitEntries.count(queue, token)", replace: "holders" }],
+    edits: [{ file: standing, find: "holders + mvcc.innerEntries.count(queue, token)", replace: "holders" }],
   },
   {
     name: "new-holder-not-counted",

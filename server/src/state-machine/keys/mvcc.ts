@@ -9,11 +9,11 @@ import type { ChangeLog } from "./change-log.js";
 import { attributed, type Change, type Entry, type HistoryReader, timeOfChange } from "./entry.js";
 import { digestEntry } from "./entry-digest.js";
 import { EtcdContenders } from "./etcd-contenders.js";
+import { InnerEntries } from "./inner-entries.js";
 import type { Key } from "./key.js";
 import type { KeyRecord } from "./key-record.js";
 import { KeyRecords } from "./key-records.js";
 import { OrderedKeys } from "./ordered-keys.js";
-import { PermitEntries } from "./permit-entries.js";
 import { RevisionIndex } from "./revision-index.js";
 import { loaded, staysInStorage, valueLength } from "./stored-entry.js";
 import { SupersededVersions } from "./superseded-versions.js";
@@ -48,7 +48,7 @@ export class Mvcc {
   readonly live = new OrderedKeys();
   readonly deleted = new OrderedKeys();
   readonly etcdContenders = new EtcdContenders();
-  readonly permitEntries = new PermitEntries();
+  readonly innerEntries = new InnerEntries();
   readonly versions: Versions;
   readonly #records = new KeyRecords();
   readonly #superseded = new SupersededVersions();
@@ -412,7 +412,7 @@ export class Mvcc {
     if (entry !== undefined && entry.lease !== 0) onLease.add(record.id);
     this.#setCurrent(record, seq, revision, entry, summary);
     this.etcdContenders.changed(previous, entry);
-    this.permitEntries.changed(previous, entry);
+    this.innerEntries.changed(previous, entry);
     return previous;
   }
 
@@ -454,7 +454,7 @@ export class Mvcc {
     this.#revisions.add(revision, seq);
     this.#setCurrent(record, seq, revision, entry);
     this.etcdContenders.changed(previous, entry);
-    this.permitEntries.changed(previous, entry);
+    this.innerEntries.changed(previous, entry);
     const { key } = record;
     this.#changeLog.push(
       entry === undefined
