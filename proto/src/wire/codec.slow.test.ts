@@ -171,5 +171,5 @@ describe("an encoded message", () => {
 });
 
 function fence(key: string): proto.Fence {
-  return { $typeName: "quorate.v1.Fence", key, token: 5n, shared: false, others: [] };
+  return { $typeName: "quorate.v1.Fence", key, token: 5n, shared: false, locks: [] };
 }

@@ -152,10 +152,7 @@ export function operationBytes(request: OperationRequest): number {
 
 function fenceBytes({ fence }: { readonly fence?: Fence | undefined }): number {
   if (fence === undefined) return 0;
-  return [fence, ...fence.others].reduce(
-    (sum, { key }) => sum + OPERATION_OVERHEAD_BYTES + textBytes(key),
-    0,
-  );
+  return [fence, ...fence.locks].reduce((sum, { key }) => sum + OPERATION_OVERHEAD_BYTES + textBytes(key), 0);
 }
 
 function txnBytes(txn: TxnRequest): number {

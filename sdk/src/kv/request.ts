@@ -3,9 +3,9 @@ import {
   Consistency,
   type DeleteRequest,
   type Fence,
+  type FenceLock,
   type GetRequest,
   type ListRequest,
-  type OtherFence,
   type PutRequest,
   Relation,
   type TxnOperation,
@@ -69,16 +69,25 @@ function consistencyOf(choice: ReadOptions["consistency"]): Consistency {
 /** Converts a fence to its wire form. */
 export function fenceOf(fence: MutationOptions["fence"]): Fence | undefined {
   if (fence === undefined || fence === null) return undefined;
-  const [first, ...others] = locksOf(fence).map(
-    ({ key, token, shared }): OtherFence => ({
-      $typeName: "quorate.v1.OtherFence",
+  const locks = locksOf(fence).map(
+    ({ key, token, shared }): FenceLock => ({
+      $typeName: "quorate.v1.FenceLock",
       key: wirePath(key),
       token: int64("fence.token", token),
       shared: shared === true,
     }),
   );
+  const [first] = locks;
   if (first === undefined) throw new InvalidArgument("fence: expected at least one lock, got none");
-  return { $typeName: "quorate.v1.Fence", key: first.key, token: first.token, shared: first.shared, others };
+  // A node that does not know `locks` rejects the token 0, so it never checks only some of the locks.
+  if (locks.length > 1) return { $typeName: "quorate.v1.Fence", key: "", token: 0n, shared: false, locks };
+  return {
+    $typeName: "quorate.v1.Fence",
+    key: first.key,
+    token: first.token,
+    shared: first.shared,
+    locks: [],
+  };
 }
 
 function leaseOf(lease: PutFields["lease"], sessionId: number): bigint {

@@ -71,7 +71,8 @@ function lockNeeds(queue: string, lock: LockRequest | undefined): Need[] {
 }
 
 function fenceNeeds(fence: Fence | undefined): Need[] {
-  return (fence === undefined ? [] : [fence, ...fence.others]).map(({ key }) => ({
+  if (fence === undefined) return [];
+  return (fence.locks.length > 0 ? fence.locks : [fence]).map(({ key }) => ({
     right: "list",
     path: key,
     recursive: true,

@@ -33,7 +33,14 @@ const numbers: Record<string, (value: bigint) => unknown> = {
   "ttl of a grant": (value) => checkedGrant(toGrant(create(GrantRequestSchema, { ttlMs: value }))),
   "fencing token": (value) => toFence(create(FenceSchema, { key: "/a", token: value })),
   "token of a further lock": (value) =>
-    toFence(create(FenceSchema, { key: "/a", token: 1n, others: [{ key: "/b", token: value }] })),
+    toFence(
+      create(FenceSchema, {
+        locks: [
+          { key: "/a", token: 1n },
+          { key: "/b", token: value },
+        ],
+      }),
+    ),
   "number of permits": (permits) =>
     toPut(
       create(PutRequestSchema, { ...entry, path: "/a/turn", lock: { kind: LockKind.SEMAPHORE, permits } }),
@@ -144,9 +151,10 @@ describe("a put with `lock`", () => {
 it("a fence has a limited number of locks, each with its own rule", () => {
   const fenceOf = (locks: number) => {
     const others = Array.from({ length: locks - 1 }, (_, at) => ({ key: "/b", token: 2n, shared: at === 0 }));
-    return toFence(create(FenceSchema, { key: "/a", token: 1n, others }));
+    return toFence(create(FenceSchema, { locks: [{ key: "/a", token: 1n }, ...others] }));
   };
-  expect(fenceOf(1).others).toBeUndefined();
+  expect(fenceOf(1)).toEqual({ key: "/a", token: 1, owner: "firstContender" });
+  expect(fenceOf(3)).toMatchObject(fenceOf(1));
   expect(fenceOf(3).others).toEqual([
     { key: "/b", token: 2, owner: "anyQueued" },
     { key: "/b", token: 2, owner: "firstContender" },
@@ -154,3 +162,11 @@ it("a fence has a limited number of locks, each with its own rule", () => {
   expect(fenceOf(bounds.fenceLocksMax).others).toHaveLength(127);
   expect(() => fenceOf(bounds.fenceLocksMax + 1)).toThrow(expect.objectContaining({ code: "TOO_LARGE" }));
 });
+
+it.each([{ key: "/a" }, { token: 1n }, { shared: true }])(
+  "a fence with locks must not also set %o",
+  (own) => {
+    const fence = create(FenceSchema, { ...own, locks: [{ key: "/b", token: 2n }] });
+    expect(() => toFence(fence)).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
+  },
+);

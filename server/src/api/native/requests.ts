@@ -199,12 +199,20 @@ function toTarget({ target }: CompareRequest): Compare["target"] {
 
 export function toFence(request: FenceRequest | undefined): Fence | undefined {
   if (request === undefined) return undefined;
-  const { others } = request;
-  if (others.length === 0) return toLockFence(request);
-  if (others.length >= bounds.fenceLocksMax) {
+  const { locks } = request;
+  const [first] = locks;
+  if (first === undefined) return toLockFence(request);
+  if (request.key !== "" || request.token !== 0n || request.shared) {
+    throw new RequestError(
+      "INVALID_ARGUMENT",
+      "a fence with locks must not set its own key, token or shared",
+    );
+  }
+  if (locks.length === 1) return toLockFence(first);
+  if (locks.length > bounds.fenceLocksMax) {
     throw new RequestError("TOO_LARGE", `a fence has at most ${bounds.fenceLocksMax} locks`);
   }
-  return { ...toLockFence(request), others: others.map(toLockFence) };
+  return { ...toLockFence(first), others: locks.slice(1).map(toLockFence) };
 }
 
 function toLockFence(request: Pick<FenceRequest, "key" | "token" | "shared">): Fence {

@@ -337,7 +337,7 @@ export const FenceCommandSchema: GenMessage<FenceCommand> = /*@__PURE__*/
   messageDesc(file_quorate_v1_command, 2);
 
 /**
- * See OtherFence.
+ * See FenceLock.
  *
  * @generated from message quorate.v1.OtherFenceCommand
  */

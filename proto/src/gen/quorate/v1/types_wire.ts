@@ -13,7 +13,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { ClientInfo, Entry, Error, Event, ExactlyOnce, Fence, LockRequest, OtherFence, StreamHeartbeat, TraceContext } from "./types_pb.js";
+import type { ClientInfo, Entry, Error, Event, ExactlyOnce, Fence, FenceLock, LockRequest, StreamHeartbeat, TraceContext } from "./types_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeEntry(w: WireWriter, m: Written<Entry>): void {
@@ -161,9 +161,9 @@ export function readEvent(r: WireReader, end: number): Event {
 
 export function writeFence(w: WireWriter, m: Written<Fence>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
-  for (let i = m.others.length - 1; i >= 0; i--) {
+  for (let i = m.locks.length - 1; i >= 0; i--) {
     const end = w.length;
-    writeOtherFence(w, m.others[i]!);
+    writeFenceLock(w, m.locks[i]!);
     w.lengthFrom(end, 34);
   }
   if (m.shared !== false) {
@@ -183,7 +183,7 @@ export function readFence(r: WireReader, end: number): Fence {
     key: "",
     token: 0n,
     shared: false,
-    others: [],
+    locks: [],
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -197,7 +197,7 @@ export function readFence(r: WireReader, end: number): Fence {
         m.shared = r.bool();
         break;
       case 34:
-        m.others.push(readOtherFence(r, r.end(end)));
+        m.locks.push(readFenceLock(r, r.end(end)));
         break;
       default:
         r.leave();
@@ -207,7 +207,7 @@ export function readFence(r: WireReader, end: number): Fence {
   return m;
 }
 
-export function writeOtherFence(w: WireWriter, m: Written<OtherFence>): void {
+export function writeFenceLock(w: WireWriter, m: Written<FenceLock>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
   if (m.shared !== false) {
     w.bool(m.shared, 24);
@@ -220,9 +220,9 @@ export function writeOtherFence(w: WireWriter, m: Written<OtherFence>): void {
   }
 }
 
-export function readOtherFence(r: WireReader, end: number): OtherFence {
-  const m: OtherFence = {
-    $typeName: "quorate.v1.OtherFence",
+export function readFenceLock(r: WireReader, end: number): FenceLock {
+  const m: FenceLock = {
+    $typeName: "quorate.v1.FenceLock",
     key: "",
     token: 0n,
     shared: false,
