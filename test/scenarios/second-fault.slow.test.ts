@@ -232,3 +232,22 @@ it("a read that an election has rejected does not then wait at a dead node behin
     },
     { nodes: 5 },
   ));
+
+it.each([20_000, 60_000])("nodes that lose power during a long outage of %i ms cost no session", (outageMs) =>
+  scenario(async ({ cluster, connect, advance, until }) => {
+    const client = await connect();
+    await client.put("/alive", "", { lease: "session" });
+    client.observe("/alive");
+    await advance(6_000);
+    const heals = cluster.names.map((name) => cluster.cut(name));
+    await advance(outageMs);
+    // Each node holds a hello of the client, and closes no connection.
+    cluster.cutPower(cluster.names);
+    for (const heal of heals) heal();
+    cluster.start(cluster.names);
+    await until(() => cluster.leader);
+    await client.put("/a", "1");
+    await advance(20_000);
+    expect(await client.get("/alive")).toBeDefined();
+  }),
+);

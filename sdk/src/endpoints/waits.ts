@@ -12,6 +12,11 @@ const VERDICT_SHARE = 1 / 2;
  * of a TTL shrinks with each attempt, so its share can be larger.
  */
 const ATTEMPT_SHARES = { timeout: 1 / 5, ttl: 1 / 3 };
+/**
+ * The largest factor for a node that holds a hello. A long outage raises the factor although no node is slow, and
+ * the client must still find a restarted node within the default TTL.
+ */
+const HELD_FACTOR_MAX = 4;
 
 /** The deadlines of whoever waits, in milliseconds. An application's watch has none. */
 export interface Waiter {
@@ -55,6 +60,8 @@ export interface Waits {
   readonly repeatMs: number;
   /** Until the connection of an unanswered ping is assumed to be lost. */
   readonly pingSilenceMs: number;
+  /** Until the connection of a held hello is assumed to be lost, once the node's next heartbeat is due. */
+  readonly heldSilenceMs: number;
   /** The timeout of a ping or a hello. It limits the pending attempts at a node. */
   readonly attemptTimeoutMs: number;
 }
@@ -88,6 +95,7 @@ export function waitsFor({ factor, hasMetSlowNode, fleet, waiter = {} }: Situati
     creationMs: factor * bounds.sessionCreationMs,
     repeatMs: patientMs(repeatMs),
     pingSilenceMs: patientMs(silenceTimeoutMs),
+    heldSilenceMs: Math.min(factor, HELD_FACTOR_MAX) * USUAL_VERDICT_MS + fleet.reconnectWindowMs,
     attemptTimeoutMs: 8 * patientMs(repeatMs),
   };
 }
