@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
+import { JobFailed } from "@quorate/sdk";
 import * as v from "valibot";
 import { beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../eventually.js";
@@ -93,7 +94,7 @@ describe.runIf(program !== undefined)("the coordination page", () => {
   it("lists a job with its schedule, its next run, and why its last run failed", async () => {
     await using client = await site.cluster.connect();
     await client.put("/jobs/yearly", "2020-01-01T00:00:00.000Z");
-    const work = () => Promise.reject(new Error("<b>no paper</b>"));
+    const work = () => Promise.reject(new JobFailed("<b>no paper</b>"));
     client.everyCron("/jobs/yearly", "0 0 1 1 *", work, { onFailure() {} }).catch(() => undefined);
     await eventually(
       async () => (await client.get("/jobs/yearly/job-record"))?.text().includes("no paper") === true,
