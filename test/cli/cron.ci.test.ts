@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
+import { JobFailed } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually, sleep } from "../eventually.js";
@@ -91,9 +92,9 @@ describe("cron run", () => {
   });
 
   it("reports a failure, which cron ls and doctor explain after a restart, until a run succeeds", async () => {
-    let error = new Error("database refused \u001b[2J");
+    let error = new JobFailed("database refused \u001b[2J");
     await using _client = await requestedJob("/run/bad", () => error && Promise.reject(error));
-    const why = /\/run\/bad failed in its run of .*, by shop on .*: Error: database refused \P{Cc}+$/mu;
+    const why = /\/run\/bad failed in its run of .*, by shop on .*: database refused \P{Cc}+$/mu;
     expect(await quorate("cron", "run", "/run/bad")).toMatchObject({
       code: 1,
       stderr: expect.stringMatching(why),

@@ -85,7 +85,7 @@ it("who shows a mutex that is named like an inner queue, and warns once that it 
   await holder.writeLock("/book/read");
   await other.who("/book/read");
   expect(codes()).toEqual([]);
-  for (const key of ["/jobs/held", "/jobs/read", "/jobs/write", "/jobs/turn"]) {
+  for (const key of ["/jobs/held", "/files/read", "/files/write", "/jobs/turn"]) {
     const { token } = await holder.lock(key);
     await new Promise((onWait) => holder.lock(key, { onWait }).catch(() => undefined));
     expect(await other.who(key)).toMatchObject({ holders: [{ token }], waiters: [{ state: "waits" }] });
