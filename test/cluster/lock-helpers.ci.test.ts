@@ -25,12 +25,13 @@ describe("the outcome of a call that runs the caller's work", () => {
         .then(() => client.queue("/e").consume(work)),
   };
 
-  it.each(Object.entries(calls))("is unknown only once %s has started it", async (_, call) => {
+  it.each(Object.entries(calls))("is unknown only once %s has started it", async (name, call) => {
     const client = await connect(cluster.endpoints);
-    await expect(call(client, () => client.close())).rejects.toMatchObject({
-      code: "CLOSED",
-      outcome: "unknown",
-    });
+    const closing = call(client, () => client.close());
+    // For the recipes that run until they are stopped, `close` is such a stop.
+    if (name === "withLock")
+      await expect(closing).rejects.toMatchObject({ code: "CLOSED", outcome: "unknown" });
+    else await expect(closing).resolves.toBeUndefined();
     await expect(call(client, vi.fn())).rejects.toMatchObject({ code: "CLOSED", outcome: "did-not-happen" });
   });
 

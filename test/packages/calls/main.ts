@@ -25,7 +25,7 @@ const ignored = [
   /^fenceGate\.transaction\(callback\)/,
   // Members that only other parts of the SDK use.
   /^(?:CacheIndex\.take|Held\.giveUp|Lease\.end|Transaction\.(?:end|spec))$/,
-  /^Watcher\.(?:tryRestart|created?|end|events|initial|progress|served|reportGrant|setHistory|unserved)$/,
+  /^Watcher\.(?:tryRestart|created?|end|events|initial|progress|served|acquired|setHistory|unserved)$/,
 ];
 
 const [keyword, endpoint = ""] = process.argv.slice(2);

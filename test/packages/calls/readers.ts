@@ -46,6 +46,7 @@ export async function configurations({ quorate, sdk, load }: Context): Promise<v
   await using restarted = await quorate.config("/config", schemas, { fallback: config.snapshot });
   await eventually(() => restarted.documents.limits.requests === 1, "the first documents");
 
+  await restarted.close();
   await quorate.put("/config/limits", "not JSON");
   await eventually(() => seen.includes("INVALID_DOCUMENT"), "the problem");
   ok(config.toJSON());
