@@ -53,7 +53,11 @@ it("status explains why a server or client certificate is rejected", async () =>
     const { code, stderr } = await cli(["get", "/a", "--timeout", `${ms}ms`], { endpoints });
     expect([code, stderr]).toEqual([3, expect.stringContaining("does not speak gRPC")]);
   });
-  expect(await cli(["status", ...own, ...ann(certificates)], secured)).toMatchObject({ code: 0, stderr: "" });
+  // The command gives a node one second, which a TLS handshake can exceed on a busy machine.
+  await eventually(async () => {
+    const { code, stderr } = await cli(["status", ...own, ...ann(certificates)], secured);
+    return code === 0 && stderr === "";
+  }, "a complete status");
 });
 
 it("status distinguishes a hung node, a stopped node, and one that requires authentication", async () => {

@@ -127,7 +127,9 @@ describe("the documented recipes", () => {
   it.each(Object.entries(outages))(
     "the documented recipes recover after %s",
     async (_, outage) => {
-      allowWarnings("QUORATE_SESSION_EXPIRED", "DEADLINE_EXCEEDED");
+      // The recipes have no `onFailure`, so each run that an outage fails emits its error's code.
+      const failures = ["DEADLINE_EXCEEDED", "FENCED", "NO_QUORUM", "OUTCOME_UNKNOWN", "UNAVAILABLE"];
+      allowWarnings("QUORATE_SESSION_EXPIRED", ...failures);
       const printed: string[] = [];
       vi.spyOn(console, "log").mockImplementation((...said) => void printed.push(said.join(" ")));
       const opening = connect(endpoints);
