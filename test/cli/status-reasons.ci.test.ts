@@ -2,7 +2,7 @@ import { TcpProxy } from "@quorate/testing/network";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { withGrowingTimeout } from "../eventually.js";
+import { eventually, withGrowingTimeout } from "../eventually.js";
 import { type CliOptions, cli, cliProcess } from "./cli-run.js";
 import { droppingPort } from "./dropping-port.js";
 
