@@ -19,7 +19,7 @@ const inProcess = {
   // Timeouts only detect hangs, so they allow for a busy machine.
   testTimeout: 120_000,
   hookTimeout: 120_000,
-  setupFiles: ["test/ci/node-logs.setup.ts", "test/ci/warnings.setup.ts"],
+  setupFiles: ["test/ci/node-logs.setup.ts", "test/ci/warnings.setup.ts", "test/ci/fake-timers.setup.ts"],
 };
 const withServers = {
   ...inProcess,
