@@ -1,3 +1,4 @@
+import type { Metadata } from "@grpc/grpc-js";
 import type { World } from "../world/world.js";
 import { CLONE_PREFIX } from "./names.js";
 import type { Network } from "./network.js";
@@ -31,13 +32,18 @@ export class Replays {
     this.#network = network;
   }
 
-  /** Records a sent message for a possible replay. `carry` delivers on the stream that it was sent on. */
-  sent(from: string, to: string, message: unknown, carry: Carry): void {
+  /**
+   * Records a message between two hosts for a possible replay. `handshake` is the metadata of the stream that it
+   * was sent on, and `carry` delivers on that stream.
+   */
+  sent(from: string, to: string, handshake: Metadata, message: unknown, carry: Carry): void {
     const { random } = this.#network;
     const { replayRate } = this.#network.messageFaults;
     // Successive copies of a cluster reuse host names and terms, but no stream leads from one to the next.
     if (replayRate === 0 || to.startsWith(CLONE_PREFIX)) return;
-    const pair = this.#pairOf(`${from} ${to}`, carry);
+    // A replacement has the host of the former member. No network could attribute that member's messages to it.
+    const members = `${handshake.get("quorate-from")} ${handshake.get("quorate-to")}`;
+    const pair = this.#pairOf(`${from} ${to} ${members}`, carry);
     if (pair.waiting >= WAITING_MAX || !random.chance(replayRate)) return;
     pair.waiting++;
     this.#world.after(random.between(REPLAY_MIN_MS, REPLAY_MAX_MS), undefined, "replay", () => {

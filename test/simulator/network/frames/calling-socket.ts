@@ -37,7 +37,7 @@ export class CallingSocket extends SimulatedSocket {
     const lossy = isLossy(EXCHANGE, request);
     const to = this.connection?.otherHost(this.owner);
     if (lossy && to !== undefined)
-      network.replays.sent(this.owner.host, to, request, (old) => this.#replay(old));
+      network.replays.sent(this.owner.host, to, this.#metadata, request, (old) => this.#replay(old));
     const bytesMs = network.largeEntryMs * largeEntriesIn(EXCHANGE, request);
     return { lossy, bytesMs, bytes: bytes.length, detail: () => describe(request) };
   }

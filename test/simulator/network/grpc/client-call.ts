@@ -149,7 +149,9 @@ export class ClientCall extends EventEmitter {
     );
     if (lossy && this.#connection !== undefined) {
       const to = this.#connection.otherHost(this.#process);
-      currentNetwork().replays.sent(this.#process.host, to, sent, (again) => this.#replay(again));
+      currentNetwork().replays.sent(this.#process.host, to, this.#metadata, sent, (again) =>
+        this.#replay(again),
+      );
     }
     if (!holds) {
       if (taken !== undefined) process.nextTick(taken);
