@@ -53,11 +53,11 @@ export class KvClient {
     return this.#runner.run({ case: "put", value: request }, toPutOutcome, options);
   }
 
-  /** Puts a sequential entry in `queue`, attached to the session. With `mode`, it contends for a lock. */
+  /** Puts a contender's sequential entry in `queue`, attached to the session. */
   putEntry(
     queue: string,
     value: string | Uint8Array,
-    mode: LockMode | undefined,
+    mode: LockMode,
     options: CallOptions & WithdrawOptions,
   ): Promise<EntryOutcome> {
     const request = putRequest(
@@ -67,7 +67,7 @@ export class KvClient {
       undefined,
       this.#runner.sessionId,
     );
-    request.lock = mode && lockRequest(mode);
+    request.lock = lockRequest(mode);
     return this.#runner.run({ case: "put", value: request }, toEntryOutcome, options);
   }
 

@@ -15,7 +15,7 @@ export interface EntryOutcome {
   /** Empty if `onlyIfFree` found the lock taken. */
   readonly path: string;
   readonly token: number;
-  /** Undefined if the put had no lock mode, or the node is too old to know of those. */
+  /** Undefined if the node is too old to know of lock modes. */
   readonly holdsLock: boolean | undefined;
 }
 

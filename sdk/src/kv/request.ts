@@ -165,7 +165,7 @@ export function txnRequest(spec: RecipeTxn, fence: MutationOptions["fence"], ses
     otherwise: (spec.otherwise ?? []).map((operation) => operationOf(operation, sessionId)),
     fence: fenceOf(fence),
     usesReserve: spec.usesReserve ?? false,
-    waitsForEtcd: false,
+    waitsForEtcd: spec.waitsForEtcd ?? false,
   };
 }
 

@@ -64,6 +64,8 @@ export interface RecipeTxn extends TxnSpec {
    * that must be written before data can be deleted, such as the lock on a queue message.
    */
   readonly usesReserve?: true;
+  /** Whether a sequential put with a lease is allowed while an etcd client's lock entry is below its path. */
+  readonly waitsForEtcd?: true;
 }
 
 /** Whether a compare covers the key alone or, with `recursive`, the key and every key below it. */

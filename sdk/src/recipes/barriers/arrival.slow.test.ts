@@ -17,7 +17,7 @@ it("a party that gives up and retries never has two entries at the barrier", asy
     retry = client.barrier("/b", 2, { signal: second.signal }).catch(() => undefined);
   });
   node.onOperation = ({ operation }) => {
-    if (operation.case === "put" || operation.case === "delete") {
+    if (operation.case === "txn" || operation.case === "delete") {
       // Abort the first call while its put is in flight.
       first.abort();
       entryCounts.push(node.store.entries.size);

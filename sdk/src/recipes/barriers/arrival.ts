@@ -1,7 +1,7 @@
-import { Internal } from "../../errors/quorate-error.js";
-import { untilDeadline } from "../../process/timeout.js";
+import { op } from "../../kv/op.js";
+import { sequentialPath } from "../../kv/sequential-path.js";
+import { unlessAborted } from "../../process/timeout.js";
 import { leaveQueue } from "../ownership/departure.js";
-import { enterQueue } from "../ownership/enter-queue.js";
 import type { QueueEntry } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 
@@ -18,16 +18,17 @@ const withdrawals = new WeakMap<QueueClient, Map<string, Promise<unknown>>>();
  * Otherwise a party that retries would count twice, and the round would start with too few parties.
  */
 export async function arrive(client: QueueClient, key: string, signal: AbortSignal): Promise<QueueEntry> {
-  const unlessAborted = <T>(work: Promise<T>): Promise<T> =>
-    untilDeadline(work, Number.POSITIVE_INFINITY, () => new Internal(`${key}: no deadline was set`), signal);
   signal.throwIfAborted();
   const earlier = withdrawals.get(client)?.get(key);
-  if (earlier !== undefined) await unlessAborted(earlier);
+  if (earlier !== undefined) await unlessAborted(earlier, signal);
   signal.throwIfAborted();
-  const request = { key, queue: key, value: "", mode: undefined, withdraw: signal };
-  const entering = enterQueue(client, request, new AbortController().signal).then(({ entry }) => entry);
+  const then = [op.put(key, "", { sequential: true, lease: "session" })];
+  // A party takes no lock, so it overtakes no etcd client. The put has no deadline, as for a lock's entry.
+  const entering = client
+    .txn({ then, waitsForEtcd: true }, { timeoutMs: Number.POSITIVE_INFINITY, withdraw: signal })
+    .then(({ revision: token }) => ({ key, path: sequentialPath(key, token), token }));
   try {
-    return await unlessAborted(entering);
+    return await unlessAborted(entering, signal);
   } catch (error) {
     withdraw(client, key, entering);
     throw error;

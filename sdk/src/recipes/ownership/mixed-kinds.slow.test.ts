@@ -115,6 +115,12 @@ async function queueAsEtcd(client) {
   await client.put(`${KEY}/${id.toString(16)}`, "", { lease: id });
 }
 
+it("a barrier opens while an etcd client holds its key", async () => {
+  const client = await open(await startNode());
+  await queueAsEtcd(client);
+  expect((await client.barrier(KEY, 1)).round).toBeGreaterThan(0);
+});
+
 it("a semaphore is rejected while an etcd client holds its key", async () => {
   const client = await open(await startNode());
   await queueAsEtcd(client);

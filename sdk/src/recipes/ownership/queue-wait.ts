@@ -1,6 +1,5 @@
 import { holdersOf } from "#common/recipes/lock-queues";
 import { DeadlineExceeded, Fenced, InvalidArgument, type QuorateError } from "../../errors/quorate-error.js";
-import type { LockMode } from "../../kv/lock-put.js";
 import { op } from "../../kv/op.js";
 import { sequentialPath } from "../../kv/sequential-path.js";
 import { pause } from "../../process/retry.js";
@@ -27,7 +26,6 @@ export interface QueueListeners {
 
 /** A request for a lock. */
 export interface LockEntryRequest extends EntryRequest {
-  readonly mode: LockMode;
   /** The entry, if the caller has put it already. */
   readonly entered: Entered | undefined;
 }
