@@ -44,6 +44,7 @@ function caseOf(result: Result): CommandResult["result"] {
           key: keyToBytes(result.key),
           previous: result.previous === undefined ? undefined : entryToRecord(result.previous),
           leaseId: BigInt(result.lease ?? 0),
+          holdsLock: result.holdsLock,
         },
       };
     case "delete":
@@ -115,6 +116,7 @@ export function resultFromRecord(record: CommandResult): Result {
         key: keyFromBytes(result.value.key),
         previous: result.value.previous === undefined ? undefined : entryFromRecord(result.value.previous),
         ...(result.value.leaseId !== 0n && { lease: Number(result.value.leaseId) }),
+        ...(result.value.holdsLock !== undefined && { holdsLock: result.value.holdsLock }),
       };
     case "deleteRange":
       return {

@@ -3,17 +3,15 @@ import { stopping } from "../node/failure.js";
 import { ApplyBarrier } from "../node/requests/apply-barrier.js";
 import { sessionless } from "../node/requests/proposals.js";
 import type { ReadCallback } from "../node/requests/reads.js";
-import { LOCKS_LEVEL, type PutResult } from "../state-machine/index.js";
 import { put, TestMachine } from "../state-machine/machine.test-support.js";
 import { StateReader } from "./state-reader.js";
 
 /** Creates a node that has partly applied an entry with 100 puts. */
-function halfApplied(first = put("/0")) {
+function halfApplied() {
   const t = new TestMachine();
-  t.reachLevel(LOCKS_LEVEL);
   const { machine } = t;
   const barrier = new ApplyBarrier();
-  const puts = Array.from({ length: 100 }, (_, at) => sessionless(at === 0 ? first : put(`/${at}`)));
+  const puts = Array.from({ length: 100 }, (_, at) => sessionless(put(`/${at}`)));
   machine.beginStep(1);
   const entry = machine.begin(machine.appliedIndex + 1, 1, puts);
   entry.step();
@@ -57,34 +55,3 @@ it("reads the state that a snapshot installed during the wait, and revokes the v
   expect([found.revision, found.quotas]).toEqual([1, []]);
   expect(() => found.view.revision).toThrow(/revoked/);
 });
-
-it("does not say that an entry holds its lock while a later command is half-applied", () => {
-  const { machine, entry, state } = halfApplied(put("/l", "", { sequential: true }));
-  const holdsLock = () =>
-    state.holdsLock("/l", { kind: "mutex", permits: 0, onlyIfFree: false }, { key: "/l/1", revision: 1 });
-  expect([holdsLock(), machine.isApplied]).toEqual([false, false]);
-  entry.finish();
-  expect(holdsLock()).toBe(true);
-});
-
-it.each([
-  { level: LOCKS_LEVEL - 1, onlyIfFree: false, expected: undefined },
-  { level: LOCKS_LEVEL - 1, onlyIfFree: true, expected: undefined },
-  { level: LOCKS_LEVEL, onlyIfFree: false, expected: false },
-  { level: LOCKS_LEVEL, onlyIfFree: true, expected: undefined },
-])(
-  "grants no busy lock to the retry of a put that an older node took: %o",
-  ({ level, onlyIfFree, expected }) => {
-    const t = new TestMachine();
-    t.reachLevel(level);
-    const state = new StateReader({ machine: t.machine, read: () => undefined, afterApply: () => undefined });
-    for (const [queue, kind, permits] of [
-      ["/l", "mutex", 0],
-      ["/s/turn", "semaphore", 1],
-    ] as const) {
-      const entry = put(queue, "", { sequential: true, lease: t.lease() });
-      t.run(entry);
-      expect(state.holdsLock(queue, { kind, permits, onlyIfFree }, t.run(entry) as PutResult)).toBe(expected);
-    }
-  },
-);

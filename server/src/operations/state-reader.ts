@@ -7,10 +7,6 @@ import {
   GROWTH_STOPPED_BYTES,
   type Key,
   type LeaseId,
-  LOCKS_LEVEL,
-  type Put,
-  type PutResult,
-  parentOf,
   type StateMachine,
 } from "../state-machine/index.js";
 import { errorOf } from "./errors.js";
@@ -67,25 +63,6 @@ export class StateReader {
     const { machine } = this.#node;
     const isVisible = checkStatus(machine, user, id, lockEntry) === undefined;
     return isVisible ? machine.leaseWithoutKeys(id)?.client : undefined;
-  }
-
-  /**
-   * Whether the entry that a put has created for `queue` holds its lock. While a log entry is partly applied,
-   * this may be false for one that does; its client then waits for the notification.
-   *
-   * A retry gets the result of the first attempt, from which a node of an older release may have dropped `lock`.
-   * The answer is then undefined, as that node's was.
-   */
-  holdsLock(queue: Key, mode: NonNullable<Put["lock"]>, { key, revision }: PutResult): boolean | undefined {
-    const { machine } = this.#node;
-    if (machine.clusterLevel < LOCKS_LEVEL) return undefined;
-    if (key === "") return false;
-    // With `onlyIfFree`, only such a node writes an entry that has to wait.
-    const waits = mode.onlyIfFree ? undefined : false;
-    if (mode.kind === "semaphore") return parentOf(key) !== queue || waits;
-    if (!machine.isApplied) return mode.onlyIfFree;
-    const standing = machine.standingOf(queue, mode, revision);
-    return standing === "gone" ? mode.onlyIfFree : standing === "holds" || waits;
   }
 
   /** Estimates how many bytes of stored values a write would return. */

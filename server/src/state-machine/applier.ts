@@ -41,7 +41,7 @@ import { withdrawnResult } from "./mutation-withdrawal.js";
 import type { Predecessors } from "./predecessors.js";
 import { measureSubtreeInSteps } from "./reads/subtree-measure.js";
 import { reject } from "./results/rejection.js";
-import type { DoneResult, Result } from "./results/result.js";
+import type { DoneResult, ErrorResult, PutResult, Result } from "./results/result.js";
 import { boundedResult } from "./results/result-bytes.js";
 import { ResultLoader, storedBytes } from "./results/result-loading.js";
 import type { AgreedLimits } from "./space/agreed-limits.js";
@@ -287,9 +287,12 @@ export class Applier {
     }
   }
 
-  #put(given: Put): Result {
-    const put = given.lock === undefined ? given : placeEntry(this.#mvcc, given, given.lock);
-    if (!("value" in put)) return put;
+  #put(put: Put): Result {
+    if (put.lock === undefined) return this.#write(put);
+    return placeEntry(this.#mvcc, put, put.lock, (entry) => this.#write(entry));
+  }
+
+  #write(put: Put): PutResult | ErrorResult {
     return this.#writer.checkPut(put) ?? this.#spaceGuard.checkPut(put) ?? this.#writer.put(put);
   }
 

@@ -1,6 +1,6 @@
 import type { DeleteRange, Put } from "./command.js";
 import { firstEtcdContender, firstQueued } from "./fence.js";
-import { isItem } from "./keys/inner-entries.js";
+import { innerQueues, isItem } from "./keys/inner-entries.js";
 import { type Key, parentOf, shownKey, subtreeEnd } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
 import { reject } from "./results/rejection.js";
@@ -9,14 +9,6 @@ import type { ErrorResult } from "./results/result.js";
 // Invariant: a key has one kind of lock at a time. Each kind has its own queues, and its entries wait for no
 // other kind's, so they would hold the key together. The rule applies to every sequential put with a lease,
 // because a fence accepts any such key. The kind follows from the directory.
-
-/** The kinds whose queues are directories below the lock's key. A mutex's queue is that key itself. */
-const innerQueues: ReadonlyMap<string, string> = new Map([
-  ["held", "a semaphore"],
-  ["read", "a read-write lock"],
-  ["turn", "a semaphore"],
-  ["write", "a read-write lock"],
-]);
 
 /** A queue that must be empty, the key of its lock, and the name of its kind. */
 type Rival = readonly [queue: Key, key: Key, kind: string];

@@ -170,3 +170,14 @@ it("grants no lock beside a holder that too many other keys hide", () => {
   expect(request("read")).toMatchObject({ code: "INVALID_ARGUMENT" });
   expect(request("write", 0, true)).toMatchObject({ code: "INVALID_ARGUMENT" });
 });
+
+it.each(["mutex", "write", "semaphore"] as const)(
+  "says whether a %s entry holds its lock, but not for a put from which an older node has dropped `lock`",
+  (kind) => {
+    const { t, lease, request } = lock();
+    const permits = kind === "semaphore" ? 1 : 0;
+    const results = [request(kind, permits), request(kind, permits), request(kind, permits, true)];
+    results.push(t.run(put(queues[kind], "", { sequential: true, lease })));
+    expect(results.map(({ holdsLock }) => holdsLock)).toEqual([true, false, false, undefined]);
+  },
+);

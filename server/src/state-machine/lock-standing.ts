@@ -26,18 +26,25 @@ export function standingOf(mvcc: Mvcc, queue: Key, mode: LockMode, token: number
 }
 
 /**
- * Prepares the put of a contender. A semaphore's entry goes to `held` at once if a permit is free. Returns the
- * command's result instead if nothing is to be written.
+ * Applies the put of a contender with `write`, unless nothing is to be written. A semaphore's entry goes to `held`
+ * at once if a permit is free.
  */
 export function placeEntry(
   mvcc: Mvcc,
   put: Put,
   lock: NonNullable<Put["lock"]>,
-): Put | PutResult | ErrorResult {
+  write: (put: Put) => PutResult | ErrorResult,
+): PutResult | ErrorResult {
   const standing = standingAt(mvcc, put.key, lock, mvcc.writeRevision);
   if (standing === "obstructed") return obstruction(put.key);
-  if (standing === "holds") return lock.kind === "semaphore" ? { ...put, key: holdersBeside(put.key) } : put;
-  return lock.onlyIfFree ? { kind: "put", revision: mvcc.revision, key: "", previous: undefined } : put;
+  const holdsLock = standing === "holds";
+  if (!holdsLock && lock.onlyIfFree) {
+    return { kind: "put", revision: mvcc.revision, key: "", previous: undefined, holdsLock };
+  }
+  const result = write(
+    holdsLock && lock.kind === "semaphore" ? { ...put, key: holdersBeside(put.key) } : put,
+  );
+  return result.kind === "put" ? { ...result, holdsLock } : result;
 }
 
 /** The error for an entry that is, or would be, `obstructed`. */

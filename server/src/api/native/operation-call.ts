@@ -133,14 +133,7 @@ function change(
   operations.change<Mutation["kind"]>(
     origin,
     mutation,
-    (outcome) => {
-      if (isProblem(outcome)) return reply(outcome);
-      const response = toResponse(outcome, mutation);
-      if (mutation.kind === "put" && mutation.lock && outcome.kind === "put" && response.case === "put") {
-        response.value.holdsLock = operations.state.holdsLock(mutation.key, mutation.lock, outcome);
-      }
-      reply(response);
-    },
+    (outcome) => reply(isProblem(outcome) ? outcome : toResponse(outcome, mutation)),
     toFence(fence),
   );
 }

@@ -2,7 +2,15 @@ import type { Entry } from "./entry.js";
 import { type Key, sequentialKey } from "./key.js";
 import { OrderedKeys } from "./ordered-keys.js";
 
-const INNER_ENTRY = /\/(?:held|read|turn|write)\/(\d{16})$/;
+/** The kinds whose queues are directories below the lock's key. A mutex's queue is that key itself. */
+export const innerQueues: ReadonlyMap<string, string> = new Map([
+  ["held", "a semaphore"],
+  ["read", "a read-write lock"],
+  ["turn", "a semaphore"],
+  ["write", "a read-write lock"],
+]);
+
+const INNER_ENTRY = new RegExp(`/(?:${[...innerQueues.keys()].join("|")})/(\\d{16})$`);
 
 /**
  * An index of the entries of semaphores and read-write locks, whose queues are directories below the lock's key.

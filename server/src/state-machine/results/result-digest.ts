@@ -19,6 +19,7 @@ export function feedResult(digest: Digest, result: Result): void {
       digest.text(result.key);
       feedEntry(digest, result.previous);
       if (result.lease !== undefined) digest.number(result.lease);
+      if (result.holdsLock !== undefined) digest.number(result.holdsLock ? 1 : 0);
       return;
     case "delete":
       digest.number(result.revision);

@@ -46,6 +46,8 @@ export interface PutResult {
   readonly previous: Entry | undefined;
   /** The lease that a put with a TTL created. */
   readonly lease?: number;
+  /** Only for a put with `lock`: whether the entry held its lock when it was created. */
+  readonly holdsLock?: boolean;
 }
 
 export interface DeleteResult {

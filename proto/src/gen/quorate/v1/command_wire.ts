@@ -1788,6 +1788,9 @@ export function readStoredEntry(r: WireReader, end: number): StoredEntry {
 
 export function writePutResult(w: WireWriter, m: Written<PutResult>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.holdsLock !== undefined) {
+    w.bool(m.holdsLock, 40);
+  }
   if (m.leaseId != 0) {
     w.int64(m.leaseId, 32);
   }
@@ -1825,6 +1828,9 @@ export function readPutResult(r: WireReader, end: number): PutResult {
         break;
       case 32:
         m.leaseId = r.int64();
+        break;
+      case 40:
+        m.holdsLock = r.bool();
         break;
       default:
         r.leave();

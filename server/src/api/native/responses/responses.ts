@@ -118,6 +118,7 @@ function toPutResponse(result: PutResult, budget: ResponseBudget): Written<PutRe
     // A put that is only for a free lock may have written no key.
     path: result.key === "" ? "" : pathOf(result.key),
     leaseId: result.lease ?? 0,
+    holdsLock: result.holdsLock,
   };
   if (result.previous !== undefined) response.previous = toEntryWithin(budget, result.previous);
   return response;
