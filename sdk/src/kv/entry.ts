@@ -51,6 +51,11 @@ export class Entry {
   /** For a key that was put with `ttlMs`: the milliseconds that this version had to live when it was written. */
   declare readonly ttlMs?: number;
   /**
+   * With `ttlMs`: the milliseconds that the key had left when `get`, `list` or `walk` read it. For an older
+   * version, the time that it would have had left, or 0. Entries from watches and transactions do not have it.
+   */
+  declare readonly remainingMs?: number;
+  /**
    * The value was omitted because the transaction's response reached its limit of about 4 MiB. Use `get` to
    * read the value.
    */
@@ -69,6 +74,7 @@ export class Entry {
     this.user = wire.user;
     this.timeMs = timeOf(wire);
     if (wire.ttlMs !== 0n) this.ttlMs = Number(wire.ttlMs);
+    if (wire.remainingMs !== undefined) this.remainingMs = Number(wire.remainingMs);
     this.valueOmitted = wire.valueOmitted;
     if (wire.valueOmitted) {
       const message = `the value of ${wire.path} was omitted because the transaction's response was too large; read it with get`;

@@ -5,12 +5,7 @@ import {
   backupHeader,
   generateHeaderLine,
 } from "@quorate/common/backup/archive";
-import {
-  type ExportedValue,
-  exportRecord,
-  exportValue,
-  remainingField,
-} from "@quorate/common/backup/exported-key";
+import { type ExportedValue, exportRecord, exportValue } from "@quorate/common/backup/exported-key";
 import type { Node } from "../node/node.js";
 import { firstKey } from "../operations/byte-keys.js";
 import { remainingTimes } from "../operations/leases/remaining-times.js";
@@ -32,10 +27,10 @@ import { backupBounds } from "./bounds.js";
 /** The inputs of a backup. */
 export interface ArchiveSource {
   /** `node.machine` must be read again after every await, because installing a snapshot replaces it. */
-  readonly node: Pick<Node, "machine" | "renewLeases">;
+  readonly node: Pick<Node, "machine" | "renewLeases" | "remainingMs">;
   /** The revision at which everything is read. */
   readonly revision: number;
-  /** In ISO 8601. Keys are saved with the time that they had left then, however long the backup takes. */
+  /** In ISO 8601. */
   readonly created: string;
   /** Whether the backup includes users, roles, and password and token hashes. */
   readonly withUsers: boolean;
@@ -133,8 +128,8 @@ interface Piece {
 }
 
 /** Reads the next piece of a backup: about a millisecond of work, or one large value. */
-function pieceOf({ node: { machine }, revision, created }: ArchiveSource, { key, end }: KeyRange): Piece {
-  const createdMs = Date.parse(created);
+function pieceOf({ node, revision }: ArchiveSource, { key, end }: KeyRange): Piece {
+  const { machine } = node;
   let text = "";
   let keys = 0;
   for (let next = key; ;) {
@@ -142,7 +137,7 @@ function pieceOf({ node: { machine }, revision, created }: ArchiveSource, { key,
     for (const { entry } of page.entries) {
       if (entry === undefined) continue;
       const isClientKey = end === clientKeyRange.end;
-      const line = isClientKey ? lineOf(entry, createdMs) : savedLine(entry);
+      const line = isClientKey ? lineOf(entry, entry.ttlMs && node.remainingMs(entry)) : savedLine(entry);
       if (line !== undefined) text += `${line}\n`;
       if (isClientKey) keys += 1;
     }
@@ -166,12 +161,10 @@ function read(machine: StateMachine, range: KeyRange, revision: number): RangeRe
   return page;
 }
 
-function lineOf(entry: Entry, createdMs: number): string {
+function lineOf(entry: Entry, remainingMs: number | undefined): string {
   const { key, value, createRevision, modRevision, version, lease, queued } = entry;
-  const metadata = { createRevision, modRevision, version, lease, ...(queued && { queued }) };
-  return JSON.stringify(
-    Object.assign(exportRecord(pathOf(key), valueFields(value), metadata), remainingField(entry, createdMs)),
-  );
+  const metadata = { createRevision, modRevision, version, lease, remainingMs, ...(queued && { queued }) };
+  return JSON.stringify(exportRecord(pathOf(key), valueFields(value), metadata));
 }
 
 const ASCII = /^[\0-\x7f]*$/;

@@ -16,7 +16,10 @@ export type BeginBackup = (user: string, checkWanted: () => void) => Promise<Req
 
 /** Makes backups that include every write acknowledged before the request. */
 export function requestedBackups(
-  node: Pick<Node, "machine" | "read" | "afterApply" | "entryApplied" | "heldHistory" | "renewLeases">,
+  node: Pick<
+    Node,
+    "machine" | "read" | "afterApply" | "entryApplied" | "heldHistory" | "renewLeases" | "remainingMs"
+  >,
 ): BeginBackup {
   const state = new StateReader(node);
   return (user, checkWanted) =>

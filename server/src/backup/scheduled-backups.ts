@@ -14,7 +14,7 @@ import { FillWatch } from "./fill-watch.js";
 export interface ScheduledBackupsParts {
   readonly node: Pick<
     Node,
-    "name" | "machine" | "status" | "read" | "entryApplied" | "heldHistory" | "renewLeases"
+    "name" | "machine" | "status" | "read" | "entryApplied" | "heldHistory" | "renewLeases" | "remainingMs"
   >;
   readonly directory: string;
   /** Milliseconds from one backup to the next. */

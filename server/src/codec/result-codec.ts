@@ -175,6 +175,7 @@ function entryToRecord(entry: Entry, childCount = 0): StoredEntry {
     user: entry.user ?? "",
     timeMs: BigInt(entry.timeMs ?? 0),
     ttlMs: BigInt(entry.ttlMs ?? 0),
+    deadlineMs: BigInt(entry.deadlineMs ?? 0),
   };
 }
 
@@ -188,6 +189,7 @@ function entryFromRecord(record: StoredEntry): Entry {
     lease: leaseIdOf(record.leaseId),
     timeMs: Number(record.timeMs) || undefined,
     ttlMs: Number(record.ttlMs) || undefined,
+    deadlineMs: Number(record.deadlineMs) || undefined,
   };
   const entry = attributed(unattributed, record.user);
   return record.valueOmitted ? { ...entry, valueOmitted: true } : entry;

@@ -9,6 +9,8 @@ export interface WatchedHeap {
    * higher; undefined while unknown.
    */
   readonly share: number | undefined;
+  /** The lower of those two limits, in bytes. */
+  readonly limitBytes: number;
   /** Bytes that the process can still allocate, in the heap and in its container; garbage counts as used. */
   readonly freeBytes: number;
   /** Runs a garbage collection to update `share`. This is slow. */

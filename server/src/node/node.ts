@@ -1,6 +1,6 @@
 import { decodeBatch } from "../codec/command-codec.js";
 import type { FollowerStatus, LogEntry, Raft, RaftStatus, Ready } from "../raft/index.js";
-import type { Command, LeaseId, StateMachine } from "../state-machine/index.js";
+import type { Command, Entry, LeaseId, StateMachine } from "../state-machine/index.js";
 import type { Peers } from "../transport/peers.js";
 import { assemble, type NodeAssembly, type NodeInputs } from "./assembly.js";
 import { nodeBounds } from "./bounds.js";
@@ -431,6 +431,11 @@ export class Node {
     // A stalled disk is not checked here, since forwarding a keepalive does not use the disk.
     else if (this.#raft.isContactLost || this.#raft.isStalled || this.leader === 0) done(noQuorum);
     else this.#parts.leases.renew(ids, peek, done);
+  }
+
+  /** Returns the milliseconds that a version of a key has left; undefined unless it has a TTL. */
+  remainingMs(entry: Entry): number | undefined {
+    return this.#parts.leases.remainingMs(entry);
   }
 
   /**

@@ -42,6 +42,11 @@ export class LiveHeap {
     this.#fixedBytes = Math.max(0, rss - heapTotal - external);
   }
 
+  /** The lower of the two limits, in bytes. */
+  get limitBytes(): number {
+    return Math.min(...this.#usages().map(({ limitBytes }) => limitBytes));
+  }
+
   /** Bytes left before the heap limit or the container limit is reached, whichever comes first. */
   get freeBytes(): number {
     return Math.min(...this.#usages().map(({ usedBytes, limitBytes }) => limitBytes - usedBytes));

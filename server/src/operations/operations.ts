@@ -7,6 +7,7 @@ import type { Tracer } from "../node/traces/tracer.js";
 import type { WatchSpec } from "../node/watches/watch.js";
 import type {
   Change,
+  Entry,
   Fence,
   HistoryRange,
   Key,
@@ -66,6 +67,7 @@ export type OperatedNode = ClusterNode &
     | "readAt"
     | "afterApply"
     | "renewLeases"
+    | "remainingMs"
     | "heldHistory"
     | "memory"
     | "freshness"
@@ -273,6 +275,11 @@ export class Operations {
   /** See {@link remainingTimes}. */
   remainingTimes({ leases }: LeasesPage): Promise<number[]> {
     return remainingTimes(this.#node, leases);
+  }
+
+  /** See `Node.remainingMs`. */
+  remainingMs(entry: Entry): number | undefined {
+    return this.#node.remainingMs(entry);
   }
 
   /** Prepares to open or resume the session of a stream. */

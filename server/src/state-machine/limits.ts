@@ -15,6 +15,9 @@ export const TIMES_LEVEL = 16;
 /** The recorded feature level from which the cluster decides who holds a lock, and keeps its kinds apart. */
 export const LOCKS_LEVEL = 17;
 
+/** The feature level from which a version records its deadline, and whoever may write a key may keep its TTL. */
+export const DEADLINES_LEVEL = 17;
+
 /**
  * The number of earlier histories that a cluster remembers. A client that sleeps through more restores than
  * this must be restarted. Must be the same on every node.

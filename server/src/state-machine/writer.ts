@@ -10,7 +10,7 @@ import type { Value } from "./keys/value.js";
 import type { ElapsedTime } from "./leases/elapsed-time.js";
 import type { LeaseTable } from "./leases/lease.js";
 import type { LeaseId } from "./leases/lease-id.js";
-import { LOCKS_LEVEL } from "./limits.js";
+import { DEADLINES_LEVEL, LOCKS_LEVEL } from "./limits.js";
 import { checkOneKind, isLockEntry } from "./lock-kinds.js";
 import type { MemberTable } from "./members.js";
 import { updateQueueMarker } from "./queue-markers.js";
@@ -108,7 +108,10 @@ export class Writer {
       if (put.ignoreValue) value = kept?.value ?? value;
       if (put.ignoreLease) lease = kept?.lease ?? 0;
     }
-    const previous = mvcc.put(key, value, lease, this.#remainingMs(lease));
+    const deadlineMs = lease === 0 ? undefined : this.#leases.get(lease)?.deadlineMs;
+    const ttlMs = deadlineMs === undefined ? undefined : Math.max(1, deadlineMs - this.#elapsed.nowMs);
+    const isRecorded = ttlMs !== undefined && this.#members.clusterLevel >= DEADLINES_LEVEL;
+    const previous = mvcc.put(key, value, lease, ttlMs, isRecorded ? deadlineMs : undefined);
     this.#written(key, value, lease, previous);
     if (previous !== undefined && previous.lease !== lease) this.#keepQueued(key, previous);
     const { revision } = mvcc;
@@ -116,12 +119,6 @@ export class Writer {
     return granted === undefined
       ? { kind: "put", revision, key, previous: returned }
       : { kind: "put", revision, key, previous: returned, lease: granted };
-  }
-
-  /** The remaining time of a lease that ends with its keys; otherwise undefined. */
-  #remainingMs(lease: LeaseId): number | undefined {
-    const deadlineMs = lease === 0 ? undefined : this.#leases.get(lease)?.deadlineMs;
-    return deadlineMs === undefined ? undefined : Math.max(1, deadlineMs - this.#elapsed.nowMs);
   }
 
   /** Applies an imported change that has already been validated. */

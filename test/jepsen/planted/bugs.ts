@@ -87,15 +87,9 @@ export const plantedBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "holders-not-listed",
+    name: "holders-not-counted",
     workloads: ["semaphore"],
-    edits: [
-      edit(
-        OPERATIONS,
-        "toCachedListResponse(outcome)",
-        '{ ...toCachedListResponse(outcome), ...(value.path.endsWith("/held") && { nodes: [], $unknown: [] }) }',
-      ),
-    ],
+    edits: [edit("state-machine/lock-standing.ts", "return holders + ", "return 0 * holders + ")],
   },
   {
     name: "queue-out-of-order",

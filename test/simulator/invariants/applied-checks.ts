@@ -65,7 +65,7 @@ export class AppliedChecks {
     entry: LogEntry,
     commands: readonly Command[],
     outcome: Applied,
-    machine: Pick<StateMachine, "compactedRevision" | "clusterLevel" | "hasDeadlines">,
+    machine: Pick<StateMachine, "compactedRevision" | "clusterLevel" | "leasesByDeadline">,
     trueMs: number,
   ): void {
     const first = this.history.entry(entry.index);
@@ -82,7 +82,7 @@ export class AppliedChecks {
       });
     }
     this.#first(entry, commands, outcome, trueMs);
-    this.expiring.settle(entry.index, outcome.leasesEnded.map(Number), machine.hasDeadlines);
+    this.expiring.settle(entry.index, outcome.leasesEnded.map(Number), machine.leasesByDeadline.size > 0);
     this.times.check(entry, outcome.changes, this.#level);
     this.#level = machine.clusterLevel;
     this.history.addEntry(entry, outcome, machine.compactedRevision, trueMs);

@@ -23,13 +23,18 @@ export const expiryMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "full-ttl-at-every-change",
-    wrong: "every new leader gives a key its full TTL again",
+    name: "outage-counts-against-new-keys",
+    wrong: "a node's elapsed time runs on between two leaders, although later deadlines leave that time out",
     violates: ["TTL"],
     theme: "expiry",
     options: { leadershipMs: 3_000 },
     edits: [
-      { file: "server/src/node/leases/lease-timers.ts", find: "deadlineMs - elapsedMs", replace: "ttlMs" },
+      {
+        file: "server/src/node/leases/key-deadlines.ts",
+        find: "this.#offsetMs = elapsedMs - nowMs;",
+        replace:
+          "this.#offsetMs = Math.max(this.known ?? -Infinity, elapsedMs - nowMs); this.known = this.#offsetMs;",
+      },
     ],
   },
   {

@@ -144,8 +144,8 @@ export const stateMutations: readonly Mutation[] = [
     edits: [
       {
         file: leaseClock,
-        find: "if (this.#timers.get(value.id) === undefined) this.#takeOver(value, sinceMs, elapsedMs);",
-        replace: "this.#takeOver(value, sinceMs - value.ttlMs, elapsedMs);",
+        find: "if (this.#timers.get(value.id) === undefined) this.#takeOver(value, sinceMs);",
+        replace: "this.#takeOver(value, sinceMs - value.ttlMs);",
       },
     ],
   },

@@ -97,7 +97,7 @@ function translate(
           reply(
             isProblem(outcome)
               ? outcome
-              : { case: "get", value: toGetResponse(outcome, new ResponseBudget()) },
+              : { case: "get", value: toGetResponse(outcome, new ResponseBudget(), operations) },
           ),
         freshnessOf(value),
       );
@@ -107,7 +107,9 @@ function translate(
         origin,
         toList(value),
         (outcome) =>
-          reply(isProblem(outcome) ? outcome : { case: "list", value: toCachedListResponse(outcome) }),
+          reply(
+            isProblem(outcome) ? outcome : { case: "list", value: toCachedListResponse(outcome, operations) },
+          ),
         freshnessOf(value),
       );
       return;

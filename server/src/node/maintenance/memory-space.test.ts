@@ -3,17 +3,18 @@ import { expect, it } from "vitest";
 import { nodeBounds } from "../bounds.js";
 import { MemorySpace } from "./memory-space.js";
 
-function watched() {
+function watched(leaderBytes = () => 0) {
   const lines: string[] = [];
   const logger = pino({ messageKey: "msg" }, { write: (line) => lines.push(JSON.parse(line).msg) });
   const heap = {
     share: undefined as number | undefined,
     freeBytes: 0,
+    limitBytes: 1_000,
     collections: 0,
     collect: () => void heap.collections++,
   };
   const machine = { spaceBytes: 1_000, roughLeaseCount: 0, roughResultBytes: 0 };
-  const memory = new MemorySpace({ heap, state: { machine }, logger });
+  const memory = new MemorySpace({ heap, state: { machine }, leaderBytes, logger });
   let nowMs = 0;
   const isLowAt = (share: number | undefined): boolean => {
     heap.share = share;
@@ -63,4 +64,12 @@ it("also requests a collection when the leases that filled the memory have ended
   machine.roughLeaseCount = 0;
   isLowAt(0.9);
   expect(heap.collections).toBe(1);
+});
+
+it("stays low when the timers of a former leader are freed", () => {
+  let leaderBytes = 0;
+  const { isLowAt } = watched(() => leaderBytes);
+  expect(isLowAt(0.81)).toBe(true);
+  leaderBytes = 160;
+  expect(isLowAt(0.65)).toBe(true);
 });

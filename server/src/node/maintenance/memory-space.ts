@@ -24,12 +24,17 @@ export interface MemorySpaceParts {
   readonly state: {
     readonly machine: Pick<StateMachine, "spaceBytes" | "roughLeaseCount" | "roughResultBytes">;
   };
+  /** The further bytes that this node would need as the leader. */
+  readonly leaderBytes: () => number;
   readonly logger: Logger;
 }
 
 /**
  * Monitors the memory available for the state. A node that ran out would crash and be unable to reload its
  * state. Actual usage is measured, because the state's logical size does not predict it.
+ *
+ * Invariant: the verdict does not depend on the node's role. Otherwise a leader that is low would hand over,
+ * recover by that, and be given the leadership back.
  */
 export class MemorySpace implements Part {
   readonly #parts: MemorySpaceParts;
@@ -67,10 +72,11 @@ export class MemorySpace implements Part {
 
   /** Checks memory use if the check interval has elapsed. */
   tick(nowMs: number): void {
-    const { heap, state, logger } = this.#parts;
+    const { heap, state, leaderBytes, logger } = this.#parts;
     if (heap === undefined || nowMs < this.#nextMs) return;
     this.#nextMs = nowMs + nodeBounds.memoryPollMs;
-    const { share } = heap;
+    const used = heap.share;
+    const share = used === undefined ? undefined : used + leaderBytes() / heap.limitBytes;
     // The state was just loaded and may already fill the memory. A garbage collection at startup delays no
     // requests.
     if (share === undefined && !this.#hasPolled) heap.collect();

@@ -85,8 +85,8 @@ export function checkedGrant(grant: Grant, limits: MutationLimits = operationBou
  * @throws RequestError if it is negative or too long.
  */
 export function checkedPutTtl(ttlMs: number): number {
-  const { leaseTtlMinMs, putTtlMaxMs } = operationBounds;
-  if (ttlMs > 0 && ttlMs <= putTtlMaxMs) return Math.max(ttlMs, leaseTtlMinMs);
+  const { putTtlMinMs, putTtlMaxMs } = operationBounds;
+  if (ttlMs > 0 && ttlMs <= putTtlMaxMs) return Math.max(ttlMs, putTtlMinMs);
   throw new RequestError(
     "INVALID_ARGUMENT",
     `the TTL of a put must be between 1 and ${putTtlMaxMs} ms; got ${ttlMs}`,

@@ -3,6 +3,8 @@ import { shownKey, subtreeEnd } from "../keys/key.js";
 import type { Mvcc } from "../keys/mvcc.js";
 import type { LeaseTable } from "../leases/lease.js";
 import type { LeaseId } from "../leases/lease-id.js";
+import { DEADLINES_LEVEL } from "../limits.js";
+import type { MemberTable } from "../members.js";
 import { reject } from "../results/rejection.js";
 import type { ErrorResult } from "../results/result.js";
 import {
@@ -29,6 +31,7 @@ import { UserPermissions } from "./user-permissions.js";
 export class Auth {
   readonly #mvcc: Mvcc;
   readonly #leases: LeaseTable;
+  readonly #members: Pick<MemberTable, "clusterLevel">;
   /** Caches derived from the auth records. They are cleared whenever a record changes. */
   readonly #permissionsByUser = new Map<string, UserPermissions>();
   readonly #tokens = new Map<string, TokenRecord>();
@@ -38,7 +41,8 @@ export class Auth {
   #version = 0;
   #stamp = Symbol();
 
-  constructor(mvcc: Mvcc, leases: LeaseTable) {
+  constructor(mvcc: Mvcc, leases: LeaseTable, members: Pick<MemberTable, "clusterLevel">) {
+    this.#members = members;
     this.#mvcc = mvcc;
     this.#leases = leases;
   }
@@ -154,7 +158,8 @@ export class Auth {
 
   /**
    * Returns an error if the user may not use the lease or session. A shared lease requires `right` on all its
-   * keys, as in etcd. Any other lease is restricted to its owner, if it has one.
+   * keys, as in etcd. Any other lease is restricted to its owner, if it has one. But a TTL belongs to its key,
+   * so permissions on the keys also give access to the lease of a put with a TTL.
    */
   checkLease(user: string, id: LeaseId, right: Right | "none" = "write"): ErrorResult | undefined {
     if (!this.isOn) return undefined;
@@ -167,6 +172,10 @@ export class Auth {
     }
     const owner = lease?.owner ?? "";
     if (owner === "" || owner === user || this.person(user)?.isAdministrator === true) return undefined;
+    const keys = lease?.deadlineMs === undefined ? undefined : lease.attached;
+    const mayUseKeys =
+      keys !== undefined && this.person(user)?.mayAll(right === "none" ? "list" : right, keys);
+    if (mayUseKeys && this.#members.clusterLevel >= DEADLINES_LEVEL) return undefined;
     return reject(
       "PERMISSION_DENIED",
       `lease ${id} does not belong to ${user || "an unauthenticated client"}`,

@@ -12,6 +12,7 @@ export function digestEntry(digest: Digest, entry: Entry): void {
   digest.leaseId(entry.lease);
   if (entry.timeMs !== undefined) digest.number(entry.timeMs);
   if (entry.ttlMs !== undefined) digest.number(entry.ttlMs);
+  if (entry.deadlineMs !== undefined) digest.number(entry.deadlineMs);
   if (entry.user !== undefined) digest.text(entry.user);
   digest.finish();
 }

@@ -18,6 +18,8 @@ export interface Entry {
    * lease is gone once the version is history.
    */
   readonly ttlMs?: number | undefined;
+  /** The end of `ttlMs` in the cluster's elapsed time. Undefined below feature level 17. */
+  readonly deadlineMs?: number | undefined;
   /** Name of the user who made this version. Undefined if none was recorded, and in keys-only reads. */
   readonly user?: string;
   /** The value was omitted because the result exceeded its size limit. Never set in the store. */
@@ -30,8 +32,9 @@ export interface Entry {
 }
 
 /** The fields of an entry that a user with list permission but no read permission may see. */
-export function listed({ key, createRevision, modRevision, version, lease, timeMs, ttlMs }: Entry): Entry {
-  return { key, value: "", createRevision, modRevision, version, lease, timeMs, ttlMs };
+export function listed(entry: Entry): Entry {
+  const { key, createRevision, modRevision, version, lease, timeMs, ttlMs, deadlineMs } = entry;
+  return { key, value: "", createRevision, modRevision, version, lease, timeMs, ttlMs, deadlineMs };
 }
 
 /**
@@ -40,8 +43,8 @@ export function listed({ key, createRevision, modRevision, version, lease, timeM
  */
 export function attributed(entry: Entry, user: string): Entry {
   if (user === "") return entry;
-  const { key, value, createRevision, modRevision, version, lease, timeMs, ttlMs } = entry;
-  return { key, value, createRevision, modRevision, version, lease, timeMs, ttlMs, user };
+  const { key, value, createRevision, modRevision, version, lease, timeMs, ttlMs, deadlineMs } = entry;
+  return { key, value, createRevision, modRevision, version, lease, timeMs, ttlMs, deadlineMs, user };
 }
 
 /** One change of one key: a row of the history. */

@@ -42,6 +42,7 @@ export class RecordBlock {
   readonly largeLeases: (LeaseId | undefined)[] = [];
   readonly users: (string | undefined)[] = [];
   readonly ttlsMs: (number | undefined)[] = [];
+  readonly deadlinesMs: (number | undefined)[] = [];
   readonly older: (OlderVersions | undefined)[] = [];
 }
 
@@ -64,6 +65,7 @@ export class KeyRecord {
       lease: "",
       timeMs: "",
       ttlMs: "",
+      deadlineMs: "",
     },
     {
       key: "",
@@ -74,6 +76,7 @@ export class KeyRecord {
       lease: "",
       timeMs: "",
       ttlMs: "",
+      deadlineMs: "",
       user: "",
     },
   ];
@@ -114,6 +117,7 @@ export class KeyRecord {
       lease: this.lease,
       timeMs: this.#number(TIME) || undefined,
       ttlMs: this.#block.ttlsMs[this.#row],
+      deadlineMs: this.#block.deadlinesMs[this.#row],
     };
     const full = attributed(entry, this.#block.users[this.#row] ?? "");
     return typeof value === "number" ? new StoredEntry(full, this.seq, value, source) : full;
@@ -161,7 +165,7 @@ export class KeyRecord {
 
   /** Applies the key's next change and stores the new version's digest. `entry` is undefined for a delete. */
   change(seq: number, revision: number, entry: Entry | undefined, hashA: number, hashB: number): void {
-    const { numbers, values, users, ttlsMs, largeLeases } = this.#block;
+    const { numbers, values, users, ttlsMs, deadlinesMs, largeLeases } = this.#block;
     const at = this.#row * NUMBERS;
     numbers[at + SEQ] = seq;
     numbers[at + REVISION] = revision;
@@ -175,7 +179,10 @@ export class KeyRecord {
     numbers[at + TIME] = entry?.timeMs ?? 0;
     values[this.#row] = entry?.value;
     if (entry?.user !== undefined || this.#row < users.length) users[this.#row] = entry?.user;
-    if (entry?.ttlMs !== undefined || this.#row < ttlsMs.length) ttlsMs[this.#row] = entry?.ttlMs;
+    if (entry?.ttlMs !== undefined || this.#row < ttlsMs.length) {
+      ttlsMs[this.#row] = entry?.ttlMs;
+      deadlinesMs[this.#row] = entry?.deadlineMs;
+    }
   }
 
   /** Moves the key's latest change to its older versions, before a new change replaces it. */

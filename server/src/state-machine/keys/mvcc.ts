@@ -216,7 +216,7 @@ export class Mvcc {
   }
 
   /** Writes a key and returns its previous entry. A command may change each key at most once. */
-  put(key: Key, value: Value, lease: LeaseId, ttlMs?: number): Entry | undefined {
+  put(key: Key, value: Value, lease: LeaseId, ttlMs?: number, deadlineMs?: number): Entry | undefined {
     const revision = this.#raise();
     const known = this.#records.get(key);
     const previous = known?.current(this.versions);
@@ -230,6 +230,7 @@ export class Mvcc {
       lease,
       timeMs: this.#timeMs,
       ttlMs,
+      deadlineMs,
     };
     this.#change(known ?? this.#records.add(key), revision, attributed(entry, this.#user), previous);
     return previous;

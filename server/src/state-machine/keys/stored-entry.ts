@@ -24,6 +24,7 @@ export class StoredEntry implements Entry {
   readonly lease: LeaseId;
   readonly timeMs: number | undefined;
   readonly ttlMs: number | undefined;
+  readonly deadlineMs: number | undefined;
   declare readonly user?: string;
   readonly seq: number;
   readonly valueLength: number;
@@ -37,6 +38,7 @@ export class StoredEntry implements Entry {
     this.lease = head.lease;
     this.timeMs = head.timeMs;
     this.ttlMs = head.ttlMs;
+    this.deadlineMs = head.deadlineMs;
     if (head.user !== undefined) this.user = head.user;
     this.seq = seq;
     this.valueLength = valueLength;
@@ -65,6 +67,9 @@ export function loaded(entry: Entry): Entry {
 
 /** Returns a plain copy of an entry with a different value. */
 export function withValue(entry: Entry, value: Value): Entry {
-  const { key, createRevision, modRevision, version, lease, timeMs, ttlMs, user = "" } = entry;
-  return attributed({ key, value, createRevision, modRevision, version, lease, timeMs, ttlMs }, user);
+  const { key, createRevision, modRevision, version, lease, timeMs, ttlMs, deadlineMs, user = "" } = entry;
+  return attributed(
+    { key, value, createRevision, modRevision, version, lease, timeMs, ttlMs, deadlineMs },
+    user,
+  );
 }

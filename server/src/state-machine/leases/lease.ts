@@ -16,6 +16,7 @@ import type { LeaseId } from "./lease-id.js";
 import { OwnerShares } from "./owner-shares.js";
 import { Session } from "./session.js";
 import type { SharedEntries } from "./shared-entries.js";
+import { type Queued, TimerQueue } from "./timer-queue.js";
 
 /** A lease as the rest of the server sees it. */
 export interface LeaseInfo {
@@ -54,8 +55,16 @@ export interface LeaseInfo {
 /** The fields of a lease that do not depend on its keys. */
 export type KeylessLease = Omit<LeaseInfo, "keyCount" | "keys">;
 
-/** A lease. Its time is not tracked here: the leader tracks it, and proposes the expiry. */
-export class Lease implements LeaseInfo {
+/** The leases that end with their keys, by their deadlines in the cluster's elapsed time. */
+export interface LeasesByDeadline {
+  readonly size: number;
+  readonly first: Pick<LeaseInfo, "deadlineMs"> | undefined;
+  /** See {@link TimerQueue.due}. */
+  due(elapsedMs: number): Iterable<Pick<LeaseInfo, "id" | "keyCount">>;
+}
+
+/** A lease. The leader tracks its time, and proposes the expiry. */
+export class Lease implements LeaseInfo, Queued {
   readonly id: LeaseId;
   readonly ttlMs: number;
   /** Index of the log entry that granted it. */
@@ -67,7 +76,9 @@ export class Lease implements LeaseInfo {
   readonly isShared: true | undefined;
   readonly client: ClientInfo | undefined;
   remainingMs = 0;
-  deadlineMs: number | undefined;
+  /** The deadline of a lease that ends with its keys; otherwise 0. */
+  dueMs: number;
+  at = -1;
   /** Created with the first key: most sessions have none. */
   attached: OrderedKeys | undefined = undefined;
   /** Whether it changed since the last delta. */
@@ -91,7 +102,7 @@ export class Lease implements LeaseInfo {
     }: Omit<LeaseImage, "remainingMs" | "session">,
     session: Session | undefined,
   ) {
-    this.deadlineMs = deadlineMs;
+    this.dueMs = deadlineMs ?? 0;
     this.owner = owner;
     this.secretHash = secretHash;
     this.isShared = isShared;
@@ -100,6 +111,10 @@ export class Lease implements LeaseInfo {
     this.ttlMs = ttlMs;
     this.grantedIndex = grantedIndex;
     this.session = session;
+  }
+
+  get deadlineMs(): number | undefined {
+    return this.dueMs || undefined;
   }
 
   get isSession(): boolean {
@@ -128,6 +143,9 @@ export class Lease implements LeaseInfo {
  */
 export class LeaseTable {
   readonly #leases = new IdTable<Lease>();
+  // Invariant: each lease is also in exactly one of these two.
+  readonly #withoutDeadline = new IdTable<Lease>();
+  readonly #byDeadline = new TimerQueue<Lease>();
   readonly aliases = new LeaseAliases((id) => this.#leases.get(id) !== undefined);
   readonly #ids = new IdIndex();
   readonly #hash: StateHash;
@@ -135,7 +153,6 @@ export class LeaseTable {
   readonly #digest = new Digest();
   #nextId = 1;
   #sessionCount = 0;
-  #keyBoundCount = 0;
   /** The leases that end with their keys, and have lost their last one in the current command. */
   readonly #emptied: Lease[] = [];
   #dirty: Lease[] = [];
@@ -174,18 +191,18 @@ export class LeaseTable {
     return this.#sessionCount;
   }
 
-  /** The number of leases that end with their keys. */
-  get keyBoundCount(): number {
-    return this.#keyBoundCount;
+  /** The leases that end with their keys. */
+  get byDeadline(): LeasesByDeadline {
+    return this.#byDeadline;
   }
 
   get(id: LeaseId): Lease | undefined {
     return this.#leases.get(id);
   }
 
-  /** Iterates over all leases in no particular order. See {@link IdTable.values}. */
-  all(): Iterable<Lease> {
-    return this.#leases.values();
+  /** Iterates over the other leases in no particular order. See {@link IdTable.values}. */
+  withoutDeadline(): Iterable<Lease> {
+    return this.#withoutDeadline.values();
   }
 
   /** Returns up to `max` leases after `id`, in ID order. Negative IDs sort last. */
@@ -239,7 +256,7 @@ export class LeaseTable {
     const id = wished === 0 ? this.#generatedId(command.firstId) : wished;
     if (this.#leases.get(id) !== undefined) return reject("LEASE_EXISTS", `lease ${id} already exists`);
     const { countMax } = this.#bounds;
-    if (restored?.endsWithKeys !== true && this.#leases.size - this.#keyBoundCount >= countMax) {
+    if (restored?.endsWithKeys !== true && this.#withoutDeadline.size >= countMax) {
       return reject(
         "LEASES_EXCEEDED",
         `the cluster has reached its limit of ${countMax} leases and sessions: revoke unused ones, or wait until some expire`,
@@ -250,7 +267,7 @@ export class LeaseTable {
     const isShared = restored?.owner === "" || command.isShared;
     const granted = { id, ttlMs, grantedIndex: index, owner, secretHash, isShared, client };
     const lease = new Lease(granted, session ? new Session() : undefined);
-    if (restored?.endsWithKeys) lease.deadlineMs = elapsedMs + Math.min(restored.remainingMs || ttlMs, ttlMs);
+    if (restored?.endsWithKeys) lease.dueMs = elapsedMs + Math.min(restored.remainingMs || ttlMs, ttlMs);
     else if (restored !== undefined)
       lease.remainingMs = restored.remainingMs < ttlMs ? restored.remainingMs : 0;
     else if (isInRange && typeof id === "number") this.#nextId = Math.max(this.#nextId, id + 1);
@@ -291,7 +308,7 @@ export class LeaseTable {
       if (existing === undefined) added += 1;
     }
     const { countMax } = this.#bounds;
-    if (this.#leases.size - this.#keyBoundCount + added <= countMax) return undefined;
+    if (this.#withoutDeadline.size + added <= countMax) return undefined;
     return reject("LEASES_EXCEEDED", `the cluster can have at most ${countMax} leases and sessions`);
   }
 
@@ -322,7 +339,8 @@ export class LeaseTable {
     const resultBytes = lease.session?.resultBytes ?? 0;
     this.#resultBytes -= resultBytes;
     if (lease.deadlineMs === undefined) this.#shares.add(lease.owner, -1, -resultBytes);
-    else this.#keyBoundCount -= 1;
+    this.#withoutDeadline.delete(lease.id);
+    this.#byDeadline.remove(lease);
     if (lease.session !== undefined) {
       for (const [sequence, result] of lease.session.results) this.#removeResult(lease, sequence, result);
     }
@@ -361,7 +379,7 @@ export class LeaseTable {
   /** Sets the remaining time that the next leader gives a lease, 0 for its full TTL. */
   checkpoint(lease: Lease, remainingMs: number, elapsedMs: number): void {
     const kept = remainingMs < lease.ttlMs ? remainingMs : 0;
-    if (lease.deadlineMs !== undefined) lease.deadlineMs = elapsedMs + (kept || lease.ttlMs);
+    if (lease.deadlineMs !== undefined) this.#byDeadline.schedule(lease, elapsedMs + (kept || lease.ttlMs));
     else if (kept === lease.remainingMs) return;
     else lease.remainingMs = kept;
     this.#hash.remove(lease.hashA, lease.hashB);
@@ -446,8 +464,10 @@ export class LeaseTable {
     this.aliases.add(lease.id);
     this.#ids.add(lease.id);
     if (lease.isSession) this.#sessionCount += 1;
-    if (lease.deadlineMs === undefined) this.#shares.add(lease.owner, 1, 0);
-    else this.#keyBoundCount += 1;
+    if (lease.deadlineMs === undefined) {
+      this.#withoutDeadline.set(lease.id, lease);
+      this.#shares.add(lease.owner, 1, 0);
+    } else this.#byDeadline.schedule(lease, lease.deadlineMs);
   }
 
   #countResults(lease: Lease, bytes: number): void {

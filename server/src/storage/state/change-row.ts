@@ -6,7 +6,7 @@ import type { Value } from "../../state-machine/keys/value.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import { checksumOf } from "../checksum.js";
 import { CorruptData } from "../errors.js";
-import { DELETE, kindIn, timeIn, ttlIn, userIn } from "./packed-columns.js";
+import { DELETE, deadlineIn, kindIn, timeIn, ttlIn, userIn } from "./packed-columns.js";
 
 /** The bytes of a missing value or user. */
 export const noBytes = new Uint8Array(0);
@@ -82,6 +82,17 @@ export function changeOf(
     return { seq, revision, key, entry: undefined, previous: undefined, deletedBy, deletedAtMs: timeMs };
   }
   const ttlMs = ttlIn(put, user);
-  const entry = { key, value, createRevision, modRevision: revision, version, lease, timeMs, ttlMs };
+  const deadlineMs = deadlineIn(put, user);
+  const entry = {
+    key,
+    value,
+    createRevision,
+    modRevision: revision,
+    version,
+    lease,
+    timeMs,
+    ttlMs,
+    deadlineMs,
+  };
   return { seq, revision, key, entry: attributed(entry, name), previous: undefined };
 }

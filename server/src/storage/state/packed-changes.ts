@@ -37,7 +37,7 @@ export function packChanges(changes: readonly Change[]): PackedChanges {
     numbers[at++] = key.length;
     numbers[at] = entry?.value.length ?? -1;
     if (typeof lease !== "number") largeLeases[row] = lease;
-    const user = userColumn(entry?.user ?? deletedBy ?? "", entry?.ttlMs);
+    const user = userColumn(entry?.user ?? deletedBy ?? "", entry?.ttlMs, entry?.deadlineMs);
     if (user !== "") users[row] = user;
     end += bytes.write(key, end, "latin1");
     const value = entry?.value ?? "";

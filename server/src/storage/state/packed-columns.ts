@@ -3,7 +3,7 @@
  * by position, so further columns would prevent a rollback before the cluster has reached feature level 16.
  *
  * `put` is the kind of change, plus `HAS_TTL`, plus the time multiplied by `TIME_FACTOR`. With `HAS_TTL`,
- * `user` begins with the TTL and a space.
+ * `user` begins with the TTL, a slash and the deadline if there is one, and a space.
  */
 
 /** The kinds of change. The row of a `LARGE_PUT` has a reference in place of the value. */
@@ -18,8 +18,9 @@ export function putColumn(kind: number, timeMs: number | undefined, ttlMs: numbe
   return kind + (ttlMs === undefined ? 0 : HAS_TTL) + TIME_FACTOR * (timeMs ?? 0);
 }
 
-export function userColumn(user: string, ttlMs: number | undefined): string {
-  return ttlMs === undefined ? user : `${ttlMs} ${user}`;
+export function userColumn(user: string, ttlMs: number | undefined, deadlineMs: number | undefined): string {
+  if (ttlMs === undefined) return user;
+  return deadlineMs === undefined ? `${ttlMs} ${user}` : `${ttlMs}/${deadlineMs} ${user}`;
 }
 
 export function kindIn(put: number): number {
@@ -32,6 +33,10 @@ export function timeIn(put: number): number | undefined {
 
 export function ttlIn(put: number, user: string): number | undefined {
   return hasTtl(put) ? Number.parseInt(user, 10) : undefined;
+}
+
+export function deadlineIn(put: number, user: string): number | undefined {
+  return hasTtl(put) ? Number(/^\d+\/(\d+)/.exec(user)?.[1]) || undefined : undefined;
 }
 
 export function userIn(put: number, user: string): string {

@@ -1693,6 +1693,9 @@ export function readCommandError(r: WireReader, end: number): CommandError {
 
 export function writeStoredEntry(w: WireWriter, m: Written<StoredEntry>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.deadlineMs != 0) {
+    w.int64(m.deadlineMs, 96);
+  }
   if (m.ttlMs != 0) {
     w.int64(m.ttlMs, 88);
   }
@@ -1742,6 +1745,7 @@ export function readStoredEntry(r: WireReader, end: number): StoredEntry {
     user: "",
     timeMs: 0n,
     ttlMs: 0n,
+    deadlineMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1777,6 +1781,9 @@ export function readStoredEntry(r: WireReader, end: number): StoredEntry {
         break;
       case 88:
         m.ttlMs = r.int64();
+        break;
+      case 96:
+        m.deadlineMs = r.int64();
         break;
       default:
         r.leave();

@@ -18,6 +18,9 @@ import type { WireReader } from "../../../wire/reader.js";
 
 export function writeEntry(w: WireWriter, m: Written<Entry>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.remainingMs !== undefined) {
+    w.int64(m.remainingMs, 104);
+  }
   if (m.ttlMs != 0) {
     w.int64(m.ttlMs, 96);
   }
@@ -107,6 +110,9 @@ export function readEntry(r: WireReader, end: number): Entry {
         break;
       case 96:
         m.ttlMs = r.int64();
+        break;
+      case 104:
+        m.remainingMs = r.int64();
         break;
       default:
         r.leave();

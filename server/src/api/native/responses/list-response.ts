@@ -1,7 +1,7 @@
 import { codecOf, type ListResponse, ListResponseSchema, type Written } from "@quorate/proto";
 import { ResponseBudget } from "../../../operations/reads/response-budget.js";
 import type { RangeResult } from "../../../state-machine/index.js";
-import { toListResponse } from "./responses.js";
+import { type KeyTimes, toListResponse } from "./responses.js";
 
 /** The encoded nodes of a list response. */
 interface WrittenNodes {
@@ -20,10 +20,13 @@ const LENGTH_DELIMITED = 2;
 
 /**
  * The response to a list. Encoding takes most of a list's time, so a cached list is encoded once. Later
- * responses carry its encoded nodes as an unknown field.
+ * responses carry its encoded nodes as an unknown field. That excludes keys with a TTL, whose remaining time changes.
  */
-export function toCachedListResponse(result: RangeResult): Written<ListResponse> {
-  if (result.isKept !== true) return toListResponse(result, new ResponseBudget());
+export function toCachedListResponse(result: RangeResult, times: KeyTimes): Written<ListResponse> {
+  const { isKept, entries } = result;
+  const isConstant =
+    isKept && (written.has(entries) || entries.every(({ entry }) => entry?.ttlMs === undefined));
+  if (!isConstant) return toListResponse(result, new ResponseBudget(), times);
   const { bytes, more } = writtenNodes(result);
   const response: Written<ListResponse> = {
     $typeName: "quorate.v1.ListResponse",

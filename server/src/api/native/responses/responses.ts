@@ -19,6 +19,7 @@ import { RequestError } from "../../../operations/errors.js";
 import type { KeptAlive } from "../../../operations/leases/keep-alive.js";
 import type { LeaseState } from "../../../operations/leases/lease-state.js";
 import type { Mutation } from "../../../operations/operation-request.js";
+import type { Operations } from "../../../operations/operations.js";
 import { pathOf } from "../../../operations/path.js";
 import { bytesOf } from "../../../operations/reads/bounded-read.js";
 import { ENTRY_OVERHEAD_BYTES, ResponseBudget } from "../../../operations/reads/response-budget.js";
@@ -141,22 +142,40 @@ export function toDeleteResponse(result: DeleteResult, budget: ResponseBudget): 
   };
 }
 
-export function toGetResponse(result: RangeResult, budget: ResponseBudget): Written<GetResponse> {
+/** Knows the remaining time of keys. The reads of a transaction do not report it. */
+export type KeyTimes = Pick<Operations, "remainingMs">;
+
+function withRemainingTime(wire: Written<WireEntry>, entry: Entry, times?: KeyTimes): Written<WireEntry> {
+  if (entry.ttlMs !== undefined) wire.remainingMs = times?.remainingMs(entry);
+  return wire;
+}
+
+export function toGetResponse(
+  result: RangeResult,
+  budget: ResponseBudget,
+  times?: KeyTimes,
+): Written<GetResponse> {
   const response: Written<GetResponse> = { $typeName: "quorate.v1.GetResponse", revision: result.revision };
   const entry = result.entries[0]?.entry;
-  if (entry !== undefined) response.entry = toEntryWithin(budget, entry);
+  if (entry !== undefined) response.entry = withRemainingTime(toEntryWithin(budget, entry), entry, times);
   return response;
 }
 
-export function toListResponse(result: RangeResult, budget: ResponseBudget): Written<ListResponse> {
+export function toListResponse(
+  result: RangeResult,
+  budget: ResponseBudget,
+  times?: KeyTimes,
+): Written<ListResponse> {
   const nodes: Written<WireNode>[] = [];
   for (const found of result.entries) {
-    if (budget.take(bytesOf(found))) nodes.push(toNode(found, found.entry && toEntry(found.entry)));
-    else {
-      // Return at least one node, or the client would have no cursor for the next page.
-      if (nodes.length === 0) nodes.push(toNode(found, found.entry && toEntryWithin(budget, found.entry)));
-      break;
-    }
+    const { entry } = found;
+    const fits = budget.take(bytesOf(found));
+    // Return at least one node, or the client would have no cursor for the next page.
+    if (!fits && nodes.length > 0) break;
+    const wire =
+      entry && withRemainingTime(fits ? toEntry(entry) : toEntryWithin(budget, entry), entry, times);
+    nodes.push(toNode(found, wire));
+    if (!fits) break;
   }
   return {
     $typeName: "quorate.v1.ListResponse",

@@ -20,6 +20,17 @@ export class TimerQueue<Item extends Queued> {
     return this.#heap[0];
   }
 
+  /** Yields the items that are due at `nowMs`, roughly the earliest first. The queue must not change meanwhile. */
+  *due(nowMs: number): Generator<Item> {
+    const positions = [0];
+    for (const at of positions) {
+      const item = this.#heap[at];
+      if (item === undefined || item.dueMs > nowMs) continue;
+      yield item;
+      positions.push(2 * at + 1, 2 * at + 2);
+    }
+  }
+
   /** Schedules an item for `dueMs`, rescheduling it if it is already queued. */
   schedule(item: Item, dueMs: number): void {
     const isLater = dueMs > item.dueMs;
