@@ -1,6 +1,6 @@
 // Finds the deletions below a path that a user may want to undo.
 
-import { type ExportedMetadata, remainingField } from "./backup/exported-key.js";
+import type { ExportedMetadata } from "./backup/exported-key.js";
 import { commonPath } from "./key-paths.js";
 import { isQueueKey } from "./recipes/message-queues.js";
 
@@ -100,7 +100,8 @@ export class DeletionFinder {
 
 function endsByItself({ previous, timeMs }: DeletedKey): boolean {
   if (previous === undefined || previous.lease === 0) return false;
-  return (remainingField(previous, timeMs ?? 0).remainingMs ?? 0) < EXPIRED_MS;
+  const ageMs = Math.max(0, (timeMs ?? 0) - (previous.timeMs ?? timeMs ?? 0));
+  return (previous.ttlMs ?? 0) - ageMs < EXPIRED_MS;
 }
 
 /** Whether keys went soon after a deletion, and already had their last values when that began. */

@@ -65,6 +65,7 @@ export function entryFields(entry: Entry): string {
     ...(time === null ? [] : [["at", time] as const]),
     ...(user === "" ? [] : [["by", user] as const]),
     ...(entry.ttlMs === undefined ? [] : [["ttl", span(entry.ttlMs)] as const]),
+    ...(entry.remainingMs === undefined ? [] : [["remaining", span(entry.remainingMs)] as const]),
     ["lease", lease === 0 ? "none" : String(entry.exactLease ?? lease)],
   ]);
 }

@@ -44,8 +44,10 @@ export interface Output {
    * otherwise. Resolves when the reader can take more.
    */
   event(event: () => object, text: () => string): Promise<void>;
-  /** Prints several events with one write, for a command that has only structured formats. */
-  events(events: readonly object[]): Promise<void>;
+  /** Formats an event without printing it, for a command that has only structured formats. */
+  formatEvent(event: object): string;
+  /** Prints formatted events, or text. Resolves when the reader can take more. */
+  print(events: string): Promise<void>;
 }
 
 /**
@@ -90,8 +92,9 @@ export async function outputIn(format: OutputFormat, terminal: Terminal, colors:
       print(write === undefined ? text() : write.event(event()));
       return terminal.ready();
     },
-    events(events) {
-      if (write !== undefined) print(events.map(write.event).join(""));
+    formatEvent: (event) => write?.event(event) ?? "",
+    print(events) {
+      print(events);
       return terminal.ready();
     },
   };

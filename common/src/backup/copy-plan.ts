@@ -1,31 +1,41 @@
-// Decides what an import does with each key of an export.
-import { KEY_TTL_MS_MAX } from "../key-ttl.js";
-import { movesBackwards } from "../recipes/recipe-state.js";
-import { decodeValue } from "../text-encoding.js";
+// Decides what a key becomes when it is written again: by `import`, `rollback`, `cp`, `mv`, `backup restore` or
+// the console. It keeps its lifetime, or is left out. It is made permanent only on request.
+import { KEY_TTL_MS_MAX, KEY_TTL_MS_MIN } from "../key-ttl.js";
 import type { ExportedKey, ExportedMetadata } from "./exported-key.js";
-import { type ClassifiedKey, mayBeProgress } from "./saved-state.js";
+import type { ClassifiedKey } from "./saved-state.js";
 
 type LeaseId = ExportedMetadata["lease"];
 
-/** The options that decide what an import writes. */
-export interface PlanRules {
+/** The options that decide what is written. */
+export interface CopyRules {
   /** Whether only keys that differ are written. */
-  readonly changed: boolean;
+  readonly changed?: boolean;
   /** Whether leased keys are written as permanent keys. */
-  readonly leased: boolean;
+  readonly leased?: boolean;
   /** Whether the user has asked for the state of recipes at this key. */
   readonly includesState: (key: string) => boolean;
+  /** Whether a leased version joins the lease that its key has now, even if that is a session. */
+  readonly joinsPresentLease?: boolean;
+  /** The leases that are restored together with their keys. */
+  readonly restoredLeases?: ReadonlySet<LeaseId>;
 }
+
+/** The rules for keys that the user has named, in order to copy or move them. */
+export const transferRules: CopyRules = { includesState: () => true };
+
+/** The rules for one key that returns to an earlier version. */
+export const rollbackRules: CopyRules = { ...transferRules, joinsPresentLease: true };
 
 /** A key in the cluster. */
 export interface PresentKey {
   readonly value: Uint8Array;
   readonly lease: LeaseId;
   readonly exactLease?: LeaseId | undefined;
+  readonly ttlMs?: number | undefined;
 }
 
-/** The cluster that the keys are imported into. */
-export interface ImportTarget<Present extends PresentKey> {
+/** The cluster that the keys are written to. */
+export interface CopyTarget<Present extends PresentKey> {
   readonly historyId: string | undefined;
   get(key: string): Promise<Present | undefined>;
   /** The status of a lease; undefined if it has ended, or belongs to another user. */
@@ -42,74 +52,83 @@ export interface Lifetime {
 export interface Write<Present> {
   readonly exported: ExportedKey;
   readonly fields: Lifetime;
-  /** Its entry in the cluster. It is read only with `changed`, or if the write is guarded. */
+  /** Its entry in the cluster. It is read only with `changed`, or if its lifetime depends on that. */
   readonly present: Present | undefined;
-  /** Whether the write is correct only while the entry stays as it was read. */
-  readonly isGuarded: boolean;
 }
 
-/** Why a key is not written: its lease has ended, it is a recipe's state, or its number or time would go back. */
-export type LeaveReason = "lease" | "recipe" | "progress";
+/** Why a key is not written: its lease or TTL has ended or is its client's, or it is a recipe's state. */
+export type LeaveReason = "lease" | "recipe";
 
-/** What an import does with a key. */
+/** What is done with a key. */
 export type Step<Present> =
   | ({ readonly kind: "write" } & Write<Present>)
   | { readonly kind: "leave"; readonly key: string; readonly reason: LeaveReason }
   | { readonly kind: "same" };
 
-/** Returns the reason for which the file alone rules a key out, if there is one. */
-export function reasonToLeave(
-  { exported, isState }: ClassifiedKey,
-  rules: PlanRules,
-): LeaveReason | undefined {
+/** Returns the reason for which a key is left out of any cluster, if there is one. */
+export function reasonToLeave({ exported, role }: ClassifiedKey, rules: CopyRules): LeaveReason | undefined {
   const { key, leased, origin, remainingMs } = exported;
-  if (!leased) return isState && !rules.includesState(key) ? "recipe" : undefined;
+  if (!leased) return role === "state" && !rules.includesState(key) ? "recipe" : undefined;
+  if (rules.leased || rules.joinsPresentLease || rules.restoredLeases?.has(origin?.lease ?? 0))
+    return undefined;
   // A lock's entry never returns to its lease: its client has been told that it lost the lock.
-  const canReturn = !isState && (origin?.history !== undefined || remainingMs !== undefined);
-  return rules.leased || canReturn ? undefined : "lease";
+  const canReturn = role !== "state" && (origin?.history !== undefined || remainingMs !== undefined);
+  return canReturn ? undefined : "lease";
 }
 
-/** Compares a key that {@link reasonToLeave} has let through with the cluster. */
+/** Decides what becomes of a key. `exported.key` is the path to write. */
 export async function planKey<Present extends PresentKey>(
-  target: ImportTarget<Present>,
-  exported: ExportedKey,
-  rules: PlanRules,
+  target: CopyTarget<Present>,
+  classified: ClassifiedKey,
+  rules: CopyRules,
 ): Promise<Step<Present>> {
-  const { key, value } = exported;
-  const fields = rules.leased ? {} : await lifetimeOf(target, exported);
+  const { exported } = classified;
+  const { key, value, leased, origin } = exported;
+  const reason = reasonToLeave(classified, rules);
+  if (reason !== undefined) return { kind: "leave", key, reason };
+  const isRead = rules.changed || (leased && origin?.history !== undefined);
+  const present = isRead ? await target.get(key) : undefined;
+  const fields = leased && !rules.leased ? await lifetimeOf(target, classified, present, rules) : {};
   if (fields === undefined) return { kind: "leave", key, reason: "lease" };
-  const isGuarded = mayBeProgress(exported) && !rules.includesState(key);
-  const present = rules.changed || isGuarded ? await target.get(key) : undefined;
-  if (present !== undefined) {
-    if (isGuarded && movesBackwards(decodeValue(present.value) ?? "", decodeValue(value) ?? ""))
-      return { kind: "leave", key, reason: "progress" };
-    if (rules.changed && areEqual(value, present.value) && hasLifetime(present, fields))
-      return { kind: "same" };
-  }
-  return { kind: "write", exported, fields, present, isGuarded };
+  const isSame = rules.changed && present && areEqual(value, present.value) && hasLifetime(present, fields);
+  return isSame ? { kind: "same" } : { kind: "write", exported, fields, present };
 }
 
 /** Whether a write makes a key permanent that has a TTL or a lease now. */
 export function endsLease({ fields, present }: Write<PresentKey>): boolean {
-  return (present?.lease ?? 0) !== 0 && fields.lease === undefined && fields.ttlMs === undefined;
+  return leaseOf(present) !== 0 && fields.lease === undefined && fields.ttlMs === undefined;
 }
 
 /** The options that make a key end as it would have; undefined if it has ended, or its client recreates it. */
 async function lifetimeOf(
-  target: ImportTarget<PresentKey>,
-  { leased, origin, remainingMs = 0 }: ExportedKey,
+  target: CopyTarget<PresentKey>,
+  { exported: { origin, remainingMs }, role }: ClassifiedKey,
+  present: PresentKey | undefined,
+  rules: CopyRules,
 ): Promise<Lifetime | undefined> {
-  if (!leased) return {};
-  if (origin?.history !== undefined) {
-    const status = await target.leaseStatus(origin.lease);
-    // In another cluster, the same ID names an unrelated lease.
-    if (status?.session === false && origin.history === target.historyId) return { lease: origin.lease };
+  const lease = origin?.lease ?? 0;
+  if (rules.restoredLeases?.has(lease)) return { lease };
+  // In another cluster, the same ID names an unrelated lease.
+  const isLocal = origin?.history !== undefined && origin.history === target.historyId;
+  if (remainingMs !== undefined) {
+    // The key's own lease also knows the time that has passed since the key was read.
+    if (isLocal && leaseOf(present) === lease) return { lease };
+    const ttlMs = Math.min(Math.max(Math.ceil(remainingMs), KEY_TTL_MS_MIN), KEY_TTL_MS_MAX);
+    return remainingMs > 0 ? { ttlMs } : undefined;
   }
-  return remainingMs > 0 ? { ttlMs: Math.min(Math.ceil(remainingMs), KEY_TTL_MS_MAX) } : undefined;
+  if (rules.joinsPresentLease && leaseOf(present) !== 0 && present?.ttlMs === undefined) {
+    return { lease: leaseOf(present) };
+  }
+  const canReturn = isLocal && role !== "state" && (await target.leaseStatus(lease))?.session === false;
+  return canReturn ? { lease } : undefined;
+}
+
+function leaseOf(present: PresentKey | undefined): LeaseId {
+  return present?.exactLease ?? present?.lease ?? 0;
 }
 
 function hasLifetime(present: PresentKey, { lease = 0, ttlMs }: Lifetime): boolean {
-  return ttlMs !== undefined ? present.lease !== 0 : (present.exactLease ?? present.lease) === lease;
+  return ttlMs === undefined ? leaseOf(present) === lease : present.ttlMs === ttlMs;
 }
 
 function areEqual(one: Uint8Array, other: Uint8Array): boolean {

@@ -21,12 +21,14 @@ export interface ExportedMetadata {
   readonly time?: string;
   /** For a key that was put with a TTL, the milliseconds that it had to live at that time. */
   readonly ttlMs?: number | undefined;
+  /** For such a key, the milliseconds that it had left when it was read; 0 if it had expired. */
+  readonly remainingMs?: number | undefined;
   /** Set on a lock queue entry whose current lease differs from the lease ID in its key. */
   readonly queued?: true;
 }
 
 /** The metadata of a key, as an entry has it. */
-interface EntryMetadata extends Omit<ExportedMetadata, "time"> {
+export interface EntryMetadata extends Omit<ExportedMetadata, "time"> {
   readonly exactLease?: `${bigint}`;
   readonly timeMs?: number | undefined;
 }
@@ -54,6 +56,7 @@ export function exportMetadata(entry: EntryMetadata): ExportedMetadata {
     ...(user === "" ? {} : { user }),
     ...(time !== null && { time }),
     ...(entry.ttlMs !== undefined && { ttlMs: entry.ttlMs }),
+    ...(entry.remainingMs !== undefined && { remainingMs: entry.remainingMs }),
     ...(entry.queued && { queued: true }),
   };
 }
@@ -64,17 +67,19 @@ export function exportRecord(key: string, value: ExportedValue, metadata: EntryM
 }
 
 /**
- * The field that an export or a backup adds for a key with a TTL: the time that it has left at `nowMs`. The
- * key's lease knows that better, but it has ended if the key was deleted or overwritten. `nowMs` should come
- * from a node, because the key's time does.
+ * Builds the record of a key in an export of the cluster `history`. A bare one has no revisions, but still says
+ * what ends the key.
  */
-export function remainingField(
-  { ttlMs, timeMs }: Pick<EntryMetadata, "ttlMs" | "timeMs">,
-  nowMs: number,
-): { readonly remainingMs?: number } {
-  if (ttlMs === undefined) return {};
-  const ageMs = Math.max(0, nowMs - (timeMs ?? nowMs));
-  return { remainingMs: Math.max(0, ttlMs - ageMs) };
+export function recordInExport(
+  key: string,
+  value: ExportedValue,
+  entry: EntryMetadata,
+  { history, isBare = false }: { readonly history: string | undefined; readonly isBare?: boolean },
+): object {
+  const { lease, exactLease = lease, remainingMs } = entry;
+  if (!isBare) return Object.assign(exportRecord(key, value, entry), lease !== 0 && { history });
+  if (remainingMs !== undefined) return { key, ...value, remainingMs };
+  return { key, ...value, ...(lease !== 0 && { lease: exactLease }) };
 }
 
 /** Where a key was exported from. */
@@ -97,6 +102,16 @@ export interface ImportRecord extends ExportedValue {
 /** A key as an export has it, with its value decoded. */
 export interface ExportedKey extends Omit<ImportRecord, "value" | "encoding"> {
   readonly value: Uint8Array;
+}
+
+/** Returns what an export of the cluster `history` would say of an entry. */
+export function exportedKeyOf(
+  entry: EntryMetadata & { readonly path: string; readonly value: Uint8Array },
+  history: string | undefined,
+): ExportedKey {
+  const { path: key, value, createRevision, lease, exactLease = lease, queued, remainingMs } = entry;
+  const origin = originOf({ createRevision, lease: exactLease, queued, history });
+  return { key, value, leased: lease !== 0, origin, remainingMs };
 }
 
 function originOf(fields: Readonly<Record<string, unknown>>): KeyOrigin | undefined {

@@ -1,40 +1,40 @@
-import { queuePositionOf } from "../recipes/lock-queues.js";
-import { isRecipeState, progressOf } from "../recipes/recipe-state.js";
-import { decodeValue } from "../text-encoding.js";
+import { type KeyRole, roleOf } from "../recipes/recipe-state.js";
 import type { ExportedKey } from "./exported-key.js";
 
-/** An exported key, and whether the export shows it to be the state of a recipe. */
+/** An exported key, and what the export shows it to be. */
 export interface ClassifiedKey {
   readonly exported: ExportedKey;
-  readonly isState: boolean;
+  readonly role: KeyRole;
 }
 
-/** Whether the key was exported with its revisions, and may be a counter or the time of a last run. */
-export function mayBeProgress({ origin, leased, value }: ExportedKey): boolean {
-  return origin !== undefined && !leased && progressOf(decodeValue(value) ?? "") !== undefined;
+/** Classifies a key by itself, without the record that may follow it. */
+export function classifyKey(exported: ExportedKey): ClassifiedKey & { readonly recordOf?: string } {
+  const { key: path, value, origin, remainingMs } = exported;
+  // A sequential key with a TTL has the form of a lock's entry, but no recipe writes one.
+  const entry = { createRevision: 0, lease: 0, ...(remainingMs === undefined && origin), path };
+  return { exported, ...roleOf(entry, value) };
 }
 
 /**
- * Finds the state of recipes in an export. The record of a job's last run is known only by the job's lock,
- * whose entries follow it, so a key that holds a time is yielded after the keys below it.
+ * Finds the keys of recipes among keys in order. The key of a job, `ids` or `once` is known by a record below it,
+ * so a key is yielded after the keys below it.
  */
 export async function* classifyKeys(
   keys: AsyncIterable<ExportedKey> | Iterable<ExportedKey>,
 ): AsyncGenerator<ClassifiedKey> {
   // Each key here is a prefix of the next, so the length of a path bounds their number.
-  const times: { readonly exported: ExportedKey; isState: boolean }[] = [];
+  const open: { readonly exported: ExportedKey; role: KeyRole }[] = [];
   for await (const exported of keys) {
-    const { key: path, origin, remainingMs } = exported;
-    const passed = times.findIndex(({ exported: { key } }) => key === path || !path.startsWith(key));
-    if (passed >= 0) yield* times.splice(passed);
-    const text = decodeValue(exported.value) ?? "";
-    // A sequential key with a TTL has the form of a lock's entry, but no recipe writes one.
-    const entry = { createRevision: 0, lease: 0, ...(remainingMs === undefined && origin), path };
-    const lock = queuePositionOf(entry)?.key;
-    for (const time of times) time.isState ||= time.exported.key === lock;
-    const isState = isRecipeState(entry, text);
-    if (origin !== undefined && progressOf(text)?.kind === "time") times.push({ exported, isState });
-    else yield { exported, isState };
+    const passed = open.findIndex(({ exported: { key } }) => !mayPrecedeRecord(key, exported.key));
+    if (passed >= 0) for (const classified of open.splice(passed)) yield classified;
+    const classified = classifyKey(exported);
+    for (const each of open) if (each.exported.key === classified.recordOf) each.role = classified.role;
+    open.push(classified);
   }
-  yield* times;
+  yield* open;
+}
+
+/** Whether keys below `key` may still follow `path`. `KEY-2` sorts between `KEY` and `KEY/…`. */
+function mayPrecedeRecord(key: string, path: string): boolean {
+  return path.startsWith(key) && path !== key && path.charAt(key.length) <= "/";
 }

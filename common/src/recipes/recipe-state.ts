@@ -1,47 +1,36 @@
+import { decodeValue } from "../text-encoding.js";
 import { jobOfRecord, parseJobRecord } from "./job-record.js";
 import { type QueuedEntry, queuePositionOf, releaseRequestTarget } from "./lock-queues.js";
 import { isQueueKey } from "./message-queues.js";
 import { groupOfAssignment, isAssignment } from "./partition-groups.js";
 
-/** Whether the key belongs to a message queue, a lock, an assignment of partitions or the record of a job. */
-export function isRecipeState(entry: QueuedEntry, text: string): boolean {
-  return (
-    isQueueKey(entry.path) ||
-    isLockState(entry) ||
-    (groupOfAssignment(entry.path) !== undefined && isAssignment(text)) ||
-    isJobRecord(entry.path, text)
-  );
+/** The path of the key that marks `key` as the counter of `ids`. */
+export const idsRecordPath = (key: string): string => `${key}/ids-record`;
+
+/** The path of the key that marks `key` as a success of `quorate once`. */
+export const onceRecordPath = (key: string): string => `${key}/once-record`;
+
+/**
+ * What a key is to the recipes. Work is repeated if their `state` is deleted or returns to an earlier value, and if
+ * a `success` is deleted. Every other key is `data`, whatever its value looks like.
+ */
+export type KeyRole = "data" | "state" | "success";
+
+/** Returns the role of a key. A record also gives its role to the key that it belongs to, which is `recordOf`. */
+export function roleOf(entry: QueuedEntry, value: Uint8Array): { role: KeyRole; recordOf?: string } {
+  const { path } = entry;
+  const recordOf = path.slice(0, path.lastIndexOf("/"));
+  const text = (): string => decodeValue(value) ?? "";
+  if (path === onceRecordPath(recordOf)) return { role: "success", recordOf };
+  if (path === idsRecordPath(recordOf)) return { role: "state", recordOf };
+  if (jobOfRecord(path) !== undefined && parseJobRecord(text()) !== undefined)
+    return { role: "state", recordOf };
+  const isState =
+    isQueueKey(path) || isLockState(entry) || (groupOfAssignment(path) !== undefined && isAssignment(text()));
+  return { role: isState ? "state" : "data" };
 }
 
 function isLockState(entry: QueuedEntry): boolean {
   if (Number(entry.lease) === 0) return false;
   return queuePositionOf(entry) !== undefined || releaseRequestTarget(entry.path) !== undefined;
-}
-
-function isJobRecord(path: string, text: string): boolean {
-  return jobOfRecord(path) !== undefined && parseJobRecord(text) !== undefined;
-}
-
-/**
- * A value that may record progress: the next free number of `ids`, or the time of the last run of `everyCron`
- * or `quorate once`. Nothing distinguishes it from a setting of the same form.
- */
-export interface Progress {
-  readonly kind: "number" | "time";
-  readonly position: number;
-}
-
-/** Parses a value that has the form in which a recipe records progress; undefined for any other value. */
-export function progressOf(text: string): Progress | undefined {
-  if (/^[1-9]\d{0,15}$/.test(text)) return { kind: "number", position: Number(text) };
-  if (/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/.test(text))
-    return { kind: "time", position: Date.parse(text) };
-  return undefined;
-}
-
-/** Whether replacing the value `present` with `saved` would move a counter or a time backwards. */
-export function movesBackwards(present: string, saved: string): boolean {
-  const from = progressOf(present);
-  const to = progressOf(saved);
-  return from !== undefined && from.kind === to?.kind && to.position < from.position;
 }

@@ -85,6 +85,10 @@ export class CallRoutes implements ClientSessions, TransactionClient {
     this.acrossSessions = new CrossSessionReads(this, parts.sessions, parts.watches);
   }
 
+  get historyId(): string | undefined {
+    return this.#parts.history.id || undefined;
+  }
+
   get requestTimeoutMs(): number {
     return this.#parts.requestTimeoutMs;
   }

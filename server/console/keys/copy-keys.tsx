@@ -9,6 +9,7 @@ import { counted } from "../parts/quantity.js";
 import { TextField } from "../parts/text-field.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
+import { named } from "./import-preview.js";
 import { checkQuotasCanMove, moveQuotas, quotasAt } from "./moved-quotas.js";
 import { copy, isCopied, subtreeAt } from "./subtree-copy.js";
 
@@ -29,7 +30,7 @@ export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
     async () => ({ ...(await subtreeAt(path)), quotas: isRename ? await quotasAt(path) : [] }),
     [path],
   );
-  const { more = false, entries = [], quotas = [] } = value ?? {};
+  const { more = false, entries = [], left = [], quotas = [] } = value ?? {};
   const [typed, setTyped] = useState(path);
   const to = typed.replace(/^(\/.*)\/$/s, "$1");
   /** The target of an attempt that may have been applied, although it did not finish. */
@@ -63,7 +64,7 @@ export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
     <Confirm
       title={`${verb} ${visibleName(path)}`}
       action={verb}
-      isReady={entries.length > 0 && !more}
+      isReady={entries.length > 0 && !more && !(isRename && left.length > 0)}
       run={run}
       close={close}
     >
@@ -84,9 +85,13 @@ export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
             : `This ${verb.toLowerCase()} includes ${counted(entries.length, "key")}.`}
           {quotas.length > 0 && ` It also moves ${counted(quotas.length, "quota")}.`}
           {entries.some(({ leaseId }) => leaseId !== undefined) &&
-            (isRename
-              ? " Keys keep their leases, but their clients do not follow them: a holder loses its lock."
-              : " The copies have no lease, and do not expire.")}
+            " Keys keep their remaining time, or their lease."}
+        </p>
+      )}
+      {!more && left.length > 0 && (
+        <p class="banner risky">
+          {isRename ? "Cannot be renamed" : "Left out"}, because a lock, a session or another user holds them:{" "}
+          {named(left)}.{isRename && " Stop their clients first, or copy the other keys."}
         </p>
       )}
     </Confirm>

@@ -1,5 +1,5 @@
+import { withEndMarks } from "@quorate/common/backup/export-ends";
 import { wholeStore } from "@quorate/common/pathless-keys";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { useState } from "preact/hooks";
 import type { Entry, Status } from "../api/messages.js";
 import { call, messageOf } from "../api/request.js";
@@ -7,7 +7,6 @@ import { Advice } from "../parts/advice.js";
 import { announce } from "../parts/notice.js";
 import { counted } from "../parts/quantity.js";
 import { lineOf } from "./exported-key.js";
-import { leaseFieldsOf } from "./leases.js";
 
 /** The number of keys per request, and the maximum size of an export in characters. */
 const PAGE_KEYS = 250;
@@ -31,13 +30,12 @@ export async function exported(
   onProgress: (keys: number) => void,
   pathOf = (entry: Entry): string => entry.path,
 ): Promise<readonly string[]> {
-  const status = await call<Status>("Cluster/status");
+  const { historyId } = await call<Status>("Cluster/status");
   const lines: string[] = [];
   let characters = 0;
-  const add = async (entries: readonly Entry[]): Promise<void> => {
-    for (const line of await eachLimited(entries, async (entry) =>
-      lineOf(entry, await leaseFieldsOf(entry, status)),
-    )) {
+  const add = (entries: readonly Entry[]): void => {
+    for (const entry of entries) {
+      const line = lineOf(entry, historyId);
       characters += line.length;
       if (characters > FILE_CHARACTERS_MAX)
         throw new Error("The export is too large for the console. Use `quorate export`.");
@@ -52,19 +50,19 @@ export async function exported(
         revision: at,
       });
       at ||= Number(current ?? 0);
-      if (entry !== undefined) await add([entry]);
+      if (entry !== undefined) add([entry]);
     }
     for (let after: string | undefined, more = true; more;) {
       const request = { path, recursive: true, limit: PAGE_KEYS, revision: at, after };
       const list: List & { readonly revision?: string } = await call("KV/list", request);
       at ||= Number(list.revision ?? 0);
-      await add((list.nodes ?? []).flatMap(({ entry }) => (entry ? { ...entry, path: pathOf(entry) } : [])));
+      add((list.nodes ?? []).flatMap(({ entry }) => (entry ? { ...entry, path: pathOf(entry) } : [])));
       after = list.nodes?.at(-1)?.path;
       more = list.more === true;
       onProgress(lines.length);
     }
   }
-  return lines;
+  return lines.map((line, place) => withEndMarks(line, place === 0, place === lines.length - 1));
 }
 
 interface ExportKeysProps {

@@ -1,8 +1,9 @@
 import {
+  type EntryMetadata,
   type ExportedKey,
-  exportRecord,
   exportValue,
   parseExportRecord,
+  recordInExport,
 } from "@quorate/common/backup/exported-key";
 import { parseObject } from "@quorate/common/json";
 import { type Entry, numberOf, timeOf } from "../api/messages.js";
@@ -14,31 +15,33 @@ export function leaseOf({ leaseId }: Pick<Entry, "leaseId">): number | `${bigint
   return id >= 0n && Number.isSafeInteger(Number(id)) ? Number(id) : `${id}`;
 }
 
-/** The fields that an export adds for a leased key. */
-export interface LeaseFields {
-  /** The history ID of the cluster. */
-  readonly history?: string | undefined;
-  /** For a key with a TTL, the time that it has left. */
-  readonly remainingMs?: number | undefined;
+/** An entry in the form that the rules of exports and copies take. */
+export function decoded({
+  path,
+  value = "",
+  user = "",
+  ...entry
+}: Entry): EntryMetadata & { path: string; value: Uint8Array } {
+  return {
+    path,
+    value: bytesOf(value),
+    createRevision: numberOf(entry.createRevision),
+    modRevision: numberOf(entry.modRevision),
+    version: numberOf(entry.version),
+    lease: leaseOf(entry),
+    user,
+    timeMs: timeOf(entry),
+    ttlMs: numberOf(entry.ttlMs) || undefined,
+    remainingMs: entry.remainingMs === undefined ? undefined : numberOf(entry.remainingMs),
+    ...(entry.queued === true && { queued: true }),
+  };
 }
 
-/** Formats an entry as one line of `quorate export` output. */
-export function lineOf({ path, value = "", user = "", ...entry }: Entry, leased: LeaseFields = {}): string {
-  const record = exportRecord(
-    path,
-    exportValue(bytesOf(value), () => value),
-    {
-      createRevision: numberOf(entry.createRevision),
-      modRevision: numberOf(entry.modRevision),
-      version: numberOf(entry.version),
-      lease: leaseOf(entry),
-      user,
-      timeMs: timeOf(entry),
-      ttlMs: numberOf(entry.ttlMs) || undefined,
-      ...(entry.queued === true && { queued: true }),
-    },
-  );
-  return `${JSON.stringify({ ...record, ...leased })}\n`;
+/** Formats an entry of the cluster `history` as one line of `quorate export` output. */
+export function lineOf(entry: Entry, history?: string): string {
+  const fields = decoded(entry);
+  const value = exportValue(fields.value, () => entry.value ?? "");
+  return `${JSON.stringify(recordInExport(entry.path, value, fields, { history }))}\n`;
 }
 
 /** Parses an export. The last of duplicate keys wins. Throws an Error that names the first invalid line. */

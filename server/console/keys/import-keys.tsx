@@ -1,5 +1,5 @@
+import { endsLease } from "@quorate/common/backup/copy-plan";
 import type { ExportedKey } from "@quorate/common/backup/exported-key";
-import { endsLease } from "@quorate/common/backup/import-plan";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { isTransient, messageOf } from "../api/request.js";
 import { keyAddress } from "../frame/route.js";

@@ -1,22 +1,22 @@
-import type { ExportedKey } from "@quorate/common/backup/exported-key";
 import {
+  type CopyTarget,
   endsLease,
-  type ImportTarget,
   type LeaveReason,
   type PresentKey,
   planKey,
   reasonToLeave,
   type Write,
-} from "@quorate/common/backup/import-plan";
-import { classifyKeys } from "@quorate/common/backup/saved-state";
+} from "@quorate/common/backup/copy-plan";
+import type { ExportedKey } from "@quorate/common/backup/exported-key";
+import { type ClassifiedKey, classifyKeys } from "@quorate/common/backup/saved-state";
 import { configDirectories } from "@quorate/common/recipes/configurations";
 import { eachLimited } from "@quorate/common/recipes/each-limited";
 import type { Entry, Status } from "../api/messages.js";
 import { call } from "../api/request.js";
-import { leaseOf } from "./exported-key.js";
-import { readableLease } from "./leases.js";
+import { leaseStatus, putFields } from "./copies.js";
+import { decoded } from "./exported-key.js";
 import { configurationsOf, publish } from "./save.js";
-import { bytesOf, fieldOfBytes } from "./value.js";
+import { fieldOfBytes } from "./value.js";
 
 /** The limits of one transaction: keys (each needs a compare and a write), and bytes of paths and values. */
 const BATCH_KEYS = 60;
@@ -58,29 +58,30 @@ export type OnProgress = (keys: number) => void;
  * configurations are skipped, because publishing maintains them.
  */
 export async function planImport(keys: readonly ExportedKey[], onProgress: OnProgress): Promise<Plan> {
-  const rules = { changed: true, leased: false, includesState: () => false };
-  const left: Record<LeaveReason, string[]> = { lease: [], recipe: [], progress: [] };
-  const wanted: ExportedKey[] = [];
+  const rules = { changed: true, includesState: () => false };
+  const left: Record<LeaveReason, string[]> = { lease: [], recipe: [] };
+  const wanted: ClassifiedKey[] = [];
   for await (const classified of classifyKeys(keys)) {
     const reason = reasonToLeave(classified, rules);
-    if (reason === undefined) wanted.push(classified.exported);
+    if (reason === undefined) wanted.push(classified);
     else left[reason].push(classified.exported.key);
   }
   const { historyId } = await call<Status>("Cluster/status");
   const due: DueKey[] = [];
   let [same, compared] = [0, 0];
-  for (const batch of splitIntoBatches(wanted, (key) => key)) {
-    const target = await targetFor(batch, historyId);
+  for (const batch of splitIntoBatches(wanted, ({ exported }) => exported)) {
+    const target = await targetFor(
+      batch.map(({ exported }) => exported),
+      historyId,
+    );
     // To find out whether a stored version belongs to a configuration, query a document path in the same
     // configuration directory.
-    const documents = batch.map(({ key }) => key.replace(versionPath, "/document"));
+    const documents = batch.map(({ exported }) => exported.key.replace(versionPath, "/document"));
     const configurations = await configurationsOf(documents);
-    const planned = await eachLimited([...batch.entries()], async ([at, exported]) => {
+    const planned = await eachLimited([...batch.entries()], async ([at, key]) => {
       const configuration = configurations[at] ?? "";
-      if (configuration !== "" && documents[at] !== exported.key) return { kind: "same" } as const;
-      // A number in a configuration is a setting, which may go back.
-      const step = await planKey(target, exported, { ...rules, includesState: () => configuration !== "" });
-      return { ...step, configuration };
+      if (configuration !== "" && documents[at] !== key.exported.key) return { kind: "same" } as const;
+      return { ...(await planKey(target, key, rules)), configuration };
     });
     for (const step of planned) {
       if (step.kind === "write") due.push(step);
@@ -97,7 +98,7 @@ export async function planImport(keys: readonly ExportedKey[], onProgress: OnPro
 async function targetFor(
   batch: readonly ExportedKey[],
   historyId: string | undefined,
-): Promise<ImportTarget<Present>> {
+): Promise<CopyTarget<Present>> {
   const { results = [] } = await call<{ results?: readonly { readonly get?: { readonly entry?: Entry } }[] }>(
     "KV/txn",
     { then: batch.map(({ key }) => ({ get: { path: key } })) },
@@ -109,12 +110,9 @@ async function targetFor(
       const listed = entries.get(path);
       const entry = listed?.valueOmitted ? (await call<{ entry?: Entry }>("KV/get", { path })).entry : listed;
       if (entry === undefined) return undefined;
-      return { value: bytesOf(entry.value), lease: leaseOf(entry), modRevision: entry.modRevision ?? "0" };
+      return { ...decoded(entry), modRevision: entry.modRevision ?? "0" };
     },
-    async leaseStatus(lease) {
-      const status = await readableLease(String(lease));
-      return status && { session: status.session === true };
-    },
+    leaseStatus,
   };
 }
 
@@ -139,12 +137,10 @@ export async function write(due: readonly DueKey[], note: string, onProgress: On
   });
   const plain = due.filter(({ configuration }) => configuration === "");
   for (const batch of splitIntoBatches(plain, ({ exported }) => exported)) {
-    const edits = batch.map((key) => ({ ...editOf(key), ...key.fields }));
+    const edits = batch.map((key) => ({ ...editOf(key), ...putFields(key.fields) }));
     const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", {
       compares: edits.map(({ path, modRevision }) => ({ path, modRevision })),
-      then: edits.map(({ path, value, lease = 0, ttlMs }) => ({
-        put: { path, value, leaseId: String(lease), ttlMs },
-      })),
+      then: edits.map(({ modRevision: _, ...put }) => ({ put })),
     });
     if (succeeded !== true) throw conflict;
     written += batch.length;

@@ -22,7 +22,6 @@ interface ImportPreviewProps {
 export function ImportPreview({ plan: { due, same, left }, restoration }: ImportPreviewProps) {
   const added = due.filter(({ present }) => present === undefined).length;
   const expiring = due.filter(({ fields }) => fields.ttlMs !== undefined).length;
-  const held = [...left.progress, ...left.recipe];
   return (
     <>
       <p role="status">
@@ -38,9 +37,9 @@ export function ImportPreview({ plan: { due, same, left }, restoration }: Import
           them as permanent keys, use <code>quorate import --leased</code>.
         </p>
       )}
-      {held.length > 0 && (
+      {left.recipe.length > 0 && (
         <p class="banner risky">
-          Left alone, so that no ID or work is repeated: {named(held)}. To write them, use{" "}
+          Left alone, so that no ID or work is repeated: {named(left.recipe)}. To write them, use{" "}
           <code>{commandWithRecipes(restoration)}</code>.
         </p>
       )}

@@ -1,5 +1,8 @@
-import type { Entry } from "../api/messages.js";
+import { type Lifetime, rollbackRules } from "@quorate/common/backup/copy-plan";
+import { type Entry, numberOf } from "../api/messages.js";
 import { call } from "../api/request.js";
+import { lifetimeOfCopy, putFields } from "./copies.js";
+import { leaseOf } from "./exported-key.js";
 import { bytesOf, textOf } from "./value.js";
 
 /** The response to a transaction that reads a key. */
@@ -52,17 +55,25 @@ export async function publish(path: string, changes: readonly ConfigEdit[], note
 
 /**
  * Writes a value if the key has not changed since `seen` was read. If `seen` is undefined, the key must not
- * exist. The key keeps its lease. If it is a configuration document, a new version is published with the
- * note. A key that already has the value and the lease counts as saved, so that a save can be repeated if
+ * exist. By default, the key keeps its lease. If it is a configuration document, a new version is published with the
+ * note. A key that already has the value and the lifetime counts as saved, so that a save can be repeated if
  * its response is lost.
  *
  * @param value in base64.
  */
-export async function save(path: string, value: string, seen: Entry | undefined, note = ""): Promise<Saved> {
+export async function save(
+  path: string,
+  value: string,
+  seen: Entry | undefined,
+  note = "",
+  lifetime: Lifetime = { lease: leaseOf(seen ?? {}) },
+): Promise<Saved> {
   const modRevision = seen?.modRevision ?? "0";
-  const leaseId = seen?.leaseId ?? "0";
+  const { leaseId, ttlMs } = putFields(lifetime);
+  const hasLifetime = (entry: Entry): boolean =>
+    ttlMs === undefined ? (entry.leaseId ?? "0") === leaseId : numberOf(entry.ttlMs) === ttlMs;
   const rejectedBy = (current: Entry | undefined): Saved =>
-    current !== undefined && (current.value ?? "") === value && (current.leaseId ?? "0") === leaseId
+    current !== undefined && (current.value ?? "") === value && hasLifetime(current)
       ? { isSaved: true }
       : { isSaved: false, current };
   const [configuration = ""] = await configurationsOf([path]);
@@ -74,8 +85,34 @@ export async function save(path: string, value: string, seen: Entry | undefined,
   }
   const { succeeded, results } = await call<TxnResponse>("KV/txn", {
     compares: [{ path, relation: "RELATION_EQUAL", modRevision }],
-    then: [{ put: { path, value, leaseId } }],
+    then: [{ put: { path, value, leaseId, ttlMs } }],
     otherwise: [{ get: { path } }],
   });
   return succeeded === true ? { isSaved: true } : rejectedBy(results?.[0]?.get?.entry);
+}
+
+/**
+ * Returns the lifetime with which an earlier version replaces `present`, as in `quorate rollback`.
+ *
+ * @param version as a read returns it, with its remaining time.
+ * @throws Error if its TTL or lease has ended.
+ */
+export async function restoredLifetime(version: Entry, present: Entry | undefined): Promise<Lifetime> {
+  const lifetime = await lifetimeOfCopy(version, present, rollbackRules);
+  if (lifetime !== undefined) return lifetime;
+  const ended =
+    version.ttlMs === undefined ? "lease has ended, or belongs to another client" : "TTL has ended";
+  throw new Error(
+    `This version's ${ended}, so nothing was written. To keep the value, copy it into a new key.`,
+  );
+}
+
+/** Reads a version again, with its remaining time. */
+export async function reread(version: Entry): Promise<Entry> {
+  if (version.ttlMs === undefined) return version;
+  const { entry } = await call<{ entry?: Entry }>("KV/get", {
+    path: version.path,
+    revision: version.modRevision,
+  });
+  return entry ?? version;
 }

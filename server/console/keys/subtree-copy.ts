@@ -1,5 +1,8 @@
+import { type Lifetime, transferRules } from "@quorate/common/backup/copy-plan";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import type { Entry } from "../api/messages.js";
 import { call } from "../api/request.js";
+import { lifetimeOfCopy, putFields } from "./copies.js";
 import { configurationsOf, save } from "./save.js";
 import { versionNumbering } from "./version-paths.js";
 
@@ -12,11 +15,16 @@ interface Listing {
   readonly more?: boolean;
 }
 
+type Copied = Entry & { readonly lifetime: Lifetime };
+
 /** The keys at and below a path, at one revision. */
 export interface Subtree {
   readonly path: string;
   readonly revision: string;
-  readonly entries: readonly Entry[];
+  /** The keys that can be copied, each with what will end its copy. */
+  readonly entries: readonly Copied[];
+  /** The paths of the others, such as locks and keys of sessions. */
+  readonly left: readonly string[];
   /** Whether it has more keys than one transaction can copy. */
   readonly more: boolean;
 }
@@ -26,7 +34,14 @@ export async function subtreeAt(path: string): Promise<Subtree> {
   const listing = await call<Listing>("KV/list", { path, recursive: true, limit: KEYS_MAX });
   const { revision = "0", nodes = [], more = false } = listing;
   const own = await call<{ entry?: Entry }>("KV/get", { path, revision });
-  return { path, revision, more, entries: [own, ...nodes].flatMap(({ entry }) => entry ?? []) };
+  const all = [own, ...nodes].flatMap(({ entry }) => entry ?? []);
+  const planned = await eachLimited(all, async (entry) => ({
+    ...entry,
+    lifetime: await lifetimeOfCopy(entry, undefined, transferRules),
+  }));
+  const entries = planned.flatMap(({ lifetime, ...entry }) => (lifetime ? { ...entry, lifetime } : []));
+  const left = planned.filter(({ lifetime }) => lifetime === undefined).map((entry) => entry.path);
+  return { path, revision, more, entries, left };
 }
 
 /** Whether the keys at `to` are those that a copy of the subtree writes. */
@@ -44,7 +59,9 @@ export async function copy(source: Subtree, to: string, isRename: boolean): Prom
   if (own !== undefined && (target !== "" || (isRename && configuration !== ""))) {
     if (isRename || entries.length > 1)
       return "The documents of a configuration are published one at a time. Copy the document, and then delete the original.";
-    return (await save(to, own.value ?? "", undefined, `copied from ${path}`)).isSaved ? undefined : exists;
+    return (await save(to, own.value ?? "", undefined, `copied from ${path}`, own.lifetime)).isSaved
+      ? undefined
+      : exists;
   }
   const { succeeded, results = [] } = await call<{ succeeded?: boolean; results?: readonly Txn[] }>(
     "KV/txn",
@@ -71,8 +88,8 @@ function transfer(source: Subtree, to: string, isRename: boolean): object {
       ...entries.map(({ path, modRevision }) => ({ path, modRevision })),
     ],
     then: [
-      ...copiesOf(source, to).map(({ path, value, leaseId }) => ({
-        put: { path, value, ...(isRename && { leaseId }) },
+      ...copiesOf(source, to).map(({ path, value, lifetime }) => ({
+        put: { path, value, ...putFields(lifetime) },
       })),
       ...(isRename ? [{ delete: { path, recursive: true } }] : []),
     ],
@@ -80,7 +97,7 @@ function transfer(source: Subtree, to: string, isRename: boolean): object {
 }
 
 /** The entries of a subtree, with their paths below `to`. */
-function copiesOf({ path: from, entries }: Subtree, to: string): Entry[] {
+function copiesOf({ path: from, entries }: Subtree, to: string): Copied[] {
   const pathOf = versionNumbering();
   return entries.map((entry) => {
     const path = entry.path === from ? from : pathOf(entry);

@@ -9,7 +9,6 @@ import {
   generateHeaderLine,
   parseBackupTrailer,
 } from "@quorate/common/backup/archive";
-import { remainingField } from "@quorate/common/backup/exported-key";
 import { isSnapshotStart } from "@quorate/common/backup/snapshot-file";
 import type { Entry, LeaseId } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -30,10 +29,10 @@ const FOR_SNAPSHOTS = "use `quorate snapshot verify` or `quorate snapshot restor
 
 /**
  * Generates the lines of a backup: the header, the auth records, one line per key as in `quorate export`, and
- * the checksum. Keys are saved with the time that they had left at `nodeTimeMs`, however long the backup takes.
+ * the checksum.
  */
 export async function* generateBackupLines(
-  { nodeTimeMs, ...head }: Omit<BackupHeader, "quorateBackup" | "auth"> & { readonly nodeTimeMs: number },
+  head: Omit<BackupHeader, "quorateBackup" | "auth">,
   leases: AsyncIterable<readonly BackupLease[]>,
   { enabled, records }: { readonly enabled: boolean; readonly records: readonly string[] | undefined },
   entries: AsyncIterable<Entry>,
@@ -46,7 +45,7 @@ export async function* generateBackupLines(
   let keys = 0;
   let piece = "";
   for await (const entry of entries) {
-    piece += `${JSON.stringify(Object.assign(entryJson(entry), remainingField(entry, nodeTimeMs)))}\n`;
+    piece += `${JSON.stringify(entryJson(entry))}\n`;
     keys += 1;
     onKey();
     if (piece.length < PIECE_LENGTH) continue;

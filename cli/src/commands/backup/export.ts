@@ -3,6 +3,7 @@ import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { historyJson } from "../../output/json.js";
+import { printExport } from "../keys/export-printer.js";
 import { subtreeOf, wholeStore } from "../keys/foreign-names.js";
 import { openBackup } from "./archive.js";
 
@@ -25,25 +26,23 @@ export const backupExport = defineCommand({
     ],
   ],
   async run({ file, path }, { terminal, output }) {
-    // A key's own line does not know whether its lease was renewed.
+    // In a backup of 0.8.0, a key's own line does not know whether its lease was renewed.
     const remaining = new Map<LeaseId, number>();
     const { head, keys } = await openBackup(file, terminal, ({ id, remainingMs, endsWithKeys }) => {
       if (endsWithKeys) remaining.set(id, remainingMs);
     });
     const isWithin = subtreeOf(path ?? wholeStore);
-    let exported = 0;
-    for await (const { key, line, leased, lease } of keys) {
-      if (!isWithin(key)) continue;
-      exported += 1;
-      await output.event(
-        () => ({
+    async function* generateRecords(): AsyncGenerator<object> {
+      for await (const { key, line, leased, lease } of keys) {
+        if (!isWithin(key)) continue;
+        yield {
           ...JSON.parse(line),
           ...(remaining.has(lease) && { remainingMs: remaining.get(lease) }),
           ...(leased && historyJson(head.history ?? undefined)),
-        }),
-        () => "",
-      );
+        };
+      }
     }
+    const exported = await printExport(output, generateRecords());
     if (exported === 0)
       throw new CommandFailure(exitCode.failed, `${path ?? "/"}: no keys at or below this path in ${file}`);
   },

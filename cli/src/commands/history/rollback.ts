@@ -1,4 +1,6 @@
-import { remainingField } from "@quorate/common/backup/exported-key";
+import { type Lifetime, planKey, rollbackRules } from "@quorate/common/backup/copy-plan";
+import { exportedKeyOf } from "@quorate/common/backup/exported-key";
+import { classifyKey } from "@quorate/common/backup/saved-state";
 import type { Entry, Quorate } from "@quorate/sdk";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
@@ -7,7 +9,7 @@ import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { historyJson } from "../../output/json.js";
-import { keptLease } from "../keys/kept-lease.js";
+import { copyTarget } from "../keys/copy-target.js";
 import { deletedBelow } from "./deleted-below.js";
 
 /** `quorate rollback KEY`: restores an earlier value of a key, unless the key is modified concurrently. */
@@ -15,7 +17,7 @@ export const rollback = defineCommand({
   name: "rollback",
   summary: "Restore a key's previous value, or its value at a revision",
   details:
-    "The old value is written as a new change. A deleted key is restored, unless its lease expired; a key that did not exist at that revision is deleted. A leased key keeps its lease. Fails if the key changes concurrently. Keys below it are not changed: `quorate runbook deleted-keys` explains how to restore a subtree.",
+    "The old value is written as a new change; a key that did not exist at that revision is deleted. The key becomes permanent if that version was, or gets the time that the version would have left. A version with a lease joins the lease that the key has now, or returns to its own. Fails if the TTL or lease has ended, or if the key changes concurrently. Keys below it are not changed: `quorate runbook deleted-keys` explains how to restore a subtree.",
   positionals: { key: { describe: "An absolute path", required: true, completes: "key" } },
   options: {
     to: { type: "string", value: "REVISION", describe: "Restore the value at this revision" },
@@ -42,21 +44,10 @@ export const rollback = defineCommand({
           `${key}: no such key${deleted === undefined ? "" : `, but ${deleted}`}`,
         );
       }
-      const { remainingMs = 0 } =
-        now === undefined && then?.ttlMs !== undefined
-          ? remainingField(then, (await client.status()).timeMs)
-          : {};
-      const lifetime = remainingMs > 0 ? { ttlMs: remainingMs } : keptLease(now);
-      if (now === undefined && then !== undefined && then.lease !== 0 && remainingMs === 0) {
-        throw new CommandFailure(
-          exitCode.failed,
-          `${key} was attached to lease ${then.exactLease ?? then.lease}, and was deleted with it: use \`quorate put\` to store the value without a lease`,
-        );
-      }
       const change =
         then === undefined
           ? await client.delete(key, guarded)
-          : await client.put(key, then.value, { ...lifetime, ...guarded });
+          : await client.put(key, then.value, { ...(await lifetimeOf(client, then, now)), ...guarded });
       const left = now === undefined ? await deletedBelow(client, key) : undefined;
       return { revision: change.revision, from: then?.modRevision ?? null, history: client.historyId, left };
     });
@@ -72,6 +63,21 @@ export const rollback = defineCommand({
   },
 });
 
+/** @throws CommandFailure if the version cannot be restored. */
+async function lifetimeOf(client: Quorate, version: Entry, now: Entry | undefined): Promise<Lifetime> {
+  const target = { ...copyTarget(client), get: async () => now };
+  const step = await planKey(target, classifyKey(exportedKeyOf(version, client.historyId)), rollbackRules);
+  if (step.kind === "write") return step.fields;
+  const ended =
+    version.ttlMs === undefined
+      ? `was attached to lease ${version.exactLease ?? version.lease}, which has ended or belongs to another client`
+      : "had a TTL, which has ended";
+  throw new CommandFailure(
+    exitCode.failed,
+    `${version.path} ${ended}: use \`quorate put\` to store the value of revision ${version.modRevision}`,
+  );
+}
+
 async function versionBefore(
   client: Quorate,
   key: string,
@@ -83,5 +89,6 @@ async function versionBefore(
     return now.modRevision === 1 ? undefined : client.get(key, { revision: now.modRevision - 1 });
   let last: Entry | undefined;
   for await (const version of client.history(key)) if (version.kind === "put") last = version.entry;
-  return last;
+  // Only a read has the remaining time.
+  return last?.ttlMs === undefined ? last : client.get(key, { revision: last.modRevision });
 }

@@ -1,23 +1,17 @@
-import {
-  type ImportTarget,
-  type PlanRules,
-  planKey,
-  type Step,
-  type Write,
-} from "@quorate/common/backup/import-plan";
+import { type CopyRules, planKey, type Step, type Write } from "@quorate/common/backup/copy-plan";
+import type { ClassifiedKey } from "@quorate/common/backup/saved-state";
 import type { Entry, MutationOptions, Quorate } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { valueLine } from "../../output/entry.js";
-import type { ExportedKey } from "./exported-key.js";
-import { readableLease } from "./readable-lease.js";
+import { copyTarget } from "./copy-target.js";
 
-/** How often a batch is planned, if its counters change or its leases end before it is written. */
+/** How often a batch is planned, if its leases end before it is written. */
 const ATTEMPTS_MAX = 20;
 
 /** The options of `quorate import` that decide what is written. */
-export interface ImportRules extends PlanRules {
+export interface ImportRules extends CopyRules {
   readonly dryRun: boolean;
   readonly fenced: MutationOptions;
 }
@@ -25,24 +19,18 @@ export interface ImportRules extends PlanRules {
 /** Writes a batch in one transaction, unless it is a dry run, and returns what was done with each key. */
 export async function importBatch(
   client: Quorate,
-  batch: readonly ExportedKey[],
+  batch: readonly ClassifiedKey[],
   rules: ImportRules,
 ): Promise<readonly Step<Entry>[]> {
-  const target: ImportTarget<Entry> = {
-    get historyId() {
-      return client.historyId;
-    },
-    get: (key) => client.get(key),
-    leaseStatus: (lease) => readableLease(client, lease),
-  };
+  const target = copyTarget(client);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    const steps = await Promise.all(batch.map((exported) => planKey(target, exported, rules)));
+    const steps = await Promise.all(batch.map((key) => planKey(target, key, rules)));
     const writes = steps.filter((step) => step.kind === "write");
     if (rules.dryRun || writes.length === 0 || (await apply(client, writes, rules.fenced))) return steps;
   }
   throw new CommandFailure(
     exitCode.failed,
-    `import: keys from ${batch[0]?.key} on keep changing; stop the applications that write them, and try again`,
+    `import: keys from ${batch[0]?.exported.key} on keep changing; stop the applications that write them, and try again`,
   );
 }
 
@@ -52,13 +40,11 @@ async function apply(
   writes: readonly Write<Entry>[],
   fenced: MutationOptions,
 ): Promise<boolean> {
-  const { compare, op } = await import("@quorate/sdk");
-  const compares = writes
-    .filter(({ isGuarded }) => isGuarded)
-    .map(({ exported, present }) => compare.modRevision(exported.key).equals(present?.modRevision ?? 0));
+  const { op } = await import("@quorate/sdk");
   const then = writes.map(({ exported: { key, value }, fields }) => op.put(key, value, fields));
   try {
-    return (await client.txn({ compares, then }, fenced)).succeeded;
+    await client.txn({ then }, fenced);
+    return true;
   } catch (error) {
     if (hasCode(error, "LEASE_NOT_FOUND")) return false;
     throw error;

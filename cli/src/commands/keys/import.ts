@@ -1,6 +1,7 @@
-import { open } from "node:fs/promises";
-import { endsLease, reasonToLeave } from "@quorate/common/backup/import-plan";
-import { classifyKeys } from "@quorate/common/backup/saved-state";
+import { open, stat } from "node:fs/promises";
+import { endsLease, reasonToLeave } from "@quorate/common/backup/copy-plan";
+import { isCompleteExport } from "@quorate/common/backup/export-ends";
+import { type ClassifiedKey, classifyKeys } from "@quorate/common/backup/saved-state";
 import { shellWord } from "@quorate/common/shell-word";
 import type { Quorate } from "@quorate/sdk";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
@@ -27,7 +28,7 @@ export const importCommand = defineCommand({
   name: "import",
   summary: "Import keys from the output of `quorate export`",
   details:
-    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a key that was exported with its revisions does not go back to a lower number or an earlier time. The command names the keys that it leaves out, and exits with 1 if they include such state from the file, or such numbers or times.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs, partitions and `ids` is left alone. The command names the keys that it leaves out, and exits with 1 if they include such state from the file.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
@@ -37,14 +38,18 @@ export const importCommand = defineCommand({
       value: "PATH",
       completes: "key",
       describe:
-        "Also delete the keys at and below this path that the file lacks, except what may be the state of a recipe; implies --changed",
+        "Also delete the keys at and below this path that the file lacks, except the state of recipes; implies --changed",
+    },
+    assumeComplete: {
+      type: "boolean",
+      describe: "With --prune: use a file that is not a whole export, such as one that you wrote or filtered",
     },
     recipes: {
       type: "string",
       value: "PATH",
       multiple: true,
       completes: "key",
-      describe: "Also restore messages, numbers and times at and below this path, even if that repeats work",
+      describe: "Also restore messages, jobs and counters at and below this path, even if that repeats work",
     },
     from: {
       type: "string",
@@ -84,12 +89,7 @@ export const importCommand = defineCommand({
     ],
   ],
   async run({ file, leased, slash, dryRun, prune, recipes = [], ...argv }, context) {
-    if (prune !== undefined && file === "-") {
-      throw new CommandFailure(
-        exitCode.usage,
-        "import: --prune needs a file, because a pipe that ends early would delete the remaining keys",
-      );
-    }
+    if (prune !== undefined) await checkComplete(file, argv.assumeComplete);
     const relocation = relocationOf(argv.from, argv.to);
     const changed = argv.changed || prune !== undefined;
     const included = recipes.map((root) => subtreeOf(withoutSlash(root)));
@@ -137,23 +137,11 @@ export const importCommand = defineCommand({
       return `${verb} ${count(created + overwritten, "key")} of ${taken}, ${created} of them new${pruned}\n`;
     });
     if (dryRun) return;
-    if (left.keysFor("progress") > 0) {
-      throw new CommandFailure(
-        exitCode.failed,
-        `import: left ${count(left.keysFor("progress"), "key")} that may hold either a setting or the progress of a recipe. All other keys are imported. For each setting, repeat the import with --changed --recipes KEY`,
-      );
-    }
     // A file does not show whether it is a copy, whose originals are often deleted next.
     if (left.keysFor("recipe") > 0) {
       throw new CommandFailure(
         exitCode.failed,
         `import: left out ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. If this is a copy, or their work is still to be done, repeat the import with --changed --recipes ${shellWord(relocation?.to ?? "/")}`,
-      );
-    }
-    if (left.keysFor("newerProgress") > 0) {
-      throw new CommandFailure(
-        exitCode.failed,
-        `import: did not delete ${count(left.keysFor("newerProgress"), "key")} that may hold either a setting or the progress of a recipe. Everything else is done. Delete each setting with \`quorate del KEY\``,
       );
     }
   },
@@ -188,7 +176,7 @@ function* notes({ read, detached, flagged, slashless }: Tally): Generator<string
 /** Writes and counts the keys. A dry run prints them instead of writing them. */
 async function importKeys(
   client: Quorate,
-  keys: AsyncIterable<ExportedKey>,
+  keys: AsyncIterable<SelectedKey>,
   rules: ImportRules,
   tally: Tally,
   left: LeftAlone,
@@ -207,6 +195,26 @@ async function importKeys(
     await terminal.ready();
     onProgress(tally.keys);
   }
+}
+
+/** @throws CommandFailure (usage) unless the file is known to be complete. */
+async function checkComplete(file: string, isAssumed: boolean): Promise<void> {
+  // A file that cannot be opened is reported below.
+  if (file === "-" || (await stat(file).catch(() => undefined))?.isFile() === false) {
+    throw new CommandFailure(
+      exitCode.usage,
+      "import: --prune needs a file, because a pipe that ends early would delete the remaining keys",
+    );
+  }
+  if (
+    isAssumed ||
+    (await isCompleteExport(readLines(rejectGzip(await opened(file)), "import", SPLIT_ADVICE)))
+  )
+    return;
+  throw new CommandFailure(
+    exitCode.usage,
+    `import: ${file} is not a complete export, and --prune would delete every key that it lacks, so nothing was done. If an export was interrupted, repeat it. If you wrote or edited the file, or another program or release 0.8.0 did, check it with --assume-complete --dry-run, and then import it with --assume-complete`,
+  );
 }
 
 /** The gzip magic number. */
@@ -258,15 +266,19 @@ async function* checkKeys(
   }
 }
 
+/** A classified key, in the form that is split into batches. */
+type SelectedKey = ClassifiedKey & Pick<ExportedKey, "key" | "value">;
+
 /** Leaves out the keys that the file alone rules out. */
 async function* selectKeys(
   keys: AsyncIterable<ExportedKey>,
   rules: ImportRules,
   left: LeftAlone,
-): AsyncGenerator<ExportedKey> {
+): AsyncGenerator<SelectedKey> {
   for await (const classified of classifyKeys(keys)) {
     const reason = reasonToLeave(classified, rules);
-    if (reason === undefined) yield classified.exported;
-    else left.add(reason, classified.exported.key);
+    const { exported, role } = classified;
+    if (reason === undefined) yield { exported, role, key: exported.key, value: exported.value };
+    else left.add(reason, exported.key);
   }
 }

@@ -5,19 +5,16 @@ import { count } from "../../output/quantity.js";
 const NAMED_KEYS_MAX = 20;
 
 const explanations = {
-  lease: "attached to a lease that has ended, or is a session or another cluster's; --leased imports them",
+  lease: "whose TTL or lease has ended, or belongs to a lock, a session, another user or another cluster",
   client: "that --prune does not delete: locks, and keys of sessions or of other users' leases",
-  newerState: "that --prune does not delete: the state of queues, locks, jobs or partitions",
-  newerProgress: "that --prune does not delete: a number or time, as `ids`, `everyCron` and `once` write it",
-  recipe: "of queues, locks, jobs or partitions, so that no work is repeated; --recipes PATH includes them",
-  progress:
-    "whose number or time would go back. If `ids`, `everyCron` or `once` wrote it, that repeats IDs or work; otherwise, add --recipes KEY",
+  newerState: "that --prune does not delete: the state of queues, jobs, partitions, `ids` or `once`",
+  recipe: "of queues, jobs, partitions or `ids`, so that no work is repeated; --recipes PATH includes them",
 } as const;
 
-/** Why an import does not write or delete a key. */
+/** Why a key is not written or deleted. */
 export type Reason = keyof typeof explanations;
 
-/** The keys that an import has left as they are in the cluster. */
+/** The keys that a command has left as they are in the cluster. */
 export class LeftAlone {
   readonly #byReason = new Map<Reason, { keys: number; readonly named: string[] }>();
   #keys = 0;
@@ -40,9 +37,10 @@ export class LeftAlone {
   }
 
   /** The lines that tell the user which keys were left, and why. */
-  *lines(): Generator<string> {
+  *lines(hasLeasedOption = true): Generator<string> {
     for (const [reason, { keys, named }] of this.#byReason) {
-      yield `quorate: left out ${count(keys, "key")} ${explanations[reason]}`;
+      const remedy = reason === "lease" && hasLeasedOption ? "; --leased makes them permanent" : "";
+      yield `quorate: left out ${count(keys, "key")} ${explanations[reason]}${remedy}`;
       for (const key of named) yield `  ${escapeLine(key)}`;
       if (keys > named.length) yield `  and ${keys - named.length} more`;
     }

@@ -1,14 +1,15 @@
-import { isRecipeState, progressOf } from "@quorate/common/recipes/recipe-state";
-import type { Entry, Quorate } from "@quorate/sdk";
+import { type ExportedKey, exportedKeyOf } from "@quorate/common/backup/exported-key";
+import { type ClassifiedKey, classifyKeys } from "@quorate/common/backup/saved-state";
+import type { Quorate } from "@quorate/sdk";
 import type { CommandContext } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { valueLine } from "../../output/entry.js";
 import { splitIntoBatches } from "./batches.js";
+import { readableLease } from "./copy-target.js";
 import { subtreeOf } from "./foreign-names.js";
 import type { ImportRules } from "./import-batch.js";
 import type { LeftAlone, Reason } from "./left-alone.js";
-import { readableLease } from "./readable-lease.js";
 
 /** The maximum number of key names held in memory: about 200 MB. */
 const SAVED_KEYS_MAX = 1_000_000;
@@ -52,29 +53,26 @@ export class Pruning {
     return deleted;
   }
 
-  async *#surplus(
-    client: Quorate,
-    left: LeftAlone,
-  ): AsyncGenerator<{ readonly key: string; readonly value: Uint8Array }> {
-    for await (const entry of client.walk(this.#root)) {
-      const { path: key, value } = entry;
-      if (this.#saved.has(key)) continue;
-      const reason = await reasonToKeep(client, entry);
-      if (reason === undefined) yield { key, value };
-      else left.add(reason, key);
+  async *#surplus(client: Quorate, left: LeftAlone): AsyncGenerator<ExportedKey> {
+    for await (const classified of classifyKeys(generateKeys(client, this.#root))) {
+      const { exported } = classified;
+      if (this.#saved.has(exported.key)) continue;
+      const reason = await reasonToKeep(client, classified);
+      if (reason === undefined) yield exported;
+      else left.add(reason, exported.key);
     }
   }
 }
 
+async function* generateKeys(client: Quorate, root: string): AsyncGenerator<ExportedKey> {
+  for await (const entry of client.walk(root)) yield exportedKeyOf(entry, undefined);
+}
+
 /** Why a key that the export lacks is not deleted; undefined if it is. */
-async function reasonToKeep(client: Quorate, entry: Entry): Promise<Reason | undefined> {
-  const { lease, ttlMs } = entry;
-  if (lease !== 0 && ttlMs === undefined) {
-    const isPlain = !isRecipeState(entry, "") && (await readableLease(client, lease))?.session === false;
-    return isPlain ? undefined : "client";
-  }
-  if (ttlMs !== undefined) return undefined;
-  const text = entry.text();
-  if (isRecipeState(entry, text)) return "newerState";
-  return progressOf(text) === undefined ? undefined : "newerProgress";
+async function reasonToKeep(client: Quorate, { exported, role }: ClassifiedKey): Promise<Reason | undefined> {
+  const { leased, origin, remainingMs } = exported;
+  if (!leased) return role === "data" ? undefined : "newerState";
+  if (remainingMs !== undefined) return undefined;
+  const isPlain = role === "data" && (await readableLease(client, origin?.lease ?? 0))?.session === false;
+  return isPlain ? undefined : "client";
 }

@@ -2,6 +2,7 @@ import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { count } from "../../output/quantity.js";
+import { LeftAlone } from "./left-alone.js";
 import { quotaNotes } from "./quota-notes.js";
 import { transfer } from "./transfer.js";
 
@@ -18,8 +19,7 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
   return defineCommand({
     name,
     summary: `${verb} a key and everything below it, in one transaction`,
-    details:
-      "Fails if the subtree is too large for one transaction, or if the source changes concurrently. Quotas stay at their paths.",
+    details: `A key keeps its remaining time, or its lease. ${move ? "Locks and keys of sessions cannot be moved: the command names them, and fails" : "Locks and keys of sessions are left out, and named"}. Fails if the subtree is too large for one transaction, or if the source changes concurrently. Quotas stay at their paths.`,
     positionals: {
       from: {
         describe: "The key, or the root of a subtree",
@@ -45,10 +45,14 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
         context,
         { session: "brief", uploads: true },
         async (client) => {
-          const { paths, revision } = await transfer(client, { from, to, move, overwrite, fenced });
+          const left = new LeftAlone();
+          const transferring = transfer(client, { from, to, move, overwrite, fenced }, left);
+          const { paths, revision } = await transferring.finally(() => {
+            for (const line of left.lines(false)) context.terminal.error(line);
+          });
           if (move)
             for (const line of await quotaNotes(client, { from, to }, paths)) context.terminal.error(line);
-          return { keys: paths.length, revision };
+          return { keys: paths.length - left.keys, revision };
         },
       );
       context.output.document(

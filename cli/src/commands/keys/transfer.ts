@@ -1,10 +1,15 @@
+import { planKey, transferRules, type Write } from "@quorate/common/backup/copy-plan";
+import { exportedKeyOf } from "@quorate/common/backup/exported-key";
+import { classifyKey } from "@quorate/common/backup/saved-state";
 import { shellWord } from "@quorate/common/shell-word";
 import type { Entry, MutationOptions, Quorate } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
 import { TXN_BYTES_MAX, TXN_OPS_MAX } from "./bounds.js";
+import { copyTarget } from "./copy-target.js";
 import { wholeStore } from "./foreign-names.js";
+import type { LeftAlone } from "./left-alone.js";
 import { notFound } from "./not-found.js";
 import { below, type Relocation, relocated } from "./relocation.js";
 
@@ -21,12 +26,13 @@ export interface Transfer extends Relocation {
  * Copies or moves a subtree atomically. Fails if the source changes concurrently.
  *
  * @returns the keys of the source, and the revision of the transaction.
- * @throws CommandFailure when the source is empty, the destination exists, or the subtree is too large for
- * one transaction.
+ * @throws CommandFailure when the source is empty, the destination exists, the subtree is too large for
+ * one transaction, or a move would have to leave out a key. `left` gets such keys.
  */
 export async function transfer(
   client: Quorate,
   { from, to, move, overwrite, fenced }: Transfer,
+  left: LeftAlone,
 ): Promise<{ readonly paths: readonly string[]; readonly revision: number }> {
   const [source, destination] = [below(from), below(to)];
   if (from === wholeStore || destination.subarray(0, source.length).equals(source)) {
@@ -34,6 +40,17 @@ export async function transfer(
   }
   const { compare, op } = await import("@quorate/sdk");
   const entries = await entriesAt(client, { from, to });
+  const writes = await planCopies(client, entries, { from, to }, left);
+  if (left.keys > 0 && (move || writes.length === 0)) {
+    const others =
+      writes.length === 0
+        ? ""
+        : `, or copy the other keys with \`quorate cp ${shellWord(from)} ${shellWord(to)}\``;
+    throw new CommandFailure(
+      exitCode.failed,
+      `nothing was ${move ? "moved" : "copied"}: stop the clients that own those keys${others}`,
+    );
+  }
   const { succeeded, revision } = await client.txn(
     {
       compares: [
@@ -43,7 +60,7 @@ export async function transfer(
         ...(overwrite ? [] : [compare.version(to, { recursive: true }).equals(0)]),
       ],
       then: [
-        ...entries.map(({ path, value }) => op.put(relocated(path, { from, to }), value)),
+        ...writes.map(({ exported: { key, value }, fields }) => op.put(key, value, fields)),
         ...(move ? [op.delete(from, { recursive: true })] : []),
       ],
     },
@@ -77,12 +94,25 @@ async function entriesAt(client: Quorate, { from, to }: Relocation): Promise<Ent
     );
   }
   if (entries.length === 0) throw notFound(from, "no such key");
-  const leased = entries.find(({ lease }) => lease !== 0);
-  if (leased === undefined) return entries;
-  throw new CommandFailure(
-    exitCode.failed,
-    `${leased.path} is attached to lease ${leased.exactLease ?? leased.lease}, which cannot be copied: exclude the key`,
-  );
+  return entries;
+}
+
+/** Returns the puts of the copies, and records the keys that are left out. */
+async function planCopies(
+  client: Quorate,
+  entries: readonly Entry[],
+  relocation: Relocation,
+  left: LeftAlone,
+): Promise<Write<Entry>[]> {
+  const writes: Write<Entry>[] = [];
+  for (const entry of entries) {
+    const { exported, role } = classifyKey(exportedKeyOf(entry, client.historyId));
+    const copy = { exported: { ...exported, key: relocated(entry.path, relocation) }, role };
+    const step = await planKey(copyTarget(client), copy, transferRules);
+    if (step.kind === "write") writes.push(step);
+    else if (step.kind === "leave") left.add(step.reason, entry.path);
+  }
+  return writes;
 }
 
 function newestOf(entries: readonly Entry[]): number {

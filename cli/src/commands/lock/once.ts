@@ -1,3 +1,4 @@
+import { onceRecordPath } from "@quorate/common/recipes/recipe-state";
 import { defineCommand } from "../../command.js";
 import { holdWhileRunning } from "./hold.js";
 import { holdOptions, readHoldTimes, readRequiredCommand } from "./hold-options.js";
@@ -37,7 +38,11 @@ export const once = defineCommand({
         return { key: held.key, token, signal, releaseRequested, giveUp: () => held.release() };
       },
       async succeeded(client, fence) {
-        await client.put(key, new Date().toISOString(), { fence });
+        const { op } = await import("@quorate/sdk");
+        await client.txn(
+          { then: [op.put(key, new Date().toISOString()), op.put(onceRecordPath(key), "")] },
+          { fence },
+        );
       },
     });
   },

@@ -1,18 +1,26 @@
+import { idsRecordPath } from "#common/recipes/recipe-state";
 import { inCall } from "../../errors/in-call.js";
 import { DeadlineExceeded, InvalidArgument, OutcomeUnknown, TooLarge } from "../../errors/quorate-error.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
 import { within } from "../../process/timeout.js";
 import { idAllocatorCalls } from "./arguments.js";
+import { type IdsRecord, parseIdsRecord } from "./ids-record.js";
 import type { IdOptions } from "./options.js";
 import { transact } from "./transact.js";
 import type { Transaction, TransactionClient } from "./transaction.js";
 
+/** The fewest blocks that are skipped after a restore: as many as the revisions that it skips by default. */
+const SKIPPED_BLOCKS_MIN = 1_000_000_000;
+
+type IdClient = TransactionClient & { readonly historyId: string | undefined };
+
 /**
  * Allocates numbers that are unique among all clients of a key, and increase for each client. The key holds
- * the next free number.
+ * the next free number, and has a record below it, `ids-record`. Delete both to start again from 1.
  *
- * Invariant: no number is allocated twice. If a reservation has an unknown outcome, its block is skipped.
+ * Invariant: no number is allocated twice. If a reservation has an unknown outcome, its block is skipped. In a
+ * restored or recovered cluster, so are all blocks that the former one can have reserved since.
  *
  * @example
  * const orderIds = quorate.ids("/ids/orders");
@@ -20,13 +28,15 @@ import type { Transaction, TransactionClient } from "./transaction.js";
  */
 export class IdAllocator extends Handle {
   readonly key: string;
-  readonly #client: TransactionClient;
+  readonly #client: IdClient;
   readonly #block: number;
   #next = 0;
   #end = 0;
+  /** The record of the last reservation. */
+  #record: IdsRecord | undefined;
   #taking: Promise<void> | undefined;
 
-  constructor(client: TransactionClient, key: string, { block = 100 }: IdOptions) {
+  constructor(client: IdClient, key: string, { block = 100 }: IdOptions) {
     super();
     this.#client = client;
     this.key = key;
@@ -59,12 +69,15 @@ export class IdAllocator extends Handle {
   async #take(): Promise<void> {
     try {
       // All callers share the block, so it must not depend on the lock of the first one.
-      const first = await inCall(
+      const { first, record } = await inCall(
         `ids ${this.key}`,
         transact(this.#client, (tx) => this.#reserve(tx), { fence: null }),
       );
+      this.#record = record;
+      // The client has followed a restore since the reads. The next reservation skips ahead.
+      if (record.history !== undefined && record.history !== this.#client.historyId) return;
       this.#next = first;
-      this.#end = first + this.#block;
+      this.#end = record.next;
     } catch (error) {
       if (!(error instanceof OutcomeUnknown)) throw error;
       throw new DeadlineExceeded(`ids ${this.key}: no response; the next call reserves a new block`, {
@@ -73,17 +86,34 @@ export class IdAllocator extends Handle {
     }
   }
 
-  async #reserve(tx: Transaction): Promise<number> {
-    const text = (await tx.get(this.key))?.text() ?? "1";
-    const first = Number(text);
+  async #reserve(tx: Transaction): Promise<{ readonly first: number; readonly record: IdsRecord }> {
+    const { key } = this;
+    const [counter, recorded] = await Promise.all([tx.get(key), tx.get(idsRecordPath(key))]);
+    const text = counter?.text() ?? "1";
     if (!/^[1-9][0-9]*$/.test(text)) {
       throw new InvalidArgument(
-        `ids ${this.key}: the key holds ${JSON.stringify(text.slice(0, 64))}, which is not a number`,
+        `ids ${key}: the key holds ${JSON.stringify(text.slice(0, 64))}, which is not a number`,
       );
     }
-    if (!Number.isSafeInteger(first + this.#block))
-      throw new TooLarge(`ids ${this.key}: all numbers have been used`);
-    tx.put(this.key, String(first + this.#block));
-    return first;
+    const history = this.#client.historyId;
+    const stored = parseIdsRecord(recorded?.text() ?? "");
+    // The backup may be older than the counter, which this allocator then remembers.
+    const known = stored ?? (this.#record?.history === history ? undefined : this.#record);
+    const block = Math.max(this.#block, known?.block ?? 0);
+    let first = Math.max(Number(text), known?.next ?? 1);
+    if (known?.history !== undefined && known.history !== history) {
+      // Each reservation that the former cluster made since took a revision, and this one's are higher.
+      const { revision } = await this.#client.read(key, {});
+      first += block * Math.max(revision, SKIPPED_BLOCKS_MIN);
+    }
+    const record = { next: first + this.#block, block, history };
+    if (!Number.isSafeInteger(record.next)) {
+      throw new TooLarge(
+        `ids ${key}: all numbers have been used, or skipped after a restore; to go on from a number that you know to be free, put it in the key and delete ${idsRecordPath(key)}`,
+      );
+    }
+    tx.put(key, String(record.next));
+    tx.put(idsRecordPath(key), JSON.stringify(record));
+    return { first, record };
   }
 }

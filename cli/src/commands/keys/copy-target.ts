@@ -1,0 +1,24 @@
+import type { CopyTarget } from "@quorate/common/backup/copy-plan";
+import type { Entry, LeaseId, LeaseStatus, Quorate } from "@quorate/sdk";
+import { hasCode } from "../../errors/has-code.js";
+
+/** Returns the cluster as `planKey` reads it. */
+export function copyTarget(client: Quorate): CopyTarget<Entry> {
+  return {
+    get historyId() {
+      return client.historyId;
+    },
+    get: (key) => client.get(key),
+    leaseStatus: (lease) => readableLease(client, lease),
+  };
+}
+
+/** The status of a lease; undefined if it has ended, or belongs to another user. */
+export async function readableLease(client: Quorate, lease: LeaseId): Promise<LeaseStatus | undefined> {
+  try {
+    return await client.leaseStatus(lease);
+  } catch (error) {
+    if (hasCode(error, "PERMISSION_DENIED")) return undefined;
+    throw error;
+  }
+}

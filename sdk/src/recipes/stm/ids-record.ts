@@ -1,0 +1,18 @@
+import { parseObject } from "#common/json";
+
+/** What `ids` stores below its key, with each reservation. It also marks the key as a counter. */
+export interface IdsRecord {
+  /** The next free number. The key itself may be higher, because release 0.8.0 keeps no record. */
+  readonly next: number;
+  /** The largest block that has been reserved. */
+  readonly block: number;
+  /** The history ID of the cluster in which the numbers were reserved; undefined if it had none yet. */
+  readonly history: string | undefined;
+}
+
+/** Parses a record; undefined for any other text. */
+export function parseIdsRecord(text: string): IdsRecord | undefined {
+  const { next, block, history } = parseObject(text);
+  if (typeof next !== "number" || typeof block !== "number") return undefined;
+  return { next, block, history: typeof history === "string" ? history : undefined };
+}

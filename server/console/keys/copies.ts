@@ -1,0 +1,47 @@
+import {
+  type CopyRules,
+  type CopyTarget,
+  type Lifetime,
+  type PresentKey,
+  planKey,
+} from "@quorate/common/backup/copy-plan";
+import { exportedKeyOf } from "@quorate/common/backup/exported-key";
+import { classifyKey } from "@quorate/common/backup/saved-state";
+import { type Entry, type Lease, numberOf } from "../api/messages.js";
+import { ApiError, call } from "../api/request.js";
+import { decoded } from "./exported-key.js";
+
+/** Stands for the history ID if a key is copied within its cluster. */
+const THIS_CLUSTER = "this cluster";
+
+/** The status of a lease; undefined if it has ended, or belongs to another user. */
+export const leaseStatus: CopyTarget<PresentKey>["leaseStatus"] = async (lease) => {
+  try {
+    const status = await call<Pick<Lease, "remainingMs" | "session">>("Lease/timeToLive", {
+      leaseId: String(lease),
+    });
+    return numberOf(status.remainingMs) < 0 ? undefined : { session: status.session === true };
+  } catch (thrown) {
+    if (thrown instanceof ApiError && thrown.code === "PERMISSION_DENIED") return undefined;
+    throw thrown;
+  }
+};
+
+/** Returns what ends a copy of `entry` that replaces `present`; undefined if the key cannot be copied. */
+export async function lifetimeOfCopy(
+  entry: Entry,
+  present: Entry | undefined,
+  rules: CopyRules,
+): Promise<Lifetime | undefined> {
+  const target = { historyId: THIS_CLUSTER, get: async () => present && decoded(present), leaseStatus };
+  const step = await planKey(target, classifyKey(exportedKeyOf(decoded(entry), THIS_CLUSTER)), rules);
+  return step.kind === "write" ? step.fields : undefined;
+}
+
+/** The fields of a put that give a key this lifetime. */
+export function putFields({ lease = 0, ttlMs }: Lifetime): {
+  readonly leaseId: string;
+  readonly ttlMs?: number | undefined;
+} {
+  return { leaseId: String(lease), ttlMs };
+}
