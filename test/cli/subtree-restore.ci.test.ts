@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { jobRecordPath, jobRecordText } from "@quorate/common/recipes/job-record";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
@@ -25,6 +26,14 @@ afterAll(async () => {
 const quorate = (...args: string[]) => cli(args, { endpoints: cluster.endpoints });
 const textOf = async (key: string) => (await client.get(key))?.text();
 
+async function putJob(key: string, through: string) {
+  await client.put(key, through);
+  await client.put(
+    jobRecordPath(key),
+    jobRecordText({ pattern: "0 3 * * *", timezone: "UTC", since: through, through }),
+  );
+}
+
 /** Saves the output of a command, and returns the file's path. */
 async function saved(args: string[], edit = (text: string) => text) {
   const file = join(dir, "subtree.jsonl");
@@ -38,15 +47,15 @@ it("a restored subtree repeats no ID, job or message, unless asked, and names wh
   await client.put("/shop/gateway", "a");
   await nextId();
   await mail.send("invoice");
-  await client.put("/shop/nightly", "2027-01-01T03:00:00.000Z");
+  await putJob("/shop/nightly", "2027-01-01T03:00:00.000Z");
   const file = await saved(["export", "/shop"]);
   expect(await nextId()).toBe(11);
   await client.delete("/shop/mail", { recursive: true });
-  await client.put("/shop/nightly", "2027-01-02T03:00:00.000Z");
+  await putJob("/shop/nightly", "2027-01-02T03:00:00.000Z");
   await client.delete("/shop/gateway");
 
   const { code, stderr } = await quorate("import", file);
-  expect([code, stderr]).toEqual([1, expect.stringContaining("left 2 keys that may hold")]);
+  expect([code, stderr]).toEqual([1, expect.stringContaining("left out 5 keys of recipes")]);
   expect(await textOf("/shop/gateway")).toBe("a");
   expect(await nextId()).toBe(21);
   expect(await textOf("/shop/nightly")).toBe("2027-01-02T03:00:00.000Z");
@@ -83,8 +92,8 @@ it("--prune succeeds beside a queue, and deletes no message or counter, even wit
   await client.queue("/tidy/mail").send("reminder");
   await client.ids("/tidy/ids").next();
   expect(await quorate("import", withMessage, "--prune", "/tidy", "--recipes", "/tidy")).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining("quorate del KEY"),
+    code: 0,
+    stderr: expect.stringContaining("/tidy/ids"),
   });
   expect((await client.queue("/tidy/mail").count()).ready).toBe(2);
   expect(await client.get("/tidy/ids")).toBeDefined();
@@ -92,7 +101,8 @@ it("--prune succeeds beside a queue, and deletes no message or counter, even wit
 
 it("a deleted job does not get its old last run back, but other times and numbers return", async () => {
   const time = "2027-01-01T03:00:00.000Z";
-  for (const key of ["/jobs/nightly", "/jobs/nightly-since"]) await client.put(key, time);
+  await putJob("/jobs/nightly", time);
+  await client.put("/jobs/nightly-since", time);
   await client.put("/jobs/limit", "10");
   const lock = await client.lock("/jobs/nightly");
   const file = await saved(["export", "/jobs"]);
@@ -103,10 +113,77 @@ it("a deleted job does not get its old last run back, but other times and number
   expect(nodes.map(({ path }) => path)).toEqual(["/jobs/limit", "/jobs/nightly-since"]);
 });
 
-it("a file without revisions lowers a number", async () => {
-  await client.put("/bare/replicas", "5");
-  await quorate("import", await saved(["export", "/bare", "--bare"], (text) => text.replace("5", "3")));
-  expect(await textOf("/bare/replicas")).toBe("3");
+it("takes no value for a counter, and keeps the success of `once`", async () => {
+  await client.put("/settings/port", "5432");
+  const file = await saved(["export", "/settings"]);
+  for (const name of ["port", "pool"]) await client.put(`/settings/${name}`, "6432");
+  await client.put("/settings/since", "2027-01-01T03:00:00.000Z");
+  await quorate("once", "/settings/migrated", "--", "true");
+  expect(await quorate("import", file, "--prune", "/settings")).toMatchObject({ code: 0 });
+  const { nodes } = await client.list("/settings");
+  expect(nodes.map(({ path }) => path)).toEqual(["/settings/migrated", "/settings/port"]);
+  expect(await textOf("/settings/port")).toBe("5432");
+});
+
+it.each([
+  ["jsonl", (text) => text.replace(/.*\n$/, "")],
+  ["yaml", (text) => text.slice(0, text.lastIndexOf("---"))],
+])("--prune changes nothing with an interrupted export in %s, unless told to", async (format, cut) => {
+  for (const name of ["a", "b", "c"]) await client.put(`/part/${name}`, "old");
+  const prune = async (edit, ...args) =>
+    quorate("import", await saved(["export", "/part", "-o", format], edit), "--prune", "/part", ...args);
+  const edited = (text) => text.replace("old", "new");
+  expect(await prune((text) => cut(edited(text)))).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("--assume-complete"),
+  });
+  expect([await textOf("/part/a"), await textOf("/part/c")]).toEqual(["old", "old"]);
+  expect(await prune(edited)).toMatchObject({ code: 0 });
+  expect(await prune(cut, "--assume-complete")).toMatchObject({ code: 0 });
+  expect([await textOf("/part/a"), await textOf("/part/c")]).toEqual(["new", undefined]);
+});
+
+it("diff compares a subtree, and which of its keys exist", async () => {
+  for (const name of ["a-b", "a/b", "gone", "same"])
+    await client.put(`/drift/${name}`, name === "gone" ? "" : "1");
+  const from = String((await client.get("/drift/same")).modRevision);
+  expect(await quorate("diff", "/drift", "--from", from)).toMatchObject({ code: 0, stdout: "" });
+  await client.delete("/drift/gone");
+  for (const name of ["a", "a/b"]) await client.put(`/drift/${name}`, name === "a" ? "" : "2");
+  const { code, stdout } = await quorate("diff", "/drift", "--from", from);
+  expect([code, stdout.match(/(?<=^\+\+\+ )\S+/gm)]).toEqual([1, ["/drift/a", "/drift/a/b", "/drift/gone"]]);
+  expect(await quorate("diff", "/drfit", "--from", from)).toMatchObject({ code: 2 });
+});
+
+it.each(["backup", "snapshot"])("ids repeats no number after the restore of a %s", async (kind) => {
+  const key = `/orders/${kind}`;
+  const file = join(dir, `ids.${kind}`);
+  await client.ids(key).next();
+  await quorate(kind, kind === "backup" ? "create" : "save", file);
+  const issued = await client.ids(key, { block: 1_000_000 }).next();
+  await using other = await LocalCluster.start({ nodes: 1 });
+  if (kind === "backup") await cli(["backup", "restore", file], { endpoints: other.endpoints });
+  else {
+    await other.kill(0);
+    const to = other.node(0).dataDir;
+    rmSync(to, { recursive: true });
+    await cli([
+      "snapshot",
+      "restore",
+      file,
+      "--to",
+      to,
+      "--name",
+      "n1",
+      "--peer-address",
+      other.peerAddress(0),
+    ]);
+    other.launch(0);
+    await other.waitForLeader();
+  }
+  await using restored = await other.connect();
+  const [first, second] = [await restored.ids(key).next(), await restored.ids(key).next()];
+  expect([first > issued + 1_000_000, second - first]).toEqual([true, 100]);
 });
 
 it.each(["export", "backup"])("a key from an %s returns to its lease, if that is alive", async (source) => {
@@ -140,10 +217,10 @@ it("--prune deletes the data that the file lacks, and leaves the state of recipe
   await using _lock = await client.lock("/app/lock");
   const dry = await quorate("import", file, "--prune", "/app", "--dry-run");
   expect(dry.stdout).toBe("- /app/new: b\nwould import 0 keys of 1, 0 of them new, and delete 1\n");
-  expect((await client.stat("/app")).keys).toBe(6);
+  expect((await client.stat("/app")).keys).toBe(7);
   expect((await quorate("import", file, "--prune", "/app/")).stderr).toContain("/app/ids");
   expect(await textOf("/app/new")).toBeUndefined();
-  expect((await client.stat("/app")).keys).toBe(5);
+  expect((await client.stat("/app")).keys).toBe(6);
 
   await client.put("/app/events", "1", { sequential: true, ttlMs: 600_000 });
   const { stdout, stderr } = await quorate("import", file, "--prune", "/app");

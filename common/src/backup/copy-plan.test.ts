@@ -1,23 +1,28 @@
 import { expect, it } from "vitest";
-import { endsLease, planKey, reasonToLeave } from "./import-plan.js";
+import { endsLease, planKey, reasonToLeave, rollbackRules } from "./copy-plan.js";
 
 const bytes = (text) => new TextEncoder().encode(text);
 const rules = { changed: true, leased: false, includesState: () => false };
 const origin = { createRevision: 1, lease: 7, history: "ours" };
 const leases = { 7: { session: false }, 8: { session: true } };
 
-function plan(saved, present) {
+function plan(saved, present, given = rules) {
   const target = {
     historyId: "ours",
     get: async () => present && { lease: 0, ...present, value: bytes(present.value) },
     leaseStatus: async (lease) => leases[lease],
   };
-  return planKey(target, { key: "/k", leased: false, ...saved, value: bytes(saved.value ?? "v") }, rules);
+  const exported = { key: "/k", leased: false, ...saved, value: bytes(saved.value ?? "v") };
+  return planKey(target, { exported, role: "data" }, given);
 }
 
 it.each([
   ["its live lease", { origin }, { fields: { lease: 7 } }],
-  ["the rest of its TTL", { origin: { ...origin, lease: 9 }, remainingMs: 1.5 }, { fields: { ttlMs: 2 } }],
+  [
+    "the rest of its TTL",
+    { origin: { ...origin, lease: 9 }, remainingMs: 1_500.5 },
+    { fields: { ttlMs: 1_501 } },
+  ],
   ["nothing if its TTL has passed", { remainingMs: 0 }, { reason: "lease" }],
   ["nothing if a session held it", { origin: { ...origin, lease: 8 } }, { reason: "lease" }],
   ["nothing in another cluster", { origin: { ...origin, history: "theirs" } }, { reason: "lease" }],
@@ -31,16 +36,36 @@ it("tells which writes take a key's lease away", async () => {
   expect(endsLease(await plan({ leased: true, remainingMs: 5 }, { value: "other", lease: 7 }))).toBe(false);
 });
 
-it("writes neither an equal key, nor a lower number that was exported with its revisions", async () => {
+it("writes a lower number, and a key whose TTL differs, but not an equal key", async () => {
+  const expiring = { leased: true, remainingMs: 5_000 };
   expect(await plan({}, { value: "v" })).toEqual({ kind: "same" });
-  expect(await plan({ value: "10", origin }, { value: "20" })).toMatchObject({ reason: "progress" });
-  expect(await plan({ value: "10" }, { value: "20" })).toMatchObject({ kind: "write" });
+  expect(await plan(expiring, { value: "v", lease: 9, ttlMs: 5_000 })).toEqual({ kind: "same" });
+  expect(await plan(expiring, { value: "v", lease: 9, ttlMs: 60_000 })).toMatchObject({ kind: "write" });
+  expect(await plan({ value: "10", origin }, { value: "20" })).toMatchObject({ kind: "write" });
 });
+
+const versions = {
+  permanent: {},
+  expiring: { leased: true, origin: { ...origin, lease: 9 }, remainingMs: 5_000 },
+  leased: { leased: true, origin },
+};
+
+it.each([
+  ["permanent", { lease: 10, ttlMs: 1_000 }, {}],
+  ["permanent", { lease: 8 }, {}],
+  ["expiring", {}, { ttlMs: 5_000 }],
+  ["expiring", { lease: 10, ttlMs: 1_000 }, { ttlMs: 5_000 }],
+  ["expiring", { lease: 9, ttlMs: 1_000 }, { lease: 9 }],
+  ["leased", { lease: 8 }, { lease: 8 }],
+  ["leased", { lease: 10, ttlMs: 1_000 }, { lease: 7 }],
+])("a rollback to a %s version of a key that has %o writes it with %o", async (version, present, fields) =>
+  expect((await plan(versions[version], { value: "now", ...present }, rollbackRules)).fields).toEqual(fields),
+);
 
 it("never returns a lock's entry to its lease", () => {
   const exported = { key: "/k", value: bytes(""), leased: true, origin };
   const withState = { ...rules, includesState: () => true };
-  expect([true, false].map((isState) => reasonToLeave({ exported, isState }, withState))).toEqual([
+  expect(["state", "data"].map((role) => reasonToLeave({ exported, role }, withState))).toEqual([
     "lease",
     undefined,
   ]);

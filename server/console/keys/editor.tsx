@@ -8,7 +8,7 @@ import { Difference } from "./difference.js";
 import { type Draft, isChanged, newDraft, rebase, savedText, textIn } from "./draft.js";
 import { draftOf, keepDraft } from "./drafts.js";
 import { NoteField, noteIn } from "./note-field.js";
-import { restoredLifetime, save } from "./save.js";
+import { recreate, save } from "./save.js";
 import { fieldOf } from "./value.js";
 import { ValueForm } from "./value-form.js";
 
@@ -41,11 +41,10 @@ export function Editor({ entry, configuration, done: left }: EditorProps) {
   };
   // A rejected save leaves the draft and its base as they are, also if it wrote a merged value.
   const write = async (written: Draft, seen: Entry | undefined, note: string): Promise<void> => {
-    // A key that is recreated gets its TTL anew, since that may be what deleted it.
-    const { base } = written;
-    const recreated = { ...base, ...(base.ttlMs !== undefined && { remainingMs: base.ttlMs }) };
-    const lifetime = seen === undefined ? await restoredLifetime(recreated, undefined) : undefined;
-    const outcome = await save(path, fieldOf(savedText(written)), seen, note, lifetime);
+    const value = fieldOf(savedText(written));
+    const outcome = await (seen === undefined
+      ? recreate(written.base, value, note)
+      : save(path, value, seen, note));
     if (outcome.isSaved) announce(`${isDocument ? "Published" : "Saved"} ${visibleName(path)}.`);
     else {
       const rebased = rebase(draft, outcome.current);

@@ -35,7 +35,7 @@ it("keeps the last of duplicate keys in an export, and reads only keys and value
 });
 
 it("records a leased key's remaining TTL and its cluster", () => {
-  const line = lineOf({ path: "/a", leaseId: "7" }, { history: "ours", remainingMs: 500 });
+  const line = lineOf({ path: "/a", leaseId: "7", remainingMs: "500" }, "ours");
   expect(exportedKeys(line)).toMatchObject([{ remainingMs: 500, origin: { lease: 7, history: "ours" } }]);
 });
 

@@ -9,7 +9,7 @@ import { Pager, usePages } from "../parts/pager.js";
 import { count, moment } from "../parts/quantity.js";
 import { visibleName } from "../parts/visible-name.js";
 import { Waiting } from "../parts/waiting.js";
-import { reread, restoredLifetime, save } from "./save.js";
+import { restoreVersion } from "./save.js";
 import { useLive } from "./use-live.js";
 import { ValueDifference } from "./value-difference.js";
 import { versionsUpTo } from "./versions.js";
@@ -57,14 +57,7 @@ export function History({ path, revision, mayWrite, changed }: HistoryProps) {
   const other = events.find((event) => revisionOf(event) === against) ?? events[at + 1];
   const restore = async (): Promise<void> => {
     if (restored === undefined) return;
-    const lifetime = await restoredLifetime(await reread(restored), entry);
-    const outcome = await save(
-      path,
-      restored.value ?? "",
-      entry,
-      `restored revision ${restored.modRevision}`,
-      lifetime,
-    );
+    const outcome = await restoreVersion(restored, entry);
     changed();
     if (!outcome.isSaved)
       throw new Error(

@@ -91,13 +91,23 @@ export async function save(
   return succeeded === true ? { isSaved: true } : rejectedBy(results?.[0]?.get?.entry);
 }
 
-/**
- * Returns the lifetime with which an earlier version replaces `present`, as in `quorate rollback`.
- *
- * @param version as a read returns it, with its remaining time.
- * @throws Error if its TTL or lease has ended.
- */
-export async function restoredLifetime(version: Entry, present: Entry | undefined): Promise<Lifetime> {
+/** Writes an earlier version in place of `present`, as `quorate rollback` does. */
+export async function restoreVersion(version: Entry, present: Entry | undefined): Promise<Saved> {
+  const { path, value = "", modRevision: revision, ttlMs } = version;
+  // Only a read has the remaining time.
+  const read = ttlMs === undefined ? {} : await call<{ entry?: Entry }>("KV/get", { path, revision });
+  const lifetime = await restoredLifetime(read.entry ?? version, present);
+  return save(path, value, present, `restored revision ${revision}`, lifetime);
+}
+
+/** Writes a deleted key again, with a new value. It gets its TTL anew, since that may be what deleted it. */
+export async function recreate(deleted: Entry, value: string, note: string): Promise<Saved> {
+  const version = { ...deleted, ...(deleted.ttlMs !== undefined && { remainingMs: deleted.ttlMs }) };
+  return save(deleted.path, value, undefined, note, await restoredLifetime(version, undefined));
+}
+
+/** @throws Error if the version's TTL or lease has ended. */
+async function restoredLifetime(version: Entry, present: Entry | undefined): Promise<Lifetime> {
   const lifetime = await lifetimeOfCopy(version, present, rollbackRules);
   if (lifetime !== undefined) return lifetime;
   const ended =
@@ -105,14 +115,4 @@ export async function restoredLifetime(version: Entry, present: Entry | undefine
   throw new Error(
     `This version's ${ended}, so nothing was written. To keep the value, copy it into a new key.`,
   );
-}
-
-/** Reads a version again, with its remaining time. */
-export async function reread(version: Entry): Promise<Entry> {
-  if (version.ttlMs === undefined) return version;
-  const { entry } = await call<{ entry?: Entry }>("KV/get", {
-    path: version.path,
-    revision: version.modRevision,
-  });
-  return entry ?? version;
 }

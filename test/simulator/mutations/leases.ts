@@ -49,8 +49,8 @@ export const leaseMutations: readonly Mutation[] = [
     edits: [
       {
         file: leaseTimers,
-        find: " || timer.resets > 0) {",
-        replace: ") {",
+        find: "if (this.#resets.has(id)) return true;",
+        replace: "",
       },
     ],
   },

@@ -55,6 +55,11 @@ export const ownershipMutations: readonly Mutation[] = [
         find: "own.entry?.createRevision === token",
         replace: "own.entry !== undefined",
       },
+      {
+        file: "server/src/state-machine/lock-standing.ts",
+        find: "mvcc.get(sequentialKey(queue, token))?.createRevision === token",
+        replace: "mvcc.get(sequentialKey(queue, token)) !== undefined",
+      },
     ],
   },
   {

@@ -35,8 +35,8 @@ export const roundMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/stm/id-allocator.ts",
-        find: "this.#end = first + this.#block;",
-        replace: "this.#end = first + this.#block + 1;",
+        find: "this.#end = record.next;",
+        replace: "this.#end = record.next + 1;",
       },
     ],
   },

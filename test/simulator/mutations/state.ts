@@ -156,8 +156,8 @@ export const stateMutations: readonly Mutation[] = [
     edits: [
       {
         file: leaseClock,
-        find: "      if (timer === undefined) return 0;\n      const { ttlMs } = timer.lease;",
-        replace: "      if (timer === undefined) return 1_000;\n      const { ttlMs } = timer.lease;",
+        find: "return this.#keys.ttlMs(id) ?? 0;",
+        replace: "return this.#keys.ttlMs(id) ?? 1_000;",
       },
     ],
   },

@@ -16,13 +16,7 @@ it("round-trips a backup with Unicode line separators and very long lines", asyn
   const head = { created: "2026-12-21T03:00:00Z", revision: 7, history: null, quotas: [] };
   let text = "";
   const auth = { enabled: true, records: ['{"auth":"role"}', '{"auth":"user\u2028"}'] };
-  for await (const line of generateBackupLines(
-    { ...head, nodeTimeMs: 0 },
-    Readable.from([]),
-    auth,
-    entries(),
-    () => undefined,
-  ))
+  for await (const line of generateBackupLines(head, Readable.from([]), auth, entries(), () => undefined))
     text += line;
   const directory = mkdtempSync(join(tmpdir(), "quorate-archive-"));
   try {
@@ -54,14 +48,14 @@ it("distinguishes a backup from an export", async () => {
   await expect(openBackup("-", terminal)).rejects.toThrow("use `quorate import` for");
 });
 
-it("saves the time that a key had left by the node's clock, and skips a lease that has ended", async () => {
-  const head = { created: "2026-12-21T03:00:00Z", nodeTimeMs: 5_000, revision: 7, history: null, quotas: [] };
+it("saves the time that a key had left, and skips a lease that has ended", async () => {
+  const head = { created: "2026-12-21T03:00:00Z", revision: 7, history: null, quotas: [] };
   const lease = { ttlMs: 3_000, user: "", endsWithKeys: true };
   const leases = [
     { ...lease, id: 1, remainingMs: 1 },
     { ...lease, id: 2, remainingMs: 2_500 },
   ];
-  const entries = [{ ...entry("/refreshed", "1"), lease: 1, ttlMs: 3_000, timeMs: 4_000 }];
+  const entries = [{ ...entry("/refreshed", "1"), lease: 1, ttlMs: 3_000, remainingMs: 2_000 }];
   const auth = { enabled: false, records: [] };
   const lines = generateBackupLines(
     head,

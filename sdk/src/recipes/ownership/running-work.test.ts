@@ -392,7 +392,7 @@ describe("a function's lock does not fence", () => {
       await registration.leave();
       await lease.revoke();
     });
-    expect([...node.store.entries.keys()]).toEqual(["/ids"]);
+    expect([...node.store.entries.keys()]).toEqual(["/ids", "/ids/ids-record"]);
   });
 
   it("another caller's listener on a cache that the function opened", async () => {

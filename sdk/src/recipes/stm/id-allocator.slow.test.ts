@@ -49,3 +49,16 @@ it("rejects a non-numeric ID key, and fails when the IDs are exhausted", async (
   await client.put("/ids", String(Number.MAX_SAFE_INTEGER));
   await expect(client.ids("/ids").next()).rejects.toMatchObject({ code: "TOO_LARGE" });
 });
+
+it("does not go back with its key, but goes on from a higher number there", async () => {
+  const nextId = () => client.ids("/ids", { block: 10 }).next();
+  await nextId();
+  await client.put("/ids", "1");
+  expect(await nextId()).toBe(11);
+  await client.delete("/ids");
+  expect(await nextId()).toBe(21);
+  await client.put("/ids", "500");
+  expect(await nextId()).toBe(500);
+  await client.delete("/ids", { recursive: true });
+  expect(await nextId()).toBe(1);
+});

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { LeaseId } from "../../state-machine/index.js";
+import { TestMachine } from "../../state-machine/machine.test-support.js";
 import { nodeBounds } from "../bounds.js";
+import { KeyDeadlines } from "./key-deadlines.js";
 import { LeaseTimers, type StoredLeases, type TimedLease } from "./lease-timers.js";
 
 function timed(id: number, ttlMs: number, options: Partial<TimedLease> = {}): TimedLease {
@@ -18,7 +20,7 @@ function stored(...leases: readonly TimedLease[]): StoredLeases {
 }
 
 function started(leases: readonly TimedLease[] = [lease]): LeaseTimers {
-  const clock = new LeaseTimers(500);
+  const clock = new LeaseTimers(500, new KeyDeadlines(new TestMachine()));
   clock.start(stored(...leases), 0, 3);
   return clock;
 }
@@ -302,7 +304,7 @@ describe("checkpoints", () => {
   test("an unrenewed lease expires through checkpoints even if every leader's term is shorter than its TTL", () => {
     let remainingMs = 0;
     let elections = 0;
-    const clock = new LeaseTimers(500);
+    const clock = new LeaseTimers(500, new KeyDeadlines(new TestMachine()));
     for (let ended = false; !ended; elections++) {
       const office = { ...long, remainingMs };
       clock.start(stored(office), 0, elections);
@@ -346,27 +348,5 @@ describe("checkpoints", () => {
     expect(run(clock, 100, 200)).toEqual([]);
     expect(clock.checkpointed([1])).toEqual([1]);
     expect(run(clock, 300, 300)).toEqual([1]);
-  });
-});
-
-describe("the lease of a put with a TTL", () => {
-  const expiring = timed(1, 60_000, { deadlineMs: 100_000 });
-
-  test("gets only its remaining time from a new leader, and no checkpoint", () => {
-    const clock = new LeaseTimers(500);
-    clock.start(stored(expiring), 0, 3, 95_000);
-    for (let now = 100; now < 5_000; now += 100) {
-      expect(clock.tick(now, HELD_MS_MAX)).toMatchObject({ expired: [], unrenewed: [] });
-    }
-    expect(run(clock, 5_000, 5_000)).toEqual([1]);
-  });
-
-  test("is renewed through the log each time", () => {
-    const clock = started([]);
-    clock.granted(expiring, 0, 40_000);
-    expect(clock.remaining(1, 0)).toBe(60_000);
-    clock.resetBegins([1]);
-    clock.resetEnded([1], clock.term, true);
-    expect(clock.checkpointed([1])).toEqual([1]);
   });
 });

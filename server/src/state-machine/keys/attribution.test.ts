@@ -56,7 +56,17 @@ describe("a version of a key", () => {
     t.by("anna", put("/b"));
     t.enableAuth("anna");
     withoutName(t, put("/c"));
-    const fields = ["key", "value", "createRevision", "modRevision", "version", "lease", "timeMs", "ttlMs"];
+    const fields = [
+      "key",
+      "value",
+      "createRevision",
+      "modRevision",
+      "version",
+      "lease",
+      "timeMs",
+      "ttlMs",
+      "deadlineMs",
+    ];
     for (const key of ["/a", "/b", "/c"]) {
       expect(Object.keys(t.range(key).entries[0]?.entry ?? {})).toEqual(fields);
     }

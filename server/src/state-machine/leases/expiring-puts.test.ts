@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { FIRST_LEASE_ID_MIN, TIMES_LEVEL } from "../limits.js";
+import { authKey, authValue } from "../auth/auth-records.js";
+import { DEADLINES_LEVEL, FIRST_LEASE_ID_MIN, TIMES_LEVEL } from "../limits.js";
 import { compare, del, put, TestMachine, txn } from "../machine.test-support.js";
 
 function atLevel16(bounds = {}) {
@@ -116,4 +117,18 @@ it("records with each version how long it had to live, also after the lease has 
   t.restart();
   const ttlsMs = [1, 2, 3].map((revision) => t.range("/a", { revision }).entries[0].entry.ttlMs);
   expect(ttlsMs).toEqual([5_000, 4_000, undefined]);
+});
+
+it.each([
+  [DEADLINES_LEVEL, "/shared", "put"],
+  [DEADLINES_LEVEL, "/private", "error"],
+  [TIMES_LEVEL, "/shared", "error"],
+])("at level %i, a user who may write /shared uses another's TTL of %s: %s", (level, key, kind) => {
+  const t = atLevel16();
+  t.reachLevel(level);
+  const rules = [{ rights: ["write"], key: "/shared", recursive: true, deny: false }];
+  t.run(put(authKey("role", "shop"), authValue({ administrator: false, rules })));
+  t.run(put(authKey("user", "shop"), authValue({ id: "shop", roles: ["shop"] })));
+  const { lease } = t.enableAuth("anna").by("anna", expiring(key));
+  expect(t.by("shop", put("/shared", "w", { lease })).kind).toBe(kind);
 });
