@@ -285,7 +285,7 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   until(path: string, condition: Condition, options?: AcquireOptions): Promise<Entry | undefined>;
   /**
    * Returns an allocator of numbers that are unique for this key across all clients. It reserves a block of
-   * numbers with each request to the cluster.
+   * numbers with each request to the cluster, and keeps a record below the key. After a restore, it skips ahead.
    */
   ids(key: string, options?: IdOptions): IdAllocator;
   /** Waits to be elected leader under `name`. `timeoutMs` bounds the wait; by default it is unbounded. */
