@@ -82,7 +82,7 @@ const arrivals = [
   ["lock",          "left out",  "left out",  "left out",  "left out"],
   ["instance",      "left out",  "left out",  "left out",  "left out"],
   ["message",       "left out",  "left out",  "permanent", "permanent"],
-  ["counter",       "left out",  "left out",  "permanent", "permanent"],
+  ["counter",       "permanent", "permanent", "permanent", "permanent"],
   ["job",           "left out",  "left out",  "permanent", "permanent"],
   ["once",          "permanent", "permanent", "permanent", "permanent"],
   ["configuration", "permanent", "permanent", "permanent", "permanent"],

@@ -143,6 +143,15 @@ it.each([
   expect([await textOf("/part/a"), await textOf("/part/c")]).toEqual(["new", undefined]);
 });
 
+it("`once` records a success although a quota has no room for its mark", async () => {
+  await client.quota.set("/tight", { keysMax: 2 });
+  const once = () => quorate("once", "/tight/done", "--", "echo", "ran");
+  expect([await once(), await once()]).toMatchObject([
+    { code: 0, stdout: "ran\n" },
+    { code: 0, stdout: "" },
+  ]);
+});
+
 it("diff compares a subtree, and which of its keys exist", async () => {
   for (const name of ["a-b", "a/b", "gone", "same"])
     await client.put(`/drift/${name}`, name === "gone" ? "" : "1");
@@ -155,35 +164,38 @@ it("diff compares a subtree, and which of its keys exist", async () => {
   expect(await quorate("diff", "/drfit", "--from", from)).toMatchObject({ code: 2 });
 });
 
-it.each(["backup", "snapshot"])("ids repeats no number after the restore of a %s", async (kind) => {
+it.each(["backup", "snapshot"])("ids repeats no number after two restores of a %s", async (kind) => {
   const key = `/orders/${kind}`;
   const file = join(dir, `ids.${kind}`);
   await client.ids(key).next();
   await quorate(kind, kind === "backup" ? "create" : "save", file);
-  const issued = await client.ids(key, { block: 1_000_000 }).next();
-  await using other = await LocalCluster.start({ nodes: 1 });
-  if (kind === "backup") await cli(["backup", "restore", file], { endpoints: other.endpoints });
-  else {
-    await other.kill(0);
-    const to = other.node(0).dataDir;
-    rmSync(to, { recursive: true });
-    await cli([
-      "snapshot",
-      "restore",
-      file,
-      "--to",
-      to,
-      "--name",
-      "n1",
-      "--peer-address",
-      other.peerAddress(0),
-    ]);
-    other.launch(0);
-    await other.waitForLeader();
+  let issued = (await client.ids(key, { block: 1_000_000 }).next()) + 1_000_000;
+  for (let restores = 0; restores < 2; restores++) {
+    await using other = await LocalCluster.start({ nodes: 1 });
+    if (kind === "backup") await cli(["backup", "restore", file], { endpoints: other.endpoints });
+    else {
+      await other.kill(0);
+      const to = other.node(0).dataDir;
+      rmSync(to, { recursive: true });
+      await cli([
+        "snapshot",
+        "restore",
+        file,
+        "--to",
+        to,
+        "--name",
+        "n1",
+        "--peer-address",
+        other.peerAddress(0),
+      ]);
+      other.launch(0);
+      await other.waitForLeader();
+    }
+    await using restored = await other.connect();
+    const [first, second] = [await restored.ids(key).next(), await restored.ids(key).next()];
+    expect([first > issued, second - first]).toEqual([true, 100]);
+    issued = second + 100;
   }
-  await using restored = await other.connect();
-  const [first, second] = [await restored.ids(key).next(), await restored.ids(key).next()];
-  expect([first > issued + 1_000_000, second - first]).toEqual([true, 100]);
 });
 
 it.each(["export", "backup"])("a key from an %s returns to its lease, if that is alive", async (source) => {

@@ -47,7 +47,7 @@ export interface Output {
   /** Formats an event without printing it, for a command that has only structured formats. */
   formatEvent(event: object): string;
   /** Prints formatted events, or text. Resolves when the reader can take more. */
-  print(events: string): Promise<void>;
+  print(text: string): Promise<void>;
 }
 
 /**
@@ -93,8 +93,8 @@ export async function outputIn(format: OutputFormat, terminal: Terminal, colors:
       return terminal.ready();
     },
     formatEvent: (event) => write?.event(event) ?? "",
-    print(events) {
-      print(events);
+    print(text) {
+      print(text);
       return terminal.ready();
     },
   };

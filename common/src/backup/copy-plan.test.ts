@@ -10,6 +10,7 @@ function plan(saved, present, given = rules) {
   const target = {
     historyId: "ours",
     get: async () => present && { lease: 0, ...present, value: bytes(present.value) },
+    has: async (key) => present?.isCounter === true && key === "/k/ids-record",
     leaseStatus: async (lease) => leases[lease],
   };
   const exported = { key: "/k", leased: false, ...saved, value: bytes(saved.value ?? "v") };
@@ -40,9 +41,25 @@ it("writes a lower number, and a key whose TTL differs, but not an equal key", a
   const expiring = { leased: true, remainingMs: 5_000 };
   expect(await plan({}, { value: "v" })).toEqual({ kind: "same" });
   expect(await plan(expiring, { value: "v", lease: 9, ttlMs: 5_000 })).toEqual({ kind: "same" });
-  expect(await plan(expiring, { value: "v", lease: 9, ttlMs: 60_000 })).toMatchObject({ kind: "write" });
+  expect(await plan(expiring, { value: "v", lease: 9, ttlMs: 9e6, remainingMs: 8e6 })).toMatchObject({
+    kind: "write",
+  });
   expect(await plan({ value: "10", origin }, { value: "20" })).toMatchObject({ kind: "write" });
 });
+
+it("takes a key that was imported from an earlier export for unchanged", async () => {
+  const present = { value: "v", lease: 9, ttlMs: 9e6, remainingMs: 5e6 };
+  expect(await plan({ leased: true, remainingMs: 5e6 - 300 }, present)).toEqual({ kind: "same" });
+  expect(await plan({ leased: true, remainingMs: 20e6 }, present)).toMatchObject({ kind: "write" });
+});
+
+it.each([
+  ["10", { kind: "leave", reason: "recipe" }],
+  ["20", { kind: "same" }],
+  ["30", { kind: "write", isGuarded: true }],
+])("never lowers a counter of 20 that only the cluster has marked: %s", async (value, step) =>
+  expect(await plan({ value }, { value: "20", isCounter: true })).toMatchObject(step),
+);
 
 const versions = {
   permanent: {},

@@ -1,10 +1,15 @@
 // Decides what a key becomes when it is written again: by `import`, `rollback`, `cp`, `mv`, `backup restore` or
 // the console. It keeps its lifetime, or is left out. It is made permanent only on request.
 import { KEY_TTL_MS_MAX, KEY_TTL_MS_MIN } from "../key-ttl.js";
+import { idsRecordPath, parseCounter } from "../recipes/recipe-state.js";
+import { decodeValue } from "../text-encoding.js";
 import type { ExportedKey, ExportedMetadata } from "./exported-key.js";
 import type { ClassifiedKey } from "./saved-state.js";
 
 type LeaseId = ExportedMetadata["lease"];
+
+/** Remaining times that differ by less than this many milliseconds count as equal, since an import takes time. */
+const SAME_TIME_MS = 60_000;
 
 /** The options that decide what is written. */
 export interface CopyRules {
@@ -32,12 +37,15 @@ export interface PresentKey {
   readonly lease: LeaseId;
   readonly exactLease?: LeaseId | undefined;
   readonly ttlMs?: number | undefined;
+  readonly remainingMs?: number | undefined;
 }
 
 /** The cluster that the keys are written to. */
 export interface CopyTarget<Present extends PresentKey> {
   readonly historyId: string | undefined;
   get(key: string): Promise<Present | undefined>;
+  /** Whether a key exists; false if the user may not know, or no key can have that path. */
+  has(key: string): Promise<boolean>;
   /** The status of a lease; undefined if it has ended, or belongs to another user. */
   leaseStatus(lease: LeaseId): Promise<{ readonly session: boolean } | undefined>;
 }
@@ -52,8 +60,10 @@ export interface Lifetime {
 export interface Write<Present> {
   readonly exported: ExportedKey;
   readonly fields: Lifetime;
-  /** Its entry in the cluster. It is read only with `changed`, or if its lifetime depends on that. */
+  /** Its entry in the cluster. It is read only with `changed`, or if the write depends on that. */
   readonly present: Present | undefined;
+  /** Whether the write is correct only while the entry stays as it was read. */
+  readonly isGuarded: boolean;
 }
 
 /** Why a key is not written: its lease or TTL has ended or is its client's, or it is a recipe's state. */
@@ -86,17 +96,39 @@ export async function planKey<Present extends PresentKey>(
   const { key, value, leased, origin } = exported;
   const reason = reasonToLeave(classified, rules);
   if (reason !== undefined) return { kind: "leave", key, reason };
-  const isRead = rules.changed || (leased && origin?.history !== undefined);
+  const isGuarded = !rules.includesState(key) && (await isCounter(target, classified));
+  const isRead = rules.changed || isGuarded || (leased && origin?.history !== undefined);
   const present = isRead ? await target.get(key) : undefined;
+  if (isGuarded && present !== undefined && !isHigher(value, present.value)) {
+    return areEqual(value, present.value) ? { kind: "same" } : { kind: "leave", key, reason: "recipe" };
+  }
   const fields = leased && !rules.leased ? await lifetimeOf(target, classified, present, rules) : {};
   if (fields === undefined) return { kind: "leave", key, reason: "lease" };
   const isSame = rules.changed && present && areEqual(value, present.value) && hasLifetime(present, fields);
-  return isSame ? { kind: "same" } : { kind: "write", exported, fields, present };
+  return isSame ? { kind: "same" } : { kind: "write", exported, fields, present, isGuarded };
 }
 
 /** Whether a write makes a key permanent that has a TTL or a lease now. */
 export function endsLease({ fields, present }: Write<PresentKey>): boolean {
   return leaseOf(present) !== 0 && fields.lease === undefined && fields.ttlMs === undefined;
+}
+
+/** The cluster may have marked a counter since it was exported. Only a number could make `ids` repeat itself. */
+async function isCounter(
+  target: CopyTarget<PresentKey>,
+  { exported, role }: ClassifiedKey,
+): Promise<boolean> {
+  if (role === "counter") return true;
+  return numberIn(exported.value) > 0 && (await target.has(idsRecordPath(exported.key)));
+}
+
+/** A counter may be raised. Its record is no number, and so is never replaced. */
+function isHigher(saved: Uint8Array, present: Uint8Array): boolean {
+  return numberIn(saved) > numberIn(present);
+}
+
+function numberIn(value: Uint8Array): number {
+  return parseCounter(decodeValue(value.subarray(0, 32)) ?? "") ?? 0;
 }
 
 /** The options that make a key end as it would have; undefined if it has ended, or its client recreates it. */
@@ -127,8 +159,11 @@ function leaseOf(present: PresentKey | undefined): LeaseId {
   return present?.exactLease ?? present?.lease ?? 0;
 }
 
-function hasLifetime(present: PresentKey, { lease = 0, ttlMs }: Lifetime): boolean {
-  return ttlMs === undefined ? leaseOf(present) === lease : present.ttlMs === ttlMs;
+/** Whether a key has this lease, or has had this much time left at some moment since it was written. */
+export function hasLifetime(present: PresentKey, { lease = 0, ttlMs }: Lifetime): boolean {
+  if (ttlMs === undefined) return leaseOf(present) === lease;
+  if (present.ttlMs === undefined) return false;
+  return (present.remainingMs ?? 0) - SAME_TIME_MS < ttlMs && ttlMs < present.ttlMs + SAME_TIME_MS;
 }
 
 function areEqual(one: Uint8Array, other: Uint8Array): boolean {

@@ -76,7 +76,7 @@ export function recordInExport(
   entry: EntryMetadata,
   { history, isBare = false }: { readonly history: string | undefined; readonly isBare?: boolean },
 ): object {
-  const { lease, exactLease = lease, remainingMs } = entry;
+  const { lease, exactLease = lease, ttlMs, remainingMs = ttlMs } = entry;
   if (!isBare) return Object.assign(exportRecord(key, value, entry), lease !== 0 && { history });
   if (remainingMs !== undefined) return { key, ...value, remainingMs };
   return { key, ...value, ...(lease !== 0 && { lease: exactLease }) };
@@ -95,7 +95,7 @@ export interface ImportRecord extends ExportedValue {
   readonly leased: boolean;
   /** Absent if the record has no revisions, like one that was written by hand. */
   readonly origin?: KeyOrigin | undefined;
-  /** For a key that was put with a TTL, the time that it had left; 0 if it had expired. */
+  /** For a key that was put with a TTL, the time that it had left, or the whole TTL if that is unknown; 0 if it had expired. */
   readonly remainingMs?: number | undefined;
 }
 
@@ -109,7 +109,16 @@ export function exportedKeyOf(
   entry: EntryMetadata & { readonly path: string; readonly value: Uint8Array },
   history: string | undefined,
 ): ExportedKey {
-  const { path: key, value, createRevision, lease, exactLease = lease, queued, remainingMs } = entry;
+  const {
+    path: key,
+    value,
+    createRevision,
+    lease,
+    exactLease = lease,
+    queued,
+    ttlMs,
+    remainingMs = ttlMs,
+  } = entry;
   const origin = originOf({ createRevision, lease: exactLease, queued, history });
   return { key, value, leased: lease !== 0, origin, remainingMs };
 }
@@ -133,12 +142,12 @@ function isLeaseId(lease: unknown): lease is ExportedMetadata["lease"] {
 export function parseExportRecord(record: unknown): ImportRecord | { readonly problem: string } {
   if (typeof record !== "object" || record === null) return { problem: "is not an object" };
   const fields: Readonly<Record<string, unknown>> = { ...record };
-  const { key, value, encoding, lease = 0, remainingMs } = fields;
+  const { key, value, encoding, lease = 0, ttlMs, remainingMs = ttlMs } = fields;
   if (typeof key === "string" && (typeof value === "number" || typeof value === "boolean"))
     return { problem: `has the value ${value}, which is not a string: write it in quotes` };
   if (typeof key !== "string" || typeof value !== "string") return { problem: "has no key and value" };
   if (remainingMs !== undefined && !(typeof remainingMs === "number" && remainingMs >= 0))
-    return { problem: "has a remainingMs that is not a number of milliseconds" };
+    return { problem: "has a remainingMs or ttlMs that is not a number of milliseconds" };
   const leased = (lease !== 0 && lease !== "0") || remainingMs !== undefined;
   const parsed = { key, value, leased, origin: originOf(fields), remainingMs };
   if (encoding === undefined) return parsed;

@@ -7,14 +7,19 @@ import { groupOfAssignment, isAssignment } from "./partition-groups.js";
 /** The path of the key that marks `key` as the counter of `ids`. */
 export const idsRecordPath = (key: string): string => `${key}/ids-record`;
 
+/** Parses the value of a counter; undefined for any text that `ids` would reject. */
+export function parseCounter(text: string): number | undefined {
+  return /^[1-9][0-9]*$/.test(text) ? Number(text) : undefined;
+}
+
 /** The path of the key that marks `key` as a success of `quorate once`. */
 export const onceRecordPath = (key: string): string => `${key}/once-record`;
 
 /**
- * What a key is to the recipes. Work is repeated if their `state` is deleted or returns to an earlier value, and if
- * a `success` is deleted. Every other key is `data`, whatever its value looks like.
+ * What a key is to the recipes. Work is repeated if their `state` returns after it has changed or gone, if a
+ * `counter` is lowered or deleted, and if a `success` is deleted. Every other key is `data`, whatever its value looks like.
  */
-export type KeyRole = "data" | "state" | "success";
+export type KeyRole = "data" | "state" | "counter" | "success";
 
 /** Returns the role of a key. A record also gives its role to the key that it belongs to, which is `recordOf`. */
 export function roleOf(entry: QueuedEntry, value: Uint8Array): { role: KeyRole; recordOf?: string } {
@@ -22,7 +27,7 @@ export function roleOf(entry: QueuedEntry, value: Uint8Array): { role: KeyRole; 
   const recordOf = path.slice(0, path.lastIndexOf("/"));
   const text = (): string => decodeValue(value) ?? "";
   if (path === onceRecordPath(recordOf)) return { role: "success", recordOf };
-  if (path === idsRecordPath(recordOf)) return { role: "state", recordOf };
+  if (path === idsRecordPath(recordOf)) return { role: "counter", recordOf };
   if (jobOfRecord(path) !== undefined && parseJobRecord(text()) !== undefined)
     return { role: "state", recordOf };
   const isState =

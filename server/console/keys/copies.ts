@@ -27,13 +27,24 @@ export const leaseStatus: CopyTarget<PresentKey>["leaseStatus"] = async (lease) 
   }
 };
 
+/** Whether a key exists; false if the user may not know, or no key can have that path. */
+export async function has(path: string): Promise<boolean> {
+  try {
+    return (await call<{ entry?: Entry }>("KV/get", { path, keysOnly: true })).entry !== undefined;
+  } catch (thrown) {
+    if (thrown instanceof ApiError && ["PERMISSION_DENIED", "INVALID_ARGUMENT"].includes(thrown.code))
+      return false;
+    throw thrown;
+  }
+}
+
 /** Returns what ends a copy of `entry` that replaces `present`; undefined if the key cannot be copied. */
 export async function lifetimeOfCopy(
   entry: Entry,
   present: Entry | undefined,
   rules: CopyRules,
 ): Promise<Lifetime | undefined> {
-  const target = { historyId: THIS_CLUSTER, get: async () => present && decoded(present), leaseStatus };
+  const target = { historyId: THIS_CLUSTER, get: async () => present && decoded(present), has, leaseStatus };
   const step = await planKey(target, classifyKey(exportedKeyOf(decoded(entry), THIS_CLUSTER)), rules);
   return step.kind === "write" ? step.fields : undefined;
 }

@@ -34,6 +34,12 @@ it("keeps the last of duplicate keys in an export, and reads only keys and value
   ]);
 });
 
+it("gives a key its whole TTL if the node did not say what is left of it", () => {
+  expect(exportedKeys(lineOf({ path: "/a", leaseId: "7", ttlMs: "900" }))).toMatchObject([
+    { remainingMs: 900 },
+  ]);
+});
+
 it("records a leased key's remaining TTL and its cluster", () => {
   const line = lineOf({ path: "/a", leaseId: "7", remainingMs: "500" }, "ours");
   expect(exportedKeys(line)).toMatchObject([{ remainingMs: 500, origin: { lease: 7, history: "ours" } }]);

@@ -13,7 +13,7 @@ import { configDirectories } from "@quorate/common/recipes/configurations";
 import { eachLimited } from "@quorate/common/recipes/each-limited";
 import type { Entry, Status } from "../api/messages.js";
 import { call } from "../api/request.js";
-import { leaseStatus, putFields } from "./copies.js";
+import { has, leaseStatus, putFields } from "./copies.js";
 import { decoded } from "./exported-key.js";
 import { configurationsOf, publish } from "./save.js";
 import { fieldOfBytes } from "./value.js";
@@ -112,6 +112,7 @@ async function targetFor(
       if (entry === undefined) return undefined;
       return { ...decoded(entry), modRevision: entry.modRevision ?? "0" };
     },
+    has,
     leaseStatus,
   };
 }

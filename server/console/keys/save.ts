@@ -1,8 +1,8 @@
-import { type Lifetime, rollbackRules } from "@quorate/common/backup/copy-plan";
-import { type Entry, numberOf } from "../api/messages.js";
+import { hasLifetime, type Lifetime, rollbackRules } from "@quorate/common/backup/copy-plan";
+import type { Entry } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { lifetimeOfCopy, putFields } from "./copies.js";
-import { leaseOf } from "./exported-key.js";
+import { decoded, leaseOf } from "./exported-key.js";
 import { bytesOf, textOf } from "./value.js";
 
 /** The response to a transaction that reads a key. */
@@ -70,10 +70,8 @@ export async function save(
 ): Promise<Saved> {
   const modRevision = seen?.modRevision ?? "0";
   const { leaseId, ttlMs } = putFields(lifetime);
-  const hasLifetime = (entry: Entry): boolean =>
-    ttlMs === undefined ? (entry.leaseId ?? "0") === leaseId : numberOf(entry.ttlMs) === ttlMs;
   const rejectedBy = (current: Entry | undefined): Saved =>
-    current !== undefined && (current.value ?? "") === value && hasLifetime(current)
+    current !== undefined && (current.value ?? "") === value && hasLifetime(decoded(current), lifetime)
       ? { isSaved: true }
       : { isSaved: false, current };
   const [configuration = ""] = await configurationsOf([path]);

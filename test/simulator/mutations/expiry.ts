@@ -31,9 +31,9 @@ export const expiryMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/leases/key-deadlines.ts",
-        find: "this.#offsetMs = elapsedMs - nowMs;",
+        find: "this.#last = { stamps, elapsedMs, nowMs };",
         replace:
-          "this.#offsetMs = Math.max(this.known ?? -Infinity, elapsedMs - nowMs); this.known = this.#offsetMs;",
+          "this.#last = { stamps, elapsedMs, nowMs: Math.min(nowMs, (this.#last?.nowMs ?? nowMs) + elapsedMs - (this.#last?.elapsedMs ?? elapsedMs)) };",
       },
     ],
   },

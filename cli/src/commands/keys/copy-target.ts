@@ -9,6 +9,11 @@ export function copyTarget(client: Quorate): CopyTarget<Entry> {
       return client.historyId;
     },
     get: (key) => client.get(key),
+    has: (key) =>
+      client.get(key, { keysOnly: true }).then(Boolean, (error: unknown) => {
+        if (hasCode(error, "PERMISSION_DENIED") || hasCode(error, "INVALID_ARGUMENT")) return false;
+        throw error;
+      }),
     leaseStatus: (lease) => readableLease(client, lease),
   };
 }

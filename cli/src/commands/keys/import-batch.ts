@@ -7,7 +7,7 @@ import { hasCode } from "../../errors/has-code.js";
 import { valueLine } from "../../output/entry.js";
 import { copyTarget } from "./copy-target.js";
 
-/** How often a batch is planned, if its leases end before it is written. */
+/** How often a batch is planned, if its counters change or its leases end before it is written. */
 const ATTEMPTS_MAX = 20;
 
 /** The options of `quorate import` that decide what is written. */
@@ -40,11 +40,13 @@ async function apply(
   writes: readonly Write<Entry>[],
   fenced: MutationOptions,
 ): Promise<boolean> {
-  const { op } = await import("@quorate/sdk");
+  const { compare, op } = await import("@quorate/sdk");
+  const compares = writes
+    .filter(({ isGuarded }) => isGuarded)
+    .map(({ exported, present }) => compare.modRevision(exported.key).equals(present?.modRevision ?? 0));
   const then = writes.map(({ exported: { key, value }, fields }) => op.put(key, value, fields));
   try {
-    await client.txn({ then }, fenced);
-    return true;
+    return (await client.txn({ compares, then }, fenced)).succeeded;
   } catch (error) {
     if (hasCode(error, "LEASE_NOT_FOUND")) return false;
     throw error;

@@ -28,7 +28,7 @@ export const importCommand = defineCommand({
   name: "import",
   summary: "Import keys from the output of `quorate export`",
   details:
-    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs, partitions and `ids` is left alone. The command names the keys that it leaves out, and exits with 1 if they include such state from the file.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, with their TTL or lease, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. A key keeps its TTL, or returns to its lease if that is alive and is not a session. So that no work is repeated, the state of queues, locks, jobs and partitions is left alone, and a counter of `ids` is not lowered. The command names the keys that it leaves out, and exits with 1 if they include such state from the file.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
@@ -42,14 +42,16 @@ export const importCommand = defineCommand({
     },
     assumeComplete: {
       type: "boolean",
-      describe: "With --prune: use a file that is not a whole export, such as one that you wrote or filtered",
+      describe:
+        "With --prune: use a file that lacks the marks of an export's first and last key, such as one that you wrote",
     },
     recipes: {
       type: "string",
       value: "PATH",
       multiple: true,
       completes: "key",
-      describe: "Also restore messages, jobs and counters at and below this path, even if that repeats work",
+      describe:
+        "Also restore messages and jobs, and lower counters, at and below this path, even if that repeats work",
     },
     from: {
       type: "string",
@@ -90,6 +92,8 @@ export const importCommand = defineCommand({
   ],
   async run({ file, leased, slash, dryRun, prune, recipes = [], ...argv }, context) {
     if (prune !== undefined) await checkComplete(file, argv.assumeComplete);
+    else if (argv.assumeComplete)
+      throw new CommandFailure(exitCode.usage, "import: --assume-complete needs --prune");
     const relocation = relocationOf(argv.from, argv.to);
     const changed = argv.changed || prune !== undefined;
     const included = recipes.map((root) => subtreeOf(withoutSlash(root)));

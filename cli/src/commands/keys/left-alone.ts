@@ -36,8 +36,8 @@ export class LeftAlone {
     if (left.named.length < NAMED_KEYS_MAX) left.named.push(key);
   }
 
-  /** The lines that tell the user which keys were left, and why. */
-  *lines(hasLeasedOption = true): Generator<string> {
+  /** The lines that tell the user which keys were left, and why. They mention --leased if the command has it. */
+  *lines({ hasLeasedOption = true } = {}): Generator<string> {
     for (const [reason, { keys, named }] of this.#byReason) {
       const remedy = reason === "lease" && hasLeasedOption ? "; --leased makes them permanent" : "";
       yield `quorate: left out ${count(keys, "key")} ${explanations[reason]}${remedy}`;

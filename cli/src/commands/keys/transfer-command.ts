@@ -48,7 +48,7 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
           const left = new LeftAlone();
           const transferring = transfer(client, { from, to, move, overwrite, fenced }, left);
           const { paths, revision } = await transferring.finally(() => {
-            for (const line of left.lines(false)) context.terminal.error(line);
+            for (const line of left.lines({ hasLeasedOption: false })) context.terminal.error(line);
           });
           if (move)
             for (const line of await quotaNotes(client, { from, to }, paths)) context.terminal.error(line);

@@ -1,5 +1,6 @@
 import { onceRecordPath } from "@quorate/common/recipes/recipe-state";
 import { defineCommand } from "../../command.js";
+import { hasCode } from "../../errors/has-code.js";
 import { holdWhileRunning } from "./hold.js";
 import { holdOptions, readHoldTimes, readRequiredCommand } from "./hold-options.js";
 import { ownerNote } from "./owner-note.js";
@@ -38,11 +39,14 @@ export const once = defineCommand({
         return { key: held.key, token, signal, releaseRequested, giveUp: () => held.release() };
       },
       async succeeded(client, fence) {
-        const { op } = await import("@quorate/sdk");
-        await client.txn(
-          { then: [op.put(key, new Date().toISOString()), op.put(onceRecordPath(key), "")] },
-          { fence },
-        );
+        await client.put(key, new Date().toISOString(), { fence });
+        // The command must not run again only because a quota has no room for this.
+        await client.put(onceRecordPath(key), "", { fence }).catch((error: unknown) => {
+          if (!hasCode(error, "QUOTA_EXCEEDED")) throw error;
+          context.terminal.error(
+            `quorate: a quota has no room for ${onceRecordPath(key)}, so \`import --prune\` may delete ${key}`,
+          );
+        });
       },
     });
   },

@@ -1,4 +1,4 @@
-import { idsRecordPath } from "#common/recipes/recipe-state";
+import { idsRecordPath, parseCounter } from "#common/recipes/recipe-state";
 import { inCall } from "../../errors/in-call.js";
 import { DeadlineExceeded, InvalidArgument, OutcomeUnknown, TooLarge } from "../../errors/quorate-error.js";
 import type { CallOptions } from "../../process/call-options.js";
@@ -17,7 +17,7 @@ type IdClient = TransactionClient & { readonly historyId: string | undefined };
 
 /**
  * Allocates numbers that are unique among all clients of a key, and increase for each client. The key holds
- * the next free number, and has a record below it, `ids-record`. Delete both to start again from 1.
+ * the next free number, and has a record below it, `ids-record`. Once both are deleted, new allocators start from 1.
  *
  * Invariant: no number is allocated twice. If a reservation has an unknown outcome, its block is skipped. In a
  * restored or recovered cluster, so are all blocks that the former one can have reserved since.
@@ -90,23 +90,25 @@ export class IdAllocator extends Handle {
     const { key } = this;
     const [counter, recorded] = await Promise.all([tx.get(key), tx.get(idsRecordPath(key))]);
     const text = counter?.text() ?? "1";
-    if (!/^[1-9][0-9]*$/.test(text)) {
+    const next = parseCounter(text);
+    if (next === undefined) {
       throw new InvalidArgument(
         `ids ${key}: the key holds ${JSON.stringify(text.slice(0, 64))}, which is not a number`,
       );
     }
     const history = this.#client.historyId;
-    const stored = parseIdsRecord(recorded?.text() ?? "");
-    // The backup may be older than the counter, which this allocator then remembers.
-    const known = stored ?? (this.#record?.history === history ? undefined : this.#record);
+    // The key may be deleted, or newer than the backup. This allocator then remembers it.
+    const known = parseIdsRecord(recorded?.text() ?? "") ?? this.#record;
     const block = Math.max(this.#block, known?.block ?? 0);
-    let first = Math.max(Number(text), known?.next ?? 1);
+    const timeMs = Date.now();
+    let first = Math.max(next, known?.next ?? 1, this.#record?.next ?? 1);
     if (known?.history !== undefined && known.history !== history) {
-      // Each reservation that the former cluster made since took a revision, and this one's are higher.
+      // Each reservation that the former cluster made since took a revision, and this one's are higher. A block
+      // for each millisecond also skips those of an earlier restore of the same backup.
       const { revision } = await this.#client.read(key, {});
-      first += block * Math.max(revision, SKIPPED_BLOCKS_MIN);
+      first += block * (Math.max(revision, SKIPPED_BLOCKS_MIN) + Math.max(0, timeMs - known.timeMs));
     }
-    const record = { next: first + this.#block, block, history };
+    const record = { next: first + this.#block, block, history, timeMs };
     if (!Number.isSafeInteger(record.next)) {
       throw new TooLarge(
         `ids ${key}: all numbers have been used, or skipped after a restore; to go on from a number that you know to be free, put it in the key and delete ${idsRecordPath(key)}`,

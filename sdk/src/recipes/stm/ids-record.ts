@@ -8,11 +8,13 @@ export interface IdsRecord {
   readonly block: number;
   /** The history ID of the cluster in which the numbers were reserved; undefined if it had none yet. */
   readonly history: string | undefined;
+  /** The Unix time of the reservation in milliseconds, by the client's clock. */
+  readonly timeMs: number;
 }
 
 /** Parses a record; undefined for any other text. */
 export function parseIdsRecord(text: string): IdsRecord | undefined {
-  const { next, block, history } = parseObject(text);
-  if (typeof next !== "number" || typeof block !== "number") return undefined;
-  return { next, block, history: typeof history === "string" ? history : undefined };
+  const { next, block, history, timeMs } = parseObject(text);
+  if (typeof next !== "number" || typeof block !== "number" || typeof timeMs !== "number") return undefined;
+  return { next, block, history: typeof history === "string" ? history : undefined, timeMs };
 }

@@ -15,7 +15,7 @@ function cluster() {
   const keys = new KeyDeadlines(t);
   const timers = new LeaseTimers(Number.POSITIVE_INFINITY, keys);
   const lead = () => {
-    keys.elapsedMs(0);
+    keys.synchronize(0);
     timers.start(
       { all: () => t.machine.leasesWithoutDeadline(), get: (id) => t.machine.leaseInfo(id) },
       0,
@@ -50,7 +50,7 @@ it("gives a key only its remaining time under a new leader, and no checkpoint", 
 it("does not count the time between two leaders against a key that is put afterwards", () => {
   const { t, keys, expiring } = cluster();
   expiring("/old", 60_000);
-  keys.elapsedMs(0);
+  keys.synchronize(0);
   t.term += 1;
   const { lease } = expiring("/new", 5_000);
   expect([keys.leaseRemainingMs(lease, 9_000), [...keys.due(13_999)]]).toEqual([5_000, []]);
@@ -85,4 +85,12 @@ it("knows the time that a deleted version would have left, whatever the wall clo
   t.restart();
   const { entry } = t.range("/a", { revision }).entries[0];
   expect([0, 20_000, 70_000].map((nowMs) => keys.remainingMs(entry, nowMs))).toEqual([50_000, 30_000, 0]);
+});
+
+it("does not go back at an entry without a stamp, such as a change of members", () => {
+  const { t, keys, expiring } = cluster();
+  const { lease } = expiring("/a", 20_000);
+  keys.synchronize(0);
+  t.machine.apply(t.machine.appliedIndex + 1, t.term, []);
+  expect(keys.leaseRemainingMs(lease, 16_000)).toBe(4_000);
 });

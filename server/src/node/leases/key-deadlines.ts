@@ -5,7 +5,7 @@ import { reportedTimeMs } from "../advanced-time.js";
 export interface DeadlinesState {
   readonly machine: Pick<
     StateMachine,
-    "appliedIndex" | "elapsedMs" | "leasesByDeadline" | "leaseWithoutKeys"
+    "elapsedMs" | "elapsedStamps" | "leasesByDeadline" | "leaseWithoutKeys"
   >;
 }
 
@@ -14,38 +14,39 @@ export interface DeadlinesState {
  * monotonic clock. It keeps nothing for each key, and works alike on the leader and on followers.
  *
  * Invariant: a deadline is not reached before its TTL has passed in real time. The elapsed time is taken from the
- * last applied entry, and continues on this node's clock from a moment after that entry was appended. It must be
- * taken again at every entry, since it leaves out the time between two leaders.
+ * last entry with a stamp, and continues on this node's clock from a moment after that entry was appended. It must
+ * be taken again at every such entry, since it leaves out the time between two leaders.
  */
 export class KeyDeadlines {
   readonly #state: DeadlinesState;
-  #index = -1;
-  /** The cluster's elapsed time minus this node's clock, as of the entry at `#index`. */
-  #offsetMs = 0;
+  /** The state's elapsed time, and this node's clock when it was taken. */
+  #last: { readonly stamps: number; readonly elapsedMs: number; readonly nowMs: number } | undefined;
 
   constructor(state: DeadlinesState) {
     this.#state = state;
   }
 
-  /** Returns the cluster's elapsed time. Call it after applying entries too, so that it counts from then. */
-  elapsedMs(nowMs: number): number {
-    const { appliedIndex, elapsedMs } = this.#state.machine;
-    if (appliedIndex !== this.#index) {
-      this.#index = appliedIndex;
-      this.#offsetMs = elapsedMs - nowMs;
-    }
-    return nowMs + this.#offsetMs;
+  /** Takes the elapsed time from the state, if an entry has set it. Call it after entries were applied. */
+  synchronize(nowMs: number): void {
+    const { elapsedStamps: stamps, elapsedMs } = this.#state.machine;
+    if (stamps !== this.#last?.stamps || elapsedMs !== this.#last.elapsedMs)
+      this.#last = { stamps, elapsedMs, nowMs };
+  }
+
+  #elapsedMs(nowMs: number): number {
+    this.synchronize(nowMs);
+    return this.#state.machine.elapsedMs + nowMs - (this.#last?.nowMs ?? nowMs);
   }
 
   /** Returns the time on this node's clock at which the first key expires. */
   firstDueMs(nowMs: number): number {
     const deadlineMs = this.#state.machine.leasesByDeadline.first?.deadlineMs;
-    return deadlineMs === undefined ? Number.POSITIVE_INFINITY : nowMs + deadlineMs - this.elapsedMs(nowMs);
+    return deadlineMs === undefined ? Number.POSITIVE_INFINITY : nowMs + deadlineMs - this.#elapsedMs(nowMs);
   }
 
   /** Yields the leases of expired keys. */
   due(nowMs: number): Iterable<Pick<LeaseInfo, "id" | "keyCount">> {
-    return this.#state.machine.leasesByDeadline.due(this.elapsedMs(nowMs));
+    return this.#state.machine.leasesByDeadline.due(this.#elapsedMs(nowMs));
   }
 
   /** Returns the TTL of a lease that ends with its keys; undefined if there is no such lease. */
@@ -57,7 +58,7 @@ export class KeyDeadlines {
   /** Returns the time that such a lease has left, which is at least 1 until it is deleted. */
   leaseRemainingMs(id: LeaseId, nowMs: number): number | undefined {
     const deadlineMs = this.#state.machine.leaseWithoutKeys(id)?.deadlineMs;
-    return deadlineMs && Math.max(1, Math.ceil(deadlineMs - this.elapsedMs(nowMs)));
+    return deadlineMs && Math.max(1, Math.ceil(deadlineMs - this.#elapsedMs(nowMs)));
   }
 
   /**
@@ -70,7 +71,7 @@ export class KeyDeadlines {
       this.leaseRemainingMs(lease, nowMs) ??
       (deadlineMs === undefined
         ? ttlMs - Math.max(0, reportedTimeMs() - timeMs)
-        : deadlineMs - this.elapsedMs(nowMs));
+        : deadlineMs - this.#elapsedMs(nowMs));
     return Math.max(0, Math.ceil(leftMs));
   }
 }

@@ -150,7 +150,7 @@ export class Auth {
       case "grant":
         return body.restored === undefined ? undefined : this.checkAdministrator(user);
       case "revoke":
-        return this.checkLease(user, body.lease);
+        return this.checkLease(user, body.lease, this.#leases.get(body.lease)?.isShared ? "write" : "delete");
       default:
         return reject("PERMISSION_DENIED", `${user} is not an administrator`);
     }

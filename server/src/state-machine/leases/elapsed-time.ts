@@ -10,6 +10,8 @@ export class ElapsedTime {
   nowMs = 0;
   /** The value of `nowMs` at the last entry before the current term. */
   termStartMs = 0;
+  /** The number of entries that have set `nowMs` since this state was loaded. It is not replicated. */
+  stamps = 0;
 
   /** Called for the first entry of each term. */
   beginTerm(): void {
@@ -19,5 +21,6 @@ export class ElapsedTime {
   /** Called for an entry that its leader appended after leading for `ledMs`. */
   advance(ledMs: number): void {
     this.nowMs = Math.max(this.nowMs, this.termStartMs + ledMs);
+    this.stamps += 1;
   }
 }

@@ -131,4 +131,6 @@ it.each([
   t.run(put(authKey("user", "shop"), authValue({ id: "shop", roles: ["shop"] })));
   const { lease } = t.enableAuth("anna").by("anna", expiring(key));
   expect(t.by("shop", put("/shared", "w", { lease })).kind).toBe(kind);
+  // That would delete the key, for which the user has no permission.
+  expect(t.by("shop", { kind: "revoke", lease }).code).toBe("PERMISSION_DENIED");
 });
