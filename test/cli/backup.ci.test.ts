@@ -36,7 +36,10 @@ it("restores all keys and values into a new cluster, including binary ones", asy
   expect((await cli(["backup", "verify", file])).stdout).toMatch(/is valid: 302 keys/);
 
   const restored = await cli(["backup", "restore", file], to);
-  expect(restored).toMatchObject({ code: 0, stderr: "" });
+  expect(restored).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^quorate: left out 1 key .*\n {2}\/leased\n$/),
+  });
   expect(restored.stdout).toMatch(/^restored 301 keys .*, without 1 key attached to a lease .* session\n$/);
   await using other = await to.connect();
   expect(bytes.equals((await other.get("/bytes"))?.value ?? Buffer.alloc(0))).toBe(true);
@@ -68,7 +71,10 @@ it("clients of the old cluster cannot resume their watches after a restore", asy
   const file = join(dir, "old.quorate");
   expect((await cli(["backup", "create", file], from)).code).toBe(0);
   await using fresh = await LocalCluster.start({ nodes: 1 });
-  expect(await cli(["backup", "restore", file], fresh)).toMatchObject({ code: 0, stderr: "" });
+  expect(await cli(["backup", "restore", file], fresh)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("/lock/"),
+  });
 
   await using client = await fresh.connect();
   const entry = await client.get("/remembered");

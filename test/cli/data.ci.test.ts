@@ -198,7 +198,7 @@ describe("a subtree", () => {
     await client.delete("/from", { recursive: true });
     const imported = await quorate(["import"], { input: exported });
     expect(imported).toMatchObject({ code: 0, stdout: "imported 2 keys\n" });
-    expect(imported.stderr).toContain("left out 1 key attached to a lease");
+    expect(imported.stderr).toContain("left out 1 key whose TTL or lease");
     expect((await client.list("/from")).nodes.map(({ entry }) => [...(entry?.value ?? [])])).toEqual([
       [0xff, 0, 1],
       [...Buffer.from("ü\n")],

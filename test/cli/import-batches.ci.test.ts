@@ -93,7 +93,8 @@ it("counts the batches before an invalid line", async () => {
   const keys = keysBelow("/invalid", 10);
   const { code, stderr } = await runImport([
     ...keys,
-    { key: "/invalid/last", value: "v" },
+    // A key is written only once the next shows that no record of a recipe follows it.
+    ...["last-1", "last-2"].map((name) => ({ key: `/invalid/${name}`, value: "v" })),
     { key: "/no-value" },
   ]);
   expect(await stored("/invalid")).toEqual(keys);

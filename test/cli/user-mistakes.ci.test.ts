@@ -144,7 +144,7 @@ it("edit and rollback keep a key's lease, and never restore the key without it",
   await client.revokeLease(id);
   expect(await quorate("rollback", "/leased")).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(/was deleted with it/),
+    stderr: expect.stringMatching(/was attached to lease \d+, which has ended/),
   });
   const nobody = { endpoints: cluster.endpoints, env: { EDITOR: "", VISUAL: "" } };
   expect(await cli(["edit", "/typo"], nobody)).toMatchObject({

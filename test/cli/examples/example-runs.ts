@@ -68,7 +68,7 @@ export const exampleRuns = ({
   },
   // Like diff(1), exits with 1 when something differs.
   "quorate diff /app/config": { code: 1, prints: /^\+/m },
-  "quorate diff /app/config --from 42": { code: 1, prints: /^\+/m },
+  "quorate diff /app --from 42": { code: 1, prints: /^\+/m },
   "quorate auth enable": { before: ["quorate auth disable"] },
   "quorate auth disable": { after: "quorate auth enable" },
   "quorate auth can shop read /orders -r": { prints: /^yes: allowed by read,watch,write,delete:\/orders\// },
