@@ -55,7 +55,7 @@ it("a restored subtree repeats no ID, job or message, unless asked, and names wh
   await client.delete("/shop/gateway");
 
   const { code, stderr } = await quorate("import", file);
-  expect([code, stderr]).toEqual([1, expect.stringContaining("left out 5 keys of recipes")]);
+  expect([code, stderr]).toEqual([1, expect.stringContaining("left out 4 keys of recipes")]);
   expect(await textOf("/shop/gateway")).toBe("a");
   expect(await nextId()).toBe(21);
   expect(await textOf("/shop/nightly")).toBe("2027-01-02T03:00:00.000Z");
@@ -141,6 +141,21 @@ it.each([
   expect(await prune(edited)).toMatchObject({ code: 0 });
   expect(await prune(cut, "--assume-complete")).toMatchObject({ code: 0 });
   expect([await textOf("/part/a"), await textOf("/part/c")]).toEqual(["new", undefined]);
+});
+
+it("a deleted counter returns and skips ahead, or raises one that has started again", async () => {
+  const nextId = () => client.ids("/lost/ids").next();
+  for (let blocks = 0; blocks < 3; blocks++) await nextId();
+  const file = await saved(["export", "/lost"]);
+  const issued = await nextId();
+  await client.delete("/lost", { recursive: true });
+  expect(await quorate("import", file, "--changed")).toMatchObject({ code: 0, stderr: "" });
+  expect(await nextId()).toBeGreaterThan(issued + 100);
+
+  await client.delete("/lost", { recursive: true });
+  await nextId();
+  expect(await quorate("import", file, "--changed")).toMatchObject({ code: 0, stderr: "" });
+  expect(await nextId()).toBe(301);
 });
 
 it("`once` records a success although a quota has no room for its mark", async () => {

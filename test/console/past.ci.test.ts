@@ -107,7 +107,7 @@ describe.runIf(program !== undefined)("history in the console", () => {
     for (const path of ["/shop/mail", "/shop/blocked"]) await quorate.delete(path, { recursive: true });
     const page = await site.browser.open(`${site.address()}#/keys/shop?revision=${revision}`);
     await page.getByRole("button", { name: "Restore…" }).click();
-    await page.getByText(/Left alone.*\/shop\/mail\/messages.*\/shop\/ids, /).waitFor();
+    await page.getByText(/Left alone.*\/shop\/mail\/messages.*\/shop\/ids\./).waitFor();
     await page.getByRole("button", { name: "Restore 1 key" }).click();
     await page.getByRole("dialog").waitFor({ state: "detached" });
     expect((await quorate.get("/shop/blocked"))?.ttlMs).toBeGreaterThan(3_000_000);

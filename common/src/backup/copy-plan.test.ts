@@ -6,11 +6,13 @@ const rules = { changed: true, leased: false, includesState: () => false };
 const origin = { createRevision: 1, lease: 7, history: "ours" };
 const leases = { 7: { session: false }, 8: { session: true } };
 
+let probes = 0;
+
 function plan(saved, present, given = rules) {
   const target = {
     historyId: "ours",
     get: async () => present && { lease: 0, ...present, value: bytes(present.value) },
-    has: async (key) => present?.isCounter === true && key === "/k/ids-record",
+    has: async (key) => ++probes > 0 && present?.isCounter === true && key === "/k/ids-record",
     leaseStatus: async (lease) => leases[lease],
   };
   const exported = { key: "/k", leased: false, ...saved, value: bytes(saved.value ?? "v") };
@@ -50,7 +52,9 @@ it("writes a lower number, and a key whose TTL differs, but not an equal key", a
 it("takes a key that was imported from an earlier export for unchanged", async () => {
   const present = { value: "v", lease: 9, ttlMs: 9e6, remainingMs: 5e6 };
   expect(await plan({ leased: true, remainingMs: 5e6 - 300 }, present)).toEqual({ kind: "same" });
-  expect(await plan({ leased: true, remainingMs: 20e6 }, present)).toMatchObject({ kind: "write" });
+  expect(await plan({ leased: true, remainingMs: 9e6 }, present)).toMatchObject({ kind: "write" });
+  const ending = { value: "v", lease: 9, ttlMs: 15_000, remainingMs: 11_000 };
+  expect(await plan({ leased: true, remainingMs: 15_000 }, ending)).toMatchObject({ kind: "write" });
 });
 
 it.each([
@@ -60,6 +64,13 @@ it.each([
 ])("never lowers a counter of 20 that only the cluster has marked: %s", async (value, step) =>
   expect(await plan({ value }, { value: "20", isCounter: true })).toMatchObject(step),
 );
+
+it("looks for the record of a counter only if a number would go down", async () => {
+  const before = probes;
+  for (const present of [undefined, { value: "10" }, { value: "5" }])
+    await plan({ value: "10", origin }, present);
+  expect(probes).toBe(before);
+});
 
 const versions = {
   permanent: {},

@@ -1,15 +1,17 @@
 // Decides what a key becomes when it is written again: by `import`, `rollback`, `cp`, `mv`, `backup restore` or
 // the console. It keeps its lifetime, or is left out. It is made permanent only on request.
+import { parseObject } from "../json.js";
 import { KEY_TTL_MS_MAX, KEY_TTL_MS_MIN } from "../key-ttl.js";
-import { idsRecordPath, parseCounter } from "../recipes/recipe-state.js";
+import { idsRecordPath, isIdsRecord, parseCounter } from "../recipes/recipe-state.js";
 import { decodeValue } from "../text-encoding.js";
 import type { ExportedKey, ExportedMetadata } from "./exported-key.js";
 import type { ClassifiedKey } from "./saved-state.js";
 
 type LeaseId = ExportedMetadata["lease"];
 
-/** Remaining times that differ by less than this many milliseconds count as equal, since an import takes time. */
-const SAME_TIME_MS = 60_000;
+/** Remaining times that differ by less than this share, and these milliseconds, count as equal. */
+const SAME_TIME_SHARE = 0.05;
+const SAME_TIME_MS_MAX = 60_000;
 
 /** The options that decide what is written. */
 export interface CopyRules {
@@ -92,15 +94,29 @@ export async function planKey<Present extends PresentKey>(
   classified: ClassifiedKey,
   rules: CopyRules,
 ): Promise<Step<Present>> {
-  const { exported } = classified;
+  const { exported, role } = classified;
   const { key, value, leased, origin } = exported;
   const reason = reasonToLeave(classified, rules);
   if (reason !== undefined) return { kind: "leave", key, reason };
-  const isGuarded = !rules.includesState(key) && (await isCounter(target, classified));
+  // The cluster may have marked a counter since it was exported.
+  const mayBeCounter =
+    role === "counter" || (!leased && numberIn(value) > 0 && (rules.changed || origin !== undefined));
+  const isGuarded = mayBeCounter && !rules.includesState(key);
   const isRead = rules.changed || isGuarded || (leased && origin?.history !== undefined);
   const present = isRead ? await target.get(key) : undefined;
-  if (isGuarded && present !== undefined && !isHigher(value, present.value)) {
-    return areEqual(value, present.value) ? { kind: "same" } : { kind: "leave", key, reason: "recipe" };
+  if (isGuarded && isIdsRecord(key)) {
+    if (present !== undefined) return { kind: "same" };
+    return {
+      kind: "write",
+      exported: { ...exported, value: withoutHistory(value) },
+      fields: {},
+      present,
+      isGuarded,
+    };
+  }
+  if (isGuarded && present !== undefined && numberIn(value) < numberIn(present.value)) {
+    if (role === "counter" || (await target.has(idsRecordPath(key))))
+      return { kind: "leave", key, reason: "recipe" };
   }
   const fields = leased && !rules.leased ? await lifetimeOf(target, classified, present, rules) : {};
   if (fields === undefined) return { kind: "leave", key, reason: "lease" };
@@ -113,18 +129,11 @@ export function endsLease({ fields, present }: Write<PresentKey>): boolean {
   return leaseOf(present) !== 0 && fields.lease === undefined && fields.ttlMs === undefined;
 }
 
-/** The cluster may have marked a counter since it was exported. Only a number could make `ids` repeat itself. */
-async function isCounter(
-  target: CopyTarget<PresentKey>,
-  { exported, role }: ClassifiedKey,
-): Promise<boolean> {
-  if (role === "counter") return true;
-  return numberIn(exported.value) > 0 && (await target.has(idsRecordPath(exported.key)));
-}
-
-/** A counter may be raised. Its record is no number, and so is never replaced. */
-function isHigher(saved: Uint8Array, present: Uint8Array): boolean {
-  return numberIn(saved) > numberIn(present);
+/** More numbers may have been issued since the export. `ids` skips them if its record is from another history. */
+function withoutHistory(record: Uint8Array): Uint8Array {
+  return new TextEncoder().encode(
+    JSON.stringify({ ...parseObject(decodeValue(record) ?? ""), history: "imported" }),
+  );
 }
 
 function numberIn(value: Uint8Array): number {
@@ -159,11 +168,11 @@ function leaseOf(present: PresentKey | undefined): LeaseId {
   return present?.exactLease ?? present?.lease ?? 0;
 }
 
-/** Whether a key has this lease, or has had this much time left at some moment since it was written. */
+/** Whether a key has this lease, or about this much time left. */
 export function hasLifetime(present: PresentKey, { lease = 0, ttlMs }: Lifetime): boolean {
   if (ttlMs === undefined) return leaseOf(present) === lease;
-  if (present.ttlMs === undefined) return false;
-  return (present.remainingMs ?? 0) - SAME_TIME_MS < ttlMs && ttlMs < present.ttlMs + SAME_TIME_MS;
+  const leftMs = present.remainingMs ?? present.ttlMs ?? 0;
+  return Math.abs(leftMs - ttlMs) < Math.min(SAME_TIME_SHARE * ttlMs, SAME_TIME_MS_MAX);
 }
 
 function areEqual(one: Uint8Array, other: Uint8Array): boolean {

@@ -7,6 +7,9 @@ import { groupOfAssignment, isAssignment } from "./partition-groups.js";
 /** The path of the key that marks `key` as the counter of `ids`. */
 export const idsRecordPath = (key: string): string => `${key}/ids-record`;
 
+/** Whether `path` is such a record. */
+export const isIdsRecord = (path: string): boolean => path.endsWith(idsRecordPath(""));
+
 /** Parses the value of a counter; undefined for any text that `ids` would reject. */
 export function parseCounter(text: string): number | undefined {
   return /^[1-9][0-9]*$/.test(text) ? Number(text) : undefined;
@@ -27,7 +30,7 @@ export function roleOf(entry: QueuedEntry, value: Uint8Array): { role: KeyRole; 
   const recordOf = path.slice(0, path.lastIndexOf("/"));
   const text = (): string => decodeValue(value) ?? "";
   if (path === onceRecordPath(recordOf)) return { role: "success", recordOf };
-  if (path === idsRecordPath(recordOf)) return { role: "counter", recordOf };
+  if (isIdsRecord(path)) return { role: "counter", recordOf };
   if (jobOfRecord(path) !== undefined && parseJobRecord(text()) !== undefined)
     return { role: "state", recordOf };
   const isState =

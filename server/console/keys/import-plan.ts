@@ -108,7 +108,9 @@ async function targetFor(
     historyId,
     async get(path) {
       const listed = entries.get(path);
-      const entry = listed?.valueOmitted ? (await call<{ entry?: Entry }>("KV/get", { path })).entry : listed;
+      // A transaction does not report the remaining time.
+      const isPartial = listed?.valueOmitted || listed?.ttlMs !== undefined;
+      const entry = isPartial ? (await call<{ entry?: Entry }>("KV/get", { path })).entry : listed;
       if (entry === undefined) return undefined;
       return { ...decoded(entry), modRevision: entry.modRevision ?? "0" };
     },

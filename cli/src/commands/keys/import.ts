@@ -145,7 +145,7 @@ export const importCommand = defineCommand({
     if (left.keysFor("recipe") > 0) {
       throw new CommandFailure(
         exitCode.failed,
-        `import: left out ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. If this is a copy, or their work is still to be done, repeat the import with --changed --recipes ${shellWord(relocation?.to ?? "/")}`,
+        `import: left out ${count(left.keysFor("recipe"), "key")} of recipes. All other keys are imported. Unless that would repeat work or IDs, repeat the import with --changed --recipes ${shellWord(relocation?.to ?? "/")}`,
       );
     }
   },

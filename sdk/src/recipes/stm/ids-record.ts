@@ -6,7 +6,10 @@ export interface IdsRecord {
   readonly next: number;
   /** The largest block that has been reserved. */
   readonly block: number;
-  /** The history ID of the cluster in which the numbers were reserved; undefined if it had none yet. */
+  /**
+   * The history ID of the cluster in which the numbers were reserved; undefined if it had none yet. An
+   * import that recreates the record replaces it.
+   */
   readonly history: string | undefined;
   /** The Unix time of the reservation in milliseconds, by the client's clock. */
   readonly timeMs: number;
