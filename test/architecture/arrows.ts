@@ -292,6 +292,8 @@ function relativeProblem(path: string, workspace: string, { specifier }: Import)
     return undefined;
   // It generates the reference of models, workloads and faults from their lists.
   if (path === "test/docs/fault-tester.test.ts" && target.startsWith("jepsen-style/src/")) return undefined;
+  // It runs the copying of the console beside that of the command line, in one table.
+  if (path === "test/cli/copies.ci.test.ts" && target.startsWith("server/console/")) return undefined;
   // It assembles a server for the SDK's tests from compiled files, which load faster than the sources.
   if (path === "test/memory-node.test-support.ts" && target.includes("/dist/")) return undefined;
   if (isTestFile(path) && sharedTestModules.includes(target)) return undefined;

@@ -72,7 +72,7 @@ const kinds = {
 };
 
 /** What arrives: a permanent key, one with the rest of its TTL, one on its lease, or none. */
-// biome-ignore format: a table
+// biome-ignore format: the columns of this table are aligned by hand
 const arrivals = [
   ["kind",          "import",    "bare",      "named key", "backup"],
   ["plain",         "permanent", "permanent", "permanent", "permanent"],
