@@ -84,13 +84,11 @@ export class RealStore {
 
   /** The IDs of all leases, sessions included. */
   get leases(): ReadonlySet<number> {
-    return new Set(
-      [...this.#server.node.machine.leasesAfter(0, Number.POSITIVE_INFINITY)].map(({ id }) => id),
-    );
+    return new Set(this.#server.node.machine.leasesAfter(0, Number.POSITIVE_INFINITY).map(({ id }) => id));
   }
 
   get sessions(): ReadonlySet<number> {
-    const leases = [...this.#server.node.machine.leasesAfter(0, Number.POSITIVE_INFINITY)];
+    const leases = this.#server.node.machine.leasesAfter(0, Number.POSITIVE_INFINITY);
     return new Set(leases.filter(({ isSession }) => isSession).map(({ id }) => id));
   }
 

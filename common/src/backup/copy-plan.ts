@@ -4,8 +4,8 @@ import { parseObject } from "../json.js";
 import { KEY_TTL_MS_MAX, KEY_TTL_MS_MIN } from "../key-ttl.js";
 import { idsRecordPath, isIdsRecord, parseCounter } from "../recipes/recipe-state.js";
 import { decodeValue } from "../text-encoding.js";
-import type { ExportedKey, ExportedMetadata } from "./exported-key.js";
-import type { ClassifiedKey } from "./saved-state.js";
+import { type ExportedKey, type ExportedMetadata, exportedKeyOf } from "./exported-key.js";
+import { type ClassifiedKey, classifyKey } from "./saved-state.js";
 
 type LeaseId = ExportedMetadata["lease"];
 
@@ -108,7 +108,7 @@ export async function planKey<Present extends PresentKey>(
     if (present !== undefined) return { kind: "same" };
     return {
       kind: "write",
-      exported: { ...exported, value: withoutHistory(value) },
+      exported: { ...exported, value: withForeignHistory(value) },
       fields: {},
       present,
       isGuarded,
@@ -124,13 +124,25 @@ export async function planKey<Present extends PresentKey>(
   return isSame ? { kind: "same" } : { kind: "write", exported, fields, present, isGuarded };
 }
 
+/** Returns what ends a copy at `path` of an entry of the same cluster; undefined if it must be left out. */
+export async function lifetimeOfCopy(
+  target: CopyTarget<PresentKey>,
+  entry: Parameters<typeof exportedKeyOf>[0],
+  rules: CopyRules,
+  path = entry.path,
+): Promise<Lifetime | undefined> {
+  const { exported, role } = classifyKey(exportedKeyOf(entry, target.historyId));
+  const step = await planKey(target, { exported: { ...exported, key: path }, role }, rules);
+  return step.kind === "write" ? step.fields : undefined;
+}
+
 /** Whether a write makes a key permanent that has a TTL or a lease now. */
 export function endsLease({ fields, present }: Write<PresentKey>): boolean {
   return leaseOf(present) !== 0 && fields.lease === undefined && fields.ttlMs === undefined;
 }
 
 /** More numbers may have been issued since the export. `ids` skips them if its record is from another history. */
-function withoutHistory(record: Uint8Array): Uint8Array {
+function withForeignHistory(record: Uint8Array): Uint8Array {
   return new TextEncoder().encode(
     JSON.stringify({ ...parseObject(decodeValue(record) ?? ""), history: "imported" }),
   );

@@ -1,12 +1,4 @@
-import {
-  type CopyRules,
-  type CopyTarget,
-  type Lifetime,
-  type PresentKey,
-  planKey,
-} from "@quorate/common/backup/copy-plan";
-import { exportedKeyOf } from "@quorate/common/backup/exported-key";
-import { classifyKey } from "@quorate/common/backup/saved-state";
+import type { CopyTarget, Lifetime, PresentKey } from "@quorate/common/backup/copy-plan";
 import { type Entry, type Lease, numberOf } from "../api/messages.js";
 import { ApiError, call } from "../api/request.js";
 import { decoded } from "./exported-key.js";
@@ -38,15 +30,9 @@ export async function has(path: string): Promise<boolean> {
   }
 }
 
-/** Returns what ends a copy of `entry` that replaces `present`; undefined if the key cannot be copied. */
-export async function lifetimeOfCopy(
-  entry: Entry,
-  present: Entry | undefined,
-  rules: CopyRules,
-): Promise<Lifetime | undefined> {
-  const target = { historyId: THIS_CLUSTER, get: async () => present && decoded(present), has, leaseStatus };
-  const step = await planKey(target, classifyKey(exportedKeyOf(decoded(entry), THIS_CLUSTER)), rules);
-  return step.kind === "write" ? step.fields : undefined;
+/** Returns this cluster as the target of one key's copy, which replaces `present`. */
+export function localTarget(present: Entry | undefined): CopyTarget<PresentKey> {
+  return { historyId: THIS_CLUSTER, get: async () => present && decoded(present), has, leaseStatus };
 }
 
 /** The fields of a put that give a key this lifetime. */

@@ -1,7 +1,7 @@
-import { hasLifetime, type Lifetime, rollbackRules } from "@quorate/common/backup/copy-plan";
+import { hasLifetime, type Lifetime, lifetimeOfCopy, rollbackRules } from "@quorate/common/backup/copy-plan";
 import type { Entry } from "../api/messages.js";
 import { call } from "../api/request.js";
-import { lifetimeOfCopy, putFields } from "./copies.js";
+import { localTarget, putFields } from "./copies.js";
 import { decoded, leaseOf } from "./exported-key.js";
 import { bytesOf, textOf } from "./value.js";
 
@@ -106,7 +106,7 @@ export async function recreate(deleted: Entry, value: string, note: string): Pro
 
 /** @throws Error if the version's TTL or lease has ended. */
 async function restoredLifetime(version: Entry, present: Entry | undefined): Promise<Lifetime> {
-  const lifetime = await lifetimeOfCopy(version, present, rollbackRules);
+  const lifetime = await lifetimeOfCopy(localTarget(present), decoded(version), rollbackRules);
   if (lifetime !== undefined) return lifetime;
   const ended =
     version.ttlMs === undefined ? "lease has ended, or belongs to another client" : "TTL has ended";

@@ -1,8 +1,9 @@
-import { type Lifetime, transferRules } from "@quorate/common/backup/copy-plan";
+import { type Lifetime, lifetimeOfCopy, transferRules } from "@quorate/common/backup/copy-plan";
 import { eachLimited } from "@quorate/common/recipes/each-limited";
 import type { Entry } from "../api/messages.js";
 import { call } from "../api/request.js";
-import { lifetimeOfCopy, putFields } from "./copies.js";
+import { localTarget, putFields } from "./copies.js";
+import { decoded } from "./exported-key.js";
 import { configurationsOf, save } from "./save.js";
 import { versionNumbering } from "./version-paths.js";
 
@@ -37,7 +38,7 @@ export async function subtreeAt(path: string): Promise<Subtree> {
   const all = [own, ...nodes].flatMap(({ entry }) => entry ?? []);
   const planned = await eachLimited(all, async (entry) => ({
     ...entry,
-    lifetime: await lifetimeOfCopy(entry, undefined, transferRules),
+    lifetime: await lifetimeOfCopy(localTarget(undefined), decoded(entry), transferRules),
   }));
   const entries = planned.flatMap(({ lifetime, ...entry }) => (lifetime ? { ...entry, lifetime } : []));
   const left = planned.filter(({ lifetime }) => lifetime === undefined).map((entry) => entry.path);

@@ -71,7 +71,7 @@ describe("an entry that is applied in steps", () => {
       ({ machine }) => machine.read(range("/", { end: "0" })),
       ({ machine }) => machine.measure("/a", machine.revision, undefined, 1_000),
       ({ machine }, lease) => [...(machine.leaseInfo(lease)?.keys() ?? [])],
-      ({ machine }) => [...machine.leasesAfter(0, Number.POSITIVE_INFINITY)].map(({ keyCount }) => keyCount),
+      ({ machine }) => machine.leasesAfter(0, Number.POSITIVE_INFINITY).map(({ keyCount }) => keyCount),
       ({ machine }) => machine.leasesAfter(0, 9).map(({ keyCount }) => keyCount),
       ({ machine }) => machine.changeLog.since(1).length,
       ({ machine }) => machine.takeDelta(),

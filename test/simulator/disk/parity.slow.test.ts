@@ -60,7 +60,7 @@ describe.each(SEEDS)("parity of the simulated state store with SQLite, seed %i",
   }
 
   function randomBody(machine: StateMachine): CommandBody {
-    const leases = [...machine.leasesAfter(0, Number.POSITIVE_INFINITY)].map(({ id }) => id);
+    const leases = machine.leasesAfter(0, Number.POSITIVE_INFINITY).map(({ id }) => id);
     const lease = leases[below(leases.length)] ?? 0;
     const drawn = random();
     if (drawn < 0.4) {
@@ -112,9 +112,7 @@ describe.each(SEEDS)("parity of the simulated state store with SQLite, seed %i",
 
   function applyRandomEntry(machine: StateMachine): void {
     const index = machine.appliedIndex + 1;
-    const sessions = [...machine.leasesAfter(0, Number.POSITIVE_INFINITY)].filter(
-      ({ isSession }) => isSession,
-    );
+    const sessions = machine.leasesAfter(0, Number.POSITIVE_INFINITY).filter(({ isSession }) => isSession);
     const commands = Array.from({ length: below(4) }, () => {
       const session = random() < 0.5 ? sessions[below(sessions.length)] : undefined;
       return {

@@ -1,6 +1,4 @@
-import { type Lifetime, planKey, rollbackRules } from "@quorate/common/backup/copy-plan";
-import { exportedKeyOf } from "@quorate/common/backup/exported-key";
-import { classifyKey } from "@quorate/common/backup/saved-state";
+import { type Lifetime, lifetimeOfCopy, rollbackRules } from "@quorate/common/backup/copy-plan";
 import type { Entry, Quorate } from "@quorate/sdk";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
@@ -66,8 +64,8 @@ export const rollback = defineCommand({
 /** @throws CommandFailure if the version cannot be restored. */
 async function lifetimeOf(client: Quorate, version: Entry, now: Entry | undefined): Promise<Lifetime> {
   const target = { ...copyTarget(client), get: async () => now };
-  const step = await planKey(target, classifyKey(exportedKeyOf(version, client.historyId)), rollbackRules);
-  if (step.kind === "write") return step.fields;
+  const lifetime = await lifetimeOfCopy(target, version, rollbackRules);
+  if (lifetime !== undefined) return lifetime;
   const ended =
     version.ttlMs === undefined
       ? `was attached to lease ${version.exactLease ?? version.lease}, which has ended or belongs to another client`

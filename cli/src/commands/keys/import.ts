@@ -111,7 +111,7 @@ export const importCommand = defineCommand({
     };
     const left = new LeftAlone();
     const input = file === "-" ? context.terminal.input() : await opened(file);
-    const found = parseExportedKeys(readLines(rejectGzip(input), "import", SPLIT_ADVICE));
+    const found = parseExportedKeys(linesOf(input));
     const named = slash ? addSlashes(found) : found;
     const placed = relocation === undefined ? named : relocateKeys(named, relocation);
     const keys = selectKeys(checkKeys(placed, tally, pruning), rules, left);
@@ -210,15 +210,15 @@ async function checkComplete(file: string, isAssumed: boolean): Promise<void> {
       "import: --prune needs a file, because a pipe that ends early would delete the remaining keys",
     );
   }
-  if (
-    isAssumed ||
-    (await isCompleteExport(readLines(rejectGzip(await opened(file)), "import", SPLIT_ADVICE)))
-  )
-    return;
+  if (isAssumed || (await isCompleteExport(linesOf(await opened(file))))) return;
   throw new CommandFailure(
     exitCode.usage,
     `import: ${file} is not a complete export, and --prune would delete every key that it lacks, so nothing was done. If an export was interrupted, repeat it. If you wrote or edited the file, or another program or release 0.8.0 did, check it with --assume-complete --dry-run, and then import it with --assume-complete`,
   );
+}
+
+function linesOf(input: AsyncIterable<Uint8Array>): AsyncIterable<string> {
+  return readLines(rejectGzip(input), "import", SPLIT_ADVICE);
 }
 
 /** The gzip magic number. */

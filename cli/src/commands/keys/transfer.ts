@@ -1,6 +1,4 @@
-import { planKey, transferRules, type Write } from "@quorate/common/backup/copy-plan";
-import { exportedKeyOf } from "@quorate/common/backup/exported-key";
-import { classifyKey } from "@quorate/common/backup/saved-state";
+import { type Lifetime, lifetimeOfCopy, transferRules } from "@quorate/common/backup/copy-plan";
 import { shellWord } from "@quorate/common/shell-word";
 import type { Entry, MutationOptions, Quorate } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -40,10 +38,10 @@ export async function transfer(
   }
   const { compare, op } = await import("@quorate/sdk");
   const entries = await entriesAt(client, { from, to });
-  const writes = await planCopies(client, entries, { from, to }, left);
-  if (left.keys > 0 && (move || writes.length === 0)) {
+  const copies = await planCopies(client, entries, { from, to }, left);
+  if (left.keys > 0 && (move || copies.length === 0)) {
     const others =
-      writes.length === 0
+      copies.length === 0
         ? ""
         : `, or copy the other keys with \`quorate cp ${shellWord(from)} ${shellWord(to)}\``;
     throw new CommandFailure(
@@ -60,7 +58,7 @@ export async function transfer(
         ...(overwrite ? [] : [compare.version(to, { recursive: true }).equals(0)]),
       ],
       then: [
-        ...writes.map(({ exported: { key, value }, fields }) => op.put(key, value, fields)),
+        ...copies.map(({ path, value, lifetime }) => op.put(path, value, lifetime)),
         ...(move ? [op.delete(from, { recursive: true })] : []),
       ],
     },
@@ -97,22 +95,27 @@ async function entriesAt(client: Quorate, { from, to }: Relocation): Promise<Ent
   return entries;
 }
 
-/** Returns the puts of the copies, and records the keys that are left out. */
+interface Copy {
+  readonly path: string;
+  readonly value: Uint8Array;
+  readonly lifetime: Lifetime;
+}
+
+/** Returns the copies to write, and records the keys that are left out. */
 async function planCopies(
   client: Quorate,
   entries: readonly Entry[],
   relocation: Relocation,
   left: LeftAlone,
-): Promise<Write<Entry>[]> {
-  const writes: Write<Entry>[] = [];
+): Promise<Copy[]> {
+  const copies: Copy[] = [];
   for (const entry of entries) {
-    const { exported, role } = classifyKey(exportedKeyOf(entry, client.historyId));
-    const copy = { exported: { ...exported, key: relocated(entry.path, relocation) }, role };
-    const step = await planKey(copyTarget(client), copy, transferRules);
-    if (step.kind === "write") writes.push(step);
-    else if (step.kind === "leave") left.add(step.reason, entry.path);
+    const path = relocated(entry.path, relocation);
+    const lifetime = await lifetimeOfCopy(copyTarget(client), entry, transferRules, path);
+    if (lifetime === undefined) left.add("lease", entry.path);
+    else copies.push({ path, value: entry.value, lifetime });
   }
-  return writes;
+  return copies;
 }
 
 function newestOf(entries: readonly Entry[]): number {

@@ -147,7 +147,7 @@ describe("a user who has used half of a cluster-wide limit", () => {
     expect(ask("anna", {}, grant)).toBe("LEASES_EXCEEDED");
     expect(ask("anna", { sessionId, sequence: 2 }, grant)).toBe("LEASES_EXCEEDED");
     expect(ask("anna", { sessionId, sequence: 1 }, grant)).toBe("grant");
-    expect([...t.machine.leasesAfter(0, Number.POSITIVE_INFINITY)]).toHaveLength(3);
+    expect(t.machine.leasesAfter(0, Number.POSITIVE_INFINITY)).toHaveLength(3);
     const more = { kind: "grant", ttlMs: 1_000, lease: 0, session: true } as const;
     expect(ask("bert", {}, grant)).toBe("grant");
     t.flush();

@@ -55,7 +55,7 @@ describe("a unary call about leases", () => {
     const first = call(unary(operations, "grant"), grant);
     expect(first.response).toMatchObject({ ttlMs: 60_000 });
     expect(call(unary(operations, "grant"), grant)).toEqual(first);
-    expect([...t.machine.leasesAfter(0, Number.POSITIVE_INFINITY)]).toHaveLength(2);
+    expect(t.machine.leasesAfter(0, Number.POSITIVE_INFINITY)).toHaveLength(2);
     const { leaseId } = first.response as { leaseId: bigint };
     const revoke = create(RevokeRequestSchema, {
       leaseId,
@@ -80,7 +80,7 @@ describe("a unary call about leases", () => {
         create(RevokeRequestSchema, { leaseId: lease, fence: fence(offset) }),
       );
     expect([grant(1n), revoke(1n)]).toEqual([{ code: "FENCED" }, { code: "FENCED" }]);
-    expect([...t.machine.leasesAfter(0, Number.POSITIVE_INFINITY)]).toHaveLength(1);
+    expect(t.machine.leasesAfter(0, Number.POSITIVE_INFINITY)).toHaveLength(1);
     expect(grant(0n).response).toBeDefined();
     expect(revoke(0n).response).toBeDefined();
   });

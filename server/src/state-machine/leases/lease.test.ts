@@ -41,7 +41,7 @@ describe("granting", () => {
     t.lease({ ttlMs: 5_000, session: true });
     expect(t.applied.leasesGranted).toEqual([1]);
     expect(t.machine.leaseInfo(1)).toMatchObject({ id: 1, ttlMs: 5_000, isSession: true, keyCount: 0 });
-    expect([...t.machine.leasesAfter(0, Number.POSITIVE_INFINITY)]).toHaveLength(1);
+    expect(t.machine.leasesAfter(0, Number.POSITIVE_INFINITY)).toHaveLength(1);
   });
 
   it("rejects a grant with a used or out-of-range id, a chosen session id, or a zero TTL", () => {

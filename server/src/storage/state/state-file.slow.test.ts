@@ -315,9 +315,9 @@ describe("state store", () => {
     t.lease({ lease: 6, ttlMs: 77 });
     store.write(t.machine.takeDelta());
     const restored = reopen();
-    expect(
-      [...restored.leasesAfter(0, Number.POSITIVE_INFINITY)].map(({ id, ttlMs }) => [id, ttlMs]),
-    ).toEqual([[6, 77]]);
+    expect(restored.leasesAfter(0, Number.POSITIVE_INFINITY).map(({ id, ttlMs }) => [id, ttlMs])).toEqual([
+      [6, 77],
+    ]);
   });
 
   it("deletes compacted changes, including those compacted before they were written", () => {
