@@ -115,7 +115,10 @@ const transferred =
 const consoleCopy = (isRename) =>
   transferred(async (from, to) => {
     const source = await subtreeAt(from);
-    return source.left.join() || ((await copy(source, to, isRename)) ?? "");
+    const refusal = await copy(source, to, isRename);
+    for (const path of source.left) expect.soft(await client.get(path), path).toBeDefined();
+    // The dialog names the keys that a copy leaves out.
+    return refusal ?? (isRename ? "" : source.left.join());
   });
 const fromVersion =
   (restore) =>

@@ -51,9 +51,13 @@ export async function isCopied(source: Subtree, to: string): Promise<boolean> {
   return copiesOf(source, to).every(({ path, value = "" }) => present.get(path) === value);
 }
 
-/** Writes the copies. If the keys are not as previewed, writes nothing and returns the reason. */
+/**
+ * Writes the copies. If the keys are not as previewed, or a rename would delete a key without copying it, writes
+ * nothing and returns the reason.
+ */
 export async function copy(source: Subtree, to: string, isRename: boolean): Promise<string | undefined> {
-  const { path, entries } = source;
+  const { path, entries, left } = source;
+  if (isRename && left.length > 0) return `${left[0]} cannot be renamed, so nothing was written.`;
   const exists = `${to} already exists, or has keys below it.`;
   const [configuration, target] = await configurationsOf([path, to]);
   const own = entries.find((entry) => entry.path === path);
