@@ -349,7 +349,8 @@ export const TraceContextSchema: GenMessage<TraceContext> = /*@__PURE__*/
   messageDesc(file_quorate_v1_types, 6);
 
 /**
- * The reason why a call failed. Every code except OUTCOME_UNKNOWN means that the mutation was not applied.
+ * The reason why a call failed. After OUTCOME_UNKNOWN, INTERNAL or SEQUENCE_FORGOTTEN, the mutation may have been
+ * applied. README.md says which errors to retry.
  *
  * @generated from message quorate.v1.Error
  */
