@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type IncomingMessage, request as plainRequest } from "node:http";
 import { request as secureRequest } from "node:https";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata, type StatusObject, status } from "@grpc/grpc-js";
 import { hostOf } from "@quorate/common/address";
@@ -47,6 +48,7 @@ export async function admittedCalls(target: Target, token?: Token): Promise<stri
   if (token !== undefined) metadata.set("authorization", `Bearer ${token.secret}`);
   const calls = new Map<string, Promise<boolean>>();
   const streams = new Map<string, () => Promise<boolean>>();
+  const enabling = new Map<string, () => Promise<boolean>>();
   const clients: Client[] = [];
   const callGrpc = (api: string, address: string | undefined, all: readonly DescService[]): void => {
     if (address === undefined) return;
@@ -60,7 +62,8 @@ export async function admittedCalls(target: Target, token?: Token): Promise<stri
     for (const method of all.flatMap(({ methods }) => methods)) {
       const name = `${api} ${method.parent.name}.${method.name}`;
       const admits = (): Promise<boolean> => grpcAdmits(connection, method, metadata);
-      if (method.methodKind === "unary") calls.set(name, admits());
+      if (name === "native AuthService.Enable") enabling.set(name, admits);
+      else if (method.methodKind === "unary") calls.set(name, admits());
       else streams.set(name, admits);
     }
   };
@@ -85,6 +88,11 @@ export async function admittedCalls(target: Target, token?: Token): Promise<stri
       calls.set(`console ${name}`, httpAdmits(`${http}/console/api/${name}`, headers, ca));
     }
   }
+
+  // On an open cluster this call turns authentication on, so the others must arrive first. Some of them wait
+  // there until it does.
+  await Promise.race([Promise.all(calls.values()), sleep(DEADLINE_MS, undefined, { ref: false })]);
+  for (const [name, admits] of enabling) calls.set(name, admits());
 
   // A stream that gets no response counts as admitted, so it must not wait behind the other calls.
   await Promise.all(calls.values());
