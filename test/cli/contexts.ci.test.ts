@@ -114,10 +114,20 @@ it("sends a context's token only to its endpoints and cluster members, unless --
   expect(await sent(other, ...elsewhere)).toMatchObject({ tokens: ["Bearer secret"] });
 });
 
-it("names the options that replacing a context removes, without their values", async () => {
-  const set = (...options: string[]) =>
-    cli(["context", "set", "staging", "--endpoints", own.endpoint, ...options], { env });
-  expect((await set("--token", "secret")).stderr).not.toContain("removed");
-  expect(await set()).toMatchObject({ code: 0, stderr: "note: removed from the context staging: --token\n" });
-  expect(await set()).toMatchObject({ code: 0, stderr: "" });
+it("changes only the given options of a context, and removes those in --unset", async () => {
+  const set = async (...options: string[]) => {
+    const { code, stdout, stderr } = await cli(["context", "set", "staging", ...options], { env });
+    expect(stdout + stderr).not.toContain("secret");
+    return code;
+  };
+  const saved = async () =>
+    JSON.parse((await cli(["context", "list", "-o", "json"], { env })).stdout).contexts.staging;
+  expect(await set("--endpoints", own.endpoint, "--token", "secret", "--tls-ca", "system")).toBe(0);
+  expect(await set("--timeout", "9s")).toBe(0);
+  const all = { endpoints: own.endpoint, token: "(hidden)", "tls-ca": "system", timeout: "9s" };
+  expect(await saved()).toEqual(all);
+  expect([await set("--tls", "off"), await set("--unset", "tokn")]).toEqual([2, 2]);
+  expect(await saved()).toEqual(all);
+  expect(await set("--tls", "off", "--unset", "tls-ca", "--unset", "token")).toBe(0);
+  expect(await saved()).toEqual({ endpoints: own.endpoint, timeout: "9s", tls: "off" });
 });

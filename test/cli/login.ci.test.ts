@@ -49,21 +49,22 @@ it("login reads a password from stdin, and returns a token that identifies the u
   expect(who.stdout).toContain("anna");
 });
 
-it("setting a user warns when omitted roles or an omitted rate limit are removed", async () => {
-  const set = async (...args: string[]): Promise<string> =>
-    (
-      await cli(["user", "set", "carl", ...args], {
-        endpoints: cluster.endpoints,
-        env: { QUORATE_TOKEN: token },
-      })
-    ).stderr;
-  expect(await set("--role", "administrator")).toBe("");
-  expect(await set("--requests-per-second", "9")).toBe(
-    "note: removed from the user carl: --role administrator\n",
-  );
-  expect(await set("--role", "administrator")).toBe(
-    "note: removed from the user carl: --requests-per-second 9\n",
-  );
+it("setting a user changes only what is given", async () => {
+  const as = { endpoints: cluster.endpoints, env: { QUORATE_TOKEN: token } };
+  const set = async (...args: string[]) => {
+    const { code, stderr } = await cli(["user", "set", "carl", ...args], as);
+    const { users } = JSON.parse((await cli(["user", "ls", "-o", "json"], as)).stdout);
+    const { roles, requestsPerSecondMax: rate } = users.find(({ name }) => name === "carl");
+    return [code, roles, rate ?? undefined, stderr];
+  };
+  const roles = ["administrator"];
+  expect(await set("--role", "administrator")).toEqual([0, roles, undefined, ""]);
+  expect(await set("--requests-per-second", "9")).toEqual([0, roles, 9, ""]);
+  expect(await set("--role", "administrator")).toEqual([0, roles, 9, ""]);
+  expect(await set()).toEqual([2, roles, 9, expect.stringContaining("--without-roles")]);
+  const note = "note: removed from the user carl: --role administrator\n";
+  expect(await set("--without-roles")).toEqual([0, [], 9, note]);
+  expect(await set("--requests-per-second", "0")).toEqual([0, [], undefined, ""]);
 });
 
 it("a non-administrator changes their own password by supplying the old one", async () => {

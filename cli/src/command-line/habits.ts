@@ -19,17 +19,17 @@ export const habits: readonly (readonly [service: string, typed: string, here: s
     "make-mirror",
     "quorate import etcd --from HOST:PORT, with the source in --from and the destination in --endpoints; `quorate mirror` also writes to the source",
   ],
-  [
-    "etcdctl",
-    "user add",
-    "quorate user set NAME, which replaces the roles of an existing user; then `quorate user passwd NAME`",
-  ],
+  ["etcdctl", "user add", "quorate user set NAME, and then `quorate user passwd NAME`"],
   [
     "etcdctl",
     "user grant-role",
     "quorate user set NAME --role ROLE, with all existing roles too, because it replaces them",
   ],
-  ["etcdctl", "user revoke-role", "quorate user set NAME --role ROLE, with the remaining roles"],
+  [
+    "etcdctl",
+    "user revoke-role",
+    "quorate user set NAME --role ROLE, with the remaining roles, or --without-roles",
+  ],
   ["etcdctl", "user get", "quorate user ls"],
   ["etcdctl", "role add", "quorate role set NAME, which replaces the rules of an existing role"],
   [

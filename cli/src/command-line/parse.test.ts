@@ -80,7 +80,7 @@ describe("a command line", () => {
   it.each([
     [["snapshot", "status", "x.db"], "`quorate snapshot verify FILE`"],
     [["endpoint", "health"], "`quorate doctor`"],
-    [["user", "add", "ann"], "`quorate user set NAME`, which replaces"],
+    [["user", "add", "ann"], "`quorate user set NAME`, and then"],
     [["make-mirror", "b:2379"], "`quorate import etcd --from HOST:PORT`"],
     [["kv", "get", "a"], "`quorate get KEY`"],
     [["defrag"], "has no equivalent in Quorate"],

@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import {
   type Contexts,
   contextsPath,
+  expandSettings,
   readContexts,
   type Settings,
   writeContexts,
@@ -18,7 +19,6 @@ import { defineCommand } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { textIn } from "../files/text.js";
-import { reportRemoved } from "../output/removal-note.js";
 import { tableLines } from "../output/table.js";
 import type { Terminal } from "../terminal.js";
 
@@ -62,41 +62,43 @@ const set = defineCommand({
   keepsContexts: true,
   summary: "Save the given global options under a name",
   details:
-    "Contexts are stored in ~/.config/quorate/contexts.json, or in the file that QUORATE_CONTEXTS names. `--token -` prompts for the token, or reads it from stdin, so that other users of the machine cannot see it.",
+    "An existing context keeps the options that you do not give. Contexts are stored in ~/.config/quorate/contexts.json, or in the file that QUORATE_CONTEXTS names. `--token -` prompts for the token, or reads it from stdin, so that other users of the machine cannot see it.",
   positionals: { name },
+  options: {
+    unset: {
+      type: "string",
+      value: "OPTION",
+      multiple: true,
+      describe: "An option to remove from the context, such as token; repeatable",
+    },
+  },
   examples: [
     ["quorate context set production --endpoints q1,q2,q3 --timeout 10s", "Save a cluster under a name"],
   ],
   async run(argv, { terminal, output }) {
     const typed: Readonly<Record<string, ArgumentValue>> = argv;
     const given = typed.token === "-" ? { ...typed, token: await readToken(terminal) } : typed;
-    // Validate the settings now instead of failing on every later use.
-    readGlobalOptions(given, {});
-    const settings = Object.fromEntries(
-      contextualOptions.flatMap((option) => {
-        const value = given[option];
-        return typeof value === "string" ? [[flagOf(option), keptValue(option, value)]] : [];
-      }),
-    );
-    if (Object.keys(settings).length === 0) {
+    const changes = contextualOptions.flatMap((option) => {
+      const value = given[option];
+      return typeof value === "string" ? [[flagOf(option), keptValue(option, value)] as const] : [];
+    });
+    const { unset = [] } = argv;
+    const unknown = unset.find((flag) => !contextualOptions.some((option) => flagOf(option) === flag));
+    if (unknown !== undefined) {
+      const flags = contextualOptions.map(flagOf).join(", ");
+      throw new CommandFailure(exitCode.usage, `--unset: "${unknown}" is not one of ${flags}`);
+    }
+    if (changes.length + unset.length === 0) {
       throw new CommandFailure(
         exitCode.usage,
         "context set: specify --endpoints or another global option to save",
       );
     }
-    const before = readContexts(terminal.env);
-    await writeContexts(terminal.env, {
-      current: before.current,
-      contexts: { ...before.contexts, [argv.name]: settings },
-    });
-    // Only the names, because a value may be a token.
-    const flagsOf = (saved: object = {}): string[] => Object.keys(saved).map((flag) => `--${flag}`);
-    reportRemoved(
-      terminal,
-      `the context ${argv.name}`,
-      flagsOf(before.contexts[argv.name]),
-      flagsOf(settings),
-    );
+    const { current, contexts } = readContexts(terminal.env);
+    const kept = Object.entries(contexts[argv.name] ?? {}).filter(([flag]) => !unset.includes(flag));
+    const settings = Object.fromEntries([...kept, ...changes]);
+    checkSettings(expandSettings(settings, terminal.env));
+    await writeContexts(terminal.env, { current, contexts: { ...contexts, [argv.name]: settings } });
     output.document(
       { name: argv.name, ...withoutSecret(settings) },
       () =>
@@ -104,6 +106,14 @@ const set = defineCommand({
     );
   },
 });
+
+/** Validates the settings together, which would otherwise fail at every later use. */
+function checkSettings(settings: Settings): void {
+  readGlobalOptions(
+    Object.fromEntries(contextualOptions.map((option) => [option, settings[flagOf(option)]])),
+    {},
+  );
+}
 
 const use = defineCommand({
   name: "context use",

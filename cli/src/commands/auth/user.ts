@@ -14,7 +14,8 @@ const name = { describe: "The user's name: any text without control characters",
 
 const set = defineCommand({
   name: "user set",
-  summary: "Add a user, or replace a user's roles",
+  summary: "Add a user, or change a user's roles or rate limit",
+  details: "An existing user keeps whatever you do not give.",
   positionals: { name },
   options: {
     role: {
@@ -23,10 +24,11 @@ const set = defineCommand({
       multiple: true,
       describe: "A role to assign; roles that you do not list are removed from the user",
     },
+    withoutRoles: { type: "boolean", describe: "Remove all of the user's roles" },
     requestsPerSecond: {
       type: "string",
       value: "N",
-      describe: "Requests per second that each node accepts from this user (default: the node's own limit)",
+      describe: "Requests per second that each node accepts from this user; 0 for the node's own limit",
     },
   },
   examples: [
@@ -36,22 +38,30 @@ const set = defineCommand({
     ],
   ],
   async run(argv, context) {
-    const roles = [...(argv.role ?? [])];
-    const requestsPerSecondMax = wholeNumber("requests-per-second", argv.requestsPerSecond, 1);
-    const before = await withClient(context, single, async (client) => {
-      const users = await client.auth.listUsers();
+    if (argv.withoutRoles && argv.role !== undefined)
+      throw new CommandFailure(exitCode.usage, "user set: give either --role or --without-roles");
+    const givenRoles = argv.withoutRoles ? [] : argv.role;
+    const givenRate = wholeNumber("requests-per-second", argv.requestsPerSecond, 0);
+    const user = await withClient(context, single, async (client) => {
+      const before = (await client.auth.listUsers()).find((each) => each.name === argv.name);
+      const had = before?.roles ?? [];
+      // It must not look like a revocation.
+      if (had.length > 0 && (givenRoles ?? givenRate) === undefined) {
+        throw new CommandFailure(
+          exitCode.usage,
+          `user set: ${argv.name} exists, and nothing was changed: give --role, --without-roles or --requests-per-second`,
+        );
+      }
+      const roles = [...(givenRoles ?? had)];
+      const requestsPerSecondMax = (givenRate ?? before?.requestsPerSecondMax) || undefined;
       const warning = await lockoutWarning(client, context.options, argv.name);
       await client.auth.setUser(argv.name, roles, { requestsPerSecondMax });
       if (warning !== undefined) context.terminal.error(warning);
-      return users.find((user) => user.name === argv.name);
+      const flagOf = (role: string): string => `--role ${shellWord(role)}`;
+      reportRemoved(context.terminal, `the user ${argv.name}`, had.map(flagOf), roles.map(flagOf));
+      return { name: argv.name, roles, requestsPerSecondMax };
     });
-    const flagOf = (role: string): string => `--role ${shellWord(role)}`;
-    const had = before?.roles.map(flagOf) ?? [];
-    if (requestsPerSecondMax === undefined && before?.requestsPerSecondMax !== undefined) {
-      had.push(`--requests-per-second ${before.requestsPerSecondMax}`);
-    }
-    reportRemoved(context.terminal, `the user ${argv.name}`, had, roles.map(flagOf));
-    context.output.document({ name: argv.name, roles, requestsPerSecondMax }, () => "");
+    context.output.document(user, () => "");
   },
 });
 
