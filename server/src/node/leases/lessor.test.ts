@@ -288,3 +288,22 @@ test("a forwarded keepalive waits for a read index unless it confirms the leader
   for (const fresh of reads) fresh();
   expect(sent).toMatchObject([{ context: 1n }, { context: 0n, ttlsMs: [60_000n] }]);
 });
+
+test.each([
+  ["applied", true, 1],
+  ["applied", false, 0],
+  ["unknown", false, 0],
+])("an expiry that is %s, and ends its lease: %s, is logged %i times", (settlement, ends, lines) => {
+  const t = new TestMachine();
+  t.lease({ ttlMs: 2_000 });
+  const logged = [];
+  const logger = pino({}, { write: (line) => logged.push(line) });
+  const { keeper, proposed } = leading(t, undefined, { logger });
+  const expiry = () => proposed.find(({ command }) => command.kind === "expire");
+  const beganMs = performance.now();
+  for (let ms = 0; ms < 20_000 && expiry() === undefined; ms += 25) keeper.tick(beganMs + ms);
+  expect(logged).toEqual([]);
+  if (ends) t.run(expiry().command);
+  expiry().settled(settlement);
+  expect(logged).toEqual(Array(lines).fill(expect.stringContaining("leases expired")));
+});
