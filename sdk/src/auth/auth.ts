@@ -204,7 +204,7 @@ export interface Auth {
   ): Promise<{ readonly token: string; readonly expiresAt: Date | undefined }>;
   /**
    * Returns users, roles, passwords and tokens for a backup. Rejects with PermissionDenied unless the caller
-   * is known as an administrator, even while authentication is off.
+   * is known as an administrator, or the cluster has none and authentication is off.
    */
   save(options?: SaveAuthOptions): Promise<SavedAuth>;
   /**

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { encodeSnapshotFile, snapshotBytes } from "@quorate/common/backup/snapshot-file";
 import type { Node } from "../node/node.js";
 import { RequestError } from "../operations/errors.js";
-import { StateReader, type StateView } from "../operations/state-reader.js";
+import { StateReader } from "../operations/state-reader.js";
 import { removeDatabase } from "../storage/database-files.js";
 import { CopyUnavailable, NotEnoughSpace } from "../storage/errors.js";
 import { readPieces } from "../storage/file-pieces.js";
@@ -50,7 +50,7 @@ export class PhysicalBackups {
    * @throws RequestError without a quorum, permission or disk space, and while another one is being sent.
    */
   async send(user: string, receiver: BackupReceiver): Promise<void> {
-    await this.#state.linearizableRead((view) => this.#checkPermission(user, view));
+    await this.#state.linearizableRead(() => this.#checkPermission(user));
     if (this.#isBusy) {
       const message = `${this.#parts.node.name} is already sending a snapshot: retry later, or use another node`;
       throw new RequestError("OVERLOADED", message, 0, backupBounds.physicalBackupRetryMs);
@@ -63,7 +63,7 @@ export class PhysicalBackups {
       receiver.accepted();
       const { revision } = await this.#parts.node.stateCopies.copyTo(this.#file);
       // The copy may include users that were added after the first check.
-      await this.#state.afterApply((view) => this.#checkPermission(user, view));
+      await this.#state.afterApply(() => this.#checkPermission(user));
       await this.#sendCopy(revision, receiver);
     } catch (error) {
       if (error instanceof CopyUnavailable)
@@ -98,15 +98,11 @@ export class PhysicalBackups {
     }
   }
 
-  /**
-   * Only administrators may read password hashes, including deleted ones, even while authentication is off.
-   */
-  #checkPermission(user: string, view: StateView): void {
-    if (this.#state.auth.person(user)?.isAdministrator === true) return;
-    if (!view.retainsAuthRecords) return;
+  #checkPermission(user: string): void {
+    if (this.#state.auth.mayBackUp(user)) return;
     throw new RequestError(
       "PERMISSION_DENIED",
-      "a snapshot contains current or deleted users, so it requires an administrator's token, even while authentication is off: pass one, or use `quorate backup create`",
+      "a snapshot contains the users, so it requires an administrator's token, even while authentication is off: pass one, or use `quorate backup create --without-users`",
     );
   }
 

@@ -28,8 +28,8 @@ export function requestedBackups(
         checkWanted();
         await node.entryApplied();
       };
-      // With authentication off anybody may request a backup, but it must not contain password hashes.
-      const withUsers = state.auth.person(user)?.isAdministrator === true;
+      // With authentication off, anybody may request the keys.
+      const withUsers = state.auth.mayBackUp(user);
       const created = new Date().toISOString();
       const lines = generateArchive({ node, revision, created, beforePiece, withUsers }, { keys: 0 });
       return { lines, spaceBytes, release: node.heldHistory.hold(revision) };

@@ -32,7 +32,6 @@ export type StateView = Pick<
   | "quota"
   | "quotas"
   | "read"
-  | "retainsAuthRecords"
   | "revision"
   | "roughResultBytes"
   | "spaceBytes"

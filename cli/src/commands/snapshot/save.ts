@@ -14,7 +14,7 @@ export const snapshotSave = defineCommand({
   name: "snapshot save",
   summary: "Save a copy of a node's state file",
   details:
-    "Much faster than `backup create` for a large store. The cluster keeps serving, and the snapshot includes every write acknowledged before the command. The node needs disk space for a temporary copy of its state. The file is not compressed, and appears under its name only after its checksum has been verified. It contains the history of all keys, and hashes of passwords and tokens: keep it secret. Requires an administrator if the cluster has users. --timeout limits each wait for the node, not the whole transfer.",
+    "Much faster than `backup create` for a large store. The cluster keeps serving, and the snapshot includes every write acknowledged before the command. The node needs disk space for a temporary copy of its state. The file is not compressed, and appears under its name only after its checksum has been verified. It contains the history of all keys, and hashes of passwords and tokens: keep it secret. Requires an administrator if the cluster has one. --timeout limits each wait for the node, not the whole transfer.",
   positionals: {
     file: { describe: "The file to create or replace; - for stdout", required: true, completes: "file" },
   },

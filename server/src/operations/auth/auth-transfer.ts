@@ -62,8 +62,7 @@ export class AuthTransfer {
     await this.#store.catchUp();
     const first = authRange.key + next;
     const { entries, more } = this.#read({ key: first, end: authRange.end }, asOf);
-    // Enforced even while authentication is off, because password hashes allow offline guessing.
-    if (entries.length > 0 && this.#node.machine.auth.person(user)?.isAdministrator !== true) {
+    if (entries.length > 0 && !this.#node.machine.auth.mayBackUp(user)) {
       throw new RequestError("PERMISSION_DENIED", "only an authenticated administrator can back up users");
     }
     const enabled = this.#read({ key: authOnKey, end: undefined }, asOf).entries.length > 0;

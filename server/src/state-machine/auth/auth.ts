@@ -38,6 +38,7 @@ export class Auth {
   readonly #passwords = new Map<string, PasswordRecord>();
   #on: boolean | undefined;
   #hasUsers: boolean | undefined;
+  #hasAdministrator: boolean | undefined;
   #version = 0;
   #stamp = Symbol();
 
@@ -73,12 +74,35 @@ export class Auth {
     return this.#hasUsers;
   }
 
+  /**
+   * Whether a user may back up the hashes of passwords and tokens, which allow offline guessing. That takes an
+   * administrator even while authentication is off, unless the cluster has none.
+   */
+  mayBackUp(user: string): boolean {
+    if (this.person(user)?.isAdministrator === true) return true;
+    if (this.isOn) return false;
+    this.#hasAdministrator ??= this.#findsAdministrator();
+    return !this.#hasAdministrator;
+  }
+
+  #findsAdministrator(): boolean {
+    const first = authKey("user", "");
+    const roles = new Set<string>();
+    for (const key of this.#mvcc.live.from(first)) {
+      if (!key.startsWith(first)) break;
+      const entry = this.#mvcc.get(key);
+      for (const role of entry === undefined ? [] : authRecord("user", entry.value).roles) roles.add(role);
+    }
+    return [...roles].some((role) => this.#record("role", role)?.administrator === true);
+  }
+
   /** Clears the caches. Called when an auth record is written or deleted. */
   changed(): void {
     this.#version += 1;
     this.#stamp = Symbol();
     this.#on = undefined;
     this.#hasUsers = undefined;
+    this.#hasAdministrator = undefined;
     this.#permissionsByUser.clear();
     this.#tokens.clear();
     this.#passwords.clear();
