@@ -117,21 +117,36 @@ it.each([
   expect(readdirSync(to)).toEqual([]);
 });
 
-it.each(["DELETE FROM lease", "DELETE FROM quota; DROP TABLE inventory"])(
-  "verify and restore both reject an invalid snapshot with a correct checksum: %s",
-  async (damage) => {
-    const [state, damaged, reader] = [join(dir, "state.db"), join(dir, "damaged"), new SnapshotReader()];
-    writeFileSync(state, reader.add(readFileSync(file)));
-    new Database(state).exec(damage).close();
-    await writeFile(
-      damaged,
-      encodeSnapshotFile({ ...reader.end(), stateBytes: statSync(state).size }, [readFileSync(state)]),
-    );
-    const refusal = { code: 1, stderr: expect.stringMatching(/leases instead of|is damaged/) };
-    expect(await cli(["snapshot", "verify", damaged])).toMatchObject(refusal);
-    expect(await cli(restoring(damaged, join(dir, "unused")))).toMatchObject(refusal);
-  },
-);
+/** Writes a snapshot with a correct checksum, whose state has been changed by `sql`. */
+async function changedBy(sql: string): Promise<string> {
+  const [state, damaged, reader] = [join(dir, "state.db"), join(dir, "damaged"), new SnapshotReader()];
+  writeFileSync(state, reader.add(readFileSync(file)));
+  new Database(state).exec(sql).close();
+  await writeFile(
+    damaged,
+    encodeSnapshotFile({ ...reader.end(), stateBytes: statSync(state).size }, [readFileSync(state)]),
+  );
+  return damaged;
+}
+
+it("snapshot verify does not vouch for the state of a version that kept no inventory", async () => {
+  const damaged = await changedBy("DELETE FROM quota; DROP TABLE inventory");
+  const { stdout, stderr } = await cli(["snapshot", "verify", damaged, "--output", "json"]);
+  expect([JSON.parse(stdout).stateVerified, stderr]).toEqual([false, expect.stringContaining("restore it")]);
+  expect(await cli(restoring(damaged, join(dir, "unused")))).toMatchObject({ code: 1 });
+});
+
+it.each([
+  "DELETE FROM lease",
+  "DELETE FROM quota",
+  "DELETE FROM change WHERE seq = 2",
+  "UPDATE meta SET hash = '0'",
+])("verify and restore both reject an invalid snapshot with a correct checksum: %s", async (damage) => {
+  const damaged = await changedBy(damage);
+  const refusal = { code: 1, stderr: expect.stringMatching(/instead of|is damaged|not match/) };
+  expect(await cli(["snapshot", "verify", damaged])).toMatchObject(refusal);
+  expect(await cli(restoring(damaged, join(dir, "unused")))).toMatchObject(refusal);
+});
 
 it("without a temporary directory, snapshot verify checks only the checksum and reports that", async () => {
   vi.stubEnv("TMPDIR", join(dir, "none"));

@@ -1,9 +1,12 @@
-import { chmodSync, chownSync, existsSync, realpathSync, statSync } from "node:fs";
-import { dirname } from "node:path";
+import { chmodSync, chownSync, existsSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { replaceFile } from "@quorate/common/replace-file";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { temporaryPath } from "../signals/temporary-path.js";
+
+/** A draft that has not been written to for this many milliseconds belongs to a process that was killed. */
+const ABANDONED_MS = 3_600_000;
 
 /**
  * Writes a file atomically, and syncs it before resolving. `write` gets the path of a temporary file, which
@@ -27,12 +30,26 @@ export async function writeAtomic<Result>(
       `${path} cannot be written: there is no directory ${dirname(file)}`,
     );
   }
+  removeAbandonedDrafts(file);
   // Include the PID, since other processes may be writing the same file.
   const draft = `${file}.${process.pid}.part`;
   using _ = temporaryPath(draft);
   const result = await write(draft);
   replaceFile(draft, file);
   return result;
+}
+
+/** The process ID in a draft's name proves nothing, because it may be that of another machine or container. */
+function removeAbandonedDrafts(file: string): void {
+  try {
+    for (const name of readdirSync(dirname(file))) {
+      if (/^(.*)\.\d+\.part$/.exec(name)?.[1] !== basename(file)) continue;
+      const draft = join(dirname(file), name);
+      if (Date.now() - statSync(draft).mtimeMs > ABANDONED_MS) rmSync(draft);
+    }
+  } catch {
+    // The directory may be writable without being readable.
+  }
 }
 
 /** Gives a draft the owner and permissions of the file that it replaces, so that a node can still read it. */

@@ -4,3 +4,4 @@ export { recover } from "./recovery.js";
 export { regain } from "./regain.js";
 export type * from "./report.js";
 export { restoreSnapshot } from "./snapshot-restore.js";
+export { verifySnapshot } from "./snapshot-verification.js";

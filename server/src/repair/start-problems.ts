@@ -34,7 +34,7 @@ export function startProblems(read: ReadDirectory): string[] {
     // An empty directory accepts any node name.
     const name = identity?.name ?? "n1";
     const options = optionValues((option) => (option === "name" ? { text: name } : undefined));
-    loadIdentity(directory, { ...options, unsafeSkipReadIndex: false });
+    loadIdentity(directory, { ...options, auditsWithoutUsers: false, unsafeSkipReadIndex: false });
     new KnownPeers(directory.peersFile);
     if (state !== undefined) checkLevel(state.machine, NEWEST_LEVEL);
     if (

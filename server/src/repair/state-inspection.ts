@@ -37,6 +37,7 @@ export function inspectState(file: string): {
 } {
   if (!existsSync(file)) return { found: undefined, damage: undefined };
   const folder = temporaryFolder();
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
   try {
     const sizes = PARTS.map((part) => statSync(file + part, { throwIfNoEntry: false })?.size ?? 0);
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
@@ -47,9 +48,10 @@ export function inspectState(file: string): {
     }
     const copy = join(folder, "state.db");
     copyDatabase(file, copy);
-    return tryReadState(copy, file);
+    // Reading takes far longer than copying, so the copy loses its name first, in case the process is killed.
+    return tryReadState(copy, file, removeFolder);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    removeFolder();
   }
 }
 
@@ -66,9 +68,9 @@ function temporaryFolder(): string {
   }
 }
 
-function tryReadState(file: string, original: string): ReturnType<typeof inspectState> {
+function tryReadState(file: string, original: string, onOpened: () => void): ReturnType<typeof inspectState> {
   try {
-    return { found: readState(file), damage: undefined };
+    return { found: readState(file, onOpened), damage: undefined };
   } catch (error) {
     // A format that this version cannot read is not damage.
     if (error instanceof UnusableDataDirectory)
@@ -79,9 +81,10 @@ function tryReadState(file: string, original: string): ReturnType<typeof inspect
 }
 
 /** Reads the state in a file that SQLite may write to. */
-export function readState(file: string): InspectedState | undefined {
+export function readState(file: string, onOpened?: () => void): InspectedState | undefined {
   const store = StateFile.open(file);
   try {
+    onOpened?.();
     const image = store.load();
     if (image === undefined) return undefined;
     store.verify();

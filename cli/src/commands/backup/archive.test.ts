@@ -7,6 +7,7 @@ import { expect, it } from "vitest";
 import { entry } from "../../../test-support/entry.js";
 import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { generateBackupLines, openBackup } from "./archive.js";
+import { sourceOf } from "./source.js";
 
 it("round-trips a backup with Unicode line separators and very long lines", async () => {
   const values = ["a\u2028b\u2029c\u0085d", "\r\n\v\f", "x".repeat(200_000), ""];
@@ -22,7 +23,7 @@ it("round-trips a backup with Unicode line separators and very long lines", asyn
   try {
     const file = join(directory, "backup");
     writeFileSync(file, gzipSync(text));
-    const backup = await openBackup(file, memoryTerminal());
+    const backup = await openBackup(sourceOf(file, memoryTerminal()));
     expect(backup.head).toMatchObject({ ...head, quorateBackup: 2, auth: { enabled: true, isSaved: true } });
     expect(backup.authRecords).toEqual(auth.records);
     const found: string[] = [];
@@ -32,7 +33,7 @@ it("round-trips a backup with Unicode line separators and very long lines", asyn
     const packed = gzipSync(text);
     for (const other of [packed.subarray(0, -1), packed.subarray(0, -9), Buffer.concat([packed, packed])]) {
       writeFileSync(file, other);
-      const { keys } = await openBackup(file, memoryTerminal());
+      const { keys } = await openBackup(sourceOf(file, memoryTerminal()));
       const readAll = async (): Promise<void> => {
         for await (const _ of keys);
       };
@@ -45,7 +46,7 @@ it("round-trips a backup with Unicode line separators and very long lines", asyn
 
 it("distinguishes a backup from an export", async () => {
   const terminal = memoryTerminal({}, '{"key":"/a","value":"1"}\n');
-  await expect(openBackup("-", terminal)).rejects.toThrow("use `quorate import` for");
+  await expect(openBackup(sourceOf("-", terminal))).rejects.toThrow("use `quorate import` for");
 });
 
 it("saves the time that a key had left, and skips a lease that has ended", async () => {
@@ -67,7 +68,7 @@ it("saves the time that a key had left, and skips a lease that has ended", async
   const packed = gzipSync((await Readable.from(lines).toArray()).join(""));
   const terminal = { ...memoryTerminal(), input: () => Readable.from([packed]) };
   const alive = [];
-  const { keys } = await openBackup("-", terminal, ({ id }) => alive.push(id));
+  const { keys } = await openBackup(sourceOf("-", terminal), ({ id }) => alive.push(id));
   expect(alive).toEqual([2]);
   expect(await Readable.from(keys).toArray()).toMatchObject([{ key: "/refreshed", remainingMs: 2_000 }]);
 });

@@ -1,4 +1,3 @@
-import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import {
@@ -14,10 +13,10 @@ import type { Entry, LeaseId } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson } from "../../output/entry.js";
-import type { Terminal } from "../../terminal.js";
 import { isResumedEntry } from "../etcd/resumed-entries.js";
 import { type ExportedKey, exportedRecord, parsedLine } from "../keys/exported-key.js";
 import { HeaderLine } from "./header-line.js";
+import type { BackupSource } from "./source.js";
 
 /**
  * The number of characters hashed and compressed at once. It is large because each zlib call goes through the
@@ -25,6 +24,7 @@ import { HeaderLine } from "./header-line.js";
  */
 export const PIECE_LENGTH = 65_536;
 
+const UNRECOGNISED = "unrecognised header, or made by a newer version";
 const FOR_SNAPSHOTS = "use `quorate snapshot verify` or `quorate snapshot restore`";
 
 /**
@@ -83,19 +83,17 @@ export interface SavedKey extends ExportedKey {
 }
 
 /**
- * Opens a backup file, or stdin if `file` is `-`. Calls `onLease` with each lease that had not ended when it
- * was saved, before it resolves.
+ * Opens a backup. Calls `onLease` with each lease that had not ended when it was saved, before it resolves.
  *
  * @throws CommandFailure when it cannot be read or is not a backup.
  */
 export async function openBackup(
-  file: string,
-  terminal: Terminal,
+  source: BackupSource,
   onLease: (lease: BackupLease) => void = () => undefined,
 ): Promise<OpenBackup> {
   const broken = (why: string, cause?: unknown): CommandFailure =>
-    new CommandFailure(exitCode.failed, `${file} is not a valid backup: ${why}`, { cause });
-  const texts = decompress(file === "-" ? Readable.from(terminal.input()) : createReadStream(file), broken);
+    new CommandFailure(exitCode.failed, `${source.name} is not a valid backup: ${why}`, { cause });
+  const texts = decompress(Readable.from(source.read()), broken);
   const checksum = new BackupChecksum();
   const onSaved = (lease: BackupLease): void => {
     // A key that is overwritten during a backup ends its lease, which nodes then list with their minimum of 1 ms.
@@ -139,6 +137,8 @@ async function readHeader(
     if (isFirst && isSnapshotStart(Buffer.from(text))) {
       throw broken(`it is a compressed snapshot; decompress it, and ${FOR_SNAPSHOTS}`);
     }
+    // Another kind of file may be very large, and have no line feed.
+    if (isFirst && !text.startsWith("{")) throw broken(UNRECOGNISED);
     const length = text.indexOf("\n") + 1;
     if (length > 0) after = text.slice(length);
     try {
@@ -148,7 +148,7 @@ async function readHeader(
     }
   }
   const head = line.end();
-  if (head === undefined) throw broken("unrecognised header, or made by a newer version");
+  if (head === undefined) throw broken(UNRECOGNISED);
   return { head, leases: line.leases, after };
 }
 
@@ -167,6 +167,9 @@ async function* decompress(
   try {
     yield* source.pipe(unpacked).setEncoding("utf8");
   } catch (error) {
+    if (error instanceof CommandFailure) throw error;
+    if (!source.readableDidRead)
+      throw broken("it is empty. To pipe a file into a container, pass -i to `exec` or `run`", error);
     const why = error instanceof Error ? error.message : String(error);
     // zlib reports this message for any input that is not gzip.
     throw broken(why === "incorrect header check" ? otherKind : why, error);

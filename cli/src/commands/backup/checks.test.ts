@@ -9,6 +9,7 @@ import { entry } from "../../../test-support/entry.js";
 import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { generateBackupLines } from "./archive.js";
 import { checkBackup } from "./checks.js";
+import { sourceOf } from "./source.js";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-checks-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -49,7 +50,7 @@ async function check({
     text += line;
   const file = join(directory, "backup");
   writeFileSync(file, gzipSync(text));
-  return await checkBackup(file, memoryTerminal());
+  return await checkBackup(sourceOf(file, memoryTerminal()));
 }
 
 it("accepts keys and rules that are not paths, and a backup without leases", async () => {

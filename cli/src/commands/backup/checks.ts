@@ -3,10 +3,10 @@ import { administratorsIn, savedAuthRecord } from "@quorate/common/backup/auth-r
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { VALUE_BYTES_MAX } from "../../files/read-input.js";
-import type { Terminal } from "../../terminal.js";
 import { isKeyName } from "../keys/foreign-names.js";
 import { isLeaseId } from "../lease/lease-id.js";
 import { type OpenBackup, openBackup } from "./archive.js";
+import type { BackupSource } from "./source.js";
 
 /** A backup that passed the checks, and the number of its keys. */
 export interface CheckedBackup extends Omit<OpenBackup, "keys"> {
@@ -19,10 +19,10 @@ export interface CheckedBackup extends Omit<OpenBackup, "keys"> {
  *
  * @throws CommandFailure when it is truncated or damaged, or holds something that a cluster would reject.
  */
-export async function checkBackup(file: string, terminal: Terminal): Promise<CheckedBackup> {
+export async function checkBackup(source: BackupSource): Promise<CheckedBackup> {
   const { op } = await import("@quorate/sdk");
   let problem: string | undefined;
-  const backup = await openBackup(file, terminal, (lease) => {
+  const backup = await openBackup(source, (lease) => {
     if (!isLease(lease)) problem = "a lease is invalid";
   });
   let keys = 0;
@@ -41,7 +41,7 @@ export async function checkBackup(file: string, terminal: Terminal): Promise<Che
   if (problem === undefined) return { ...backup, keys };
   throw new CommandFailure(
     exitCode.failed,
-    `${file} cannot be restored: ${problem}. If a newer version made it, use that version; \`quorate backup export\` prints its keys`,
+    `${source.name} cannot be restored: ${problem}. If a newer version made it, use that version; \`quorate backup export\` prints its keys`,
   );
 }
 

@@ -6,6 +6,7 @@ import { historyJson } from "../../output/json.js";
 import { printExport } from "../keys/export-printer.js";
 import { subtreeOf, wholeStore } from "../keys/foreign-names.js";
 import { openBackup } from "./archive.js";
+import { sourceOf } from "./source.js";
 
 /** `quorate backup export FILE PATH`: extracts a subtree from a backup, without a cluster. */
 export const backupExport = defineCommand({
@@ -28,7 +29,7 @@ export const backupExport = defineCommand({
   async run({ file, path }, { terminal, output }) {
     // In a backup of 0.8.0, a key's own line does not know whether its lease was renewed.
     const remaining = new Map<LeaseId, number>();
-    const { head, keys } = await openBackup(file, terminal, ({ id, remainingMs, endsWithKeys }) => {
+    const { head, keys } = await openBackup(sourceOf(file, terminal), ({ id, remainingMs, endsWithKeys }) => {
       if (endsWithKeys) remaining.set(id, remainingMs);
     });
     const isWithin = subtreeOf(path ?? wholeStore);

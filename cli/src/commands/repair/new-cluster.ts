@@ -35,19 +35,25 @@ export function missingFlags(
   return new CommandFailure(exitCode.usage, `${command}: give --${missing.join(", --")}`);
 }
 
-/** Formats a summary of the new cluster and the next steps. */
-export function newClusterText(
-  { directory: to, name, keys, leases, revision, history, retired, authentication }: Recovered,
-  peerAddress: string,
+/** Summarizes the data in a new directory, which holds `what`. */
+export function dataText(
+  { directory: to, keys, leases, revision, retired, authentication }: Recovered,
+  what: string,
 ): string {
   const kept = retired === undefined ? "" : `Its earlier data is in ${retired}.\n`;
   const access = authentication
     ? `Authentication is on, with the users and tokens of this data; a --root-token-file adds none. If you have no token of its administrators, run this before you start the node:
 quorate auth regain --data-dir ${shellWord(to)}`
     : "Authentication is off in this data. A node with --root-token-file turns it on.";
-  return `created ${to}: a new cluster of ${name}, with ${count(keys, "key")} and ${count(leases, "lease")} at revision ${revision}, in history ${history}
+  return `created ${to}: ${what}, with ${count(keys, "key")} and ${count(leases, "lease")} at revision ${revision}
 ${kept}${access}
-Start its node with your usual options, but without --join, and without --initial-cluster unless you use --auto-replace:
+`;
+}
+
+/** Formats a summary of the new cluster and the next steps. */
+export function newClusterText(made: Recovered, peerAddress: string): string {
+  const { directory: to, name, history } = made;
+  return `${dataText(made, `a new cluster of ${name} in history ${history}`)}Start its node with your usual options, but without --join, and without --initial-cluster unless you use --auto-replace:
 quorate server --name ${name} --data-dir ${shellWord(to)} --peer-listen ${peerAddress} …
 Or, with its folder from \`quorate init\`: quorate server --config ${name}/${CONFIGURATION_FILE} --data-dir ${shellWord(to)}
 Add the other members one at a time, each with an empty --data-dir:

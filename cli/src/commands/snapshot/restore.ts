@@ -1,13 +1,13 @@
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { defineCommand } from "../../command.js";
 import { loadRepair } from "../../server-main.js";
-import { missingFlags, newClusterOptions, newClusterText } from "../repair/new-cluster.js";
+import { dataText, missingFlags, newClusterOptions, newClusterText } from "../repair/new-cluster.js";
 import { dataDirectoryAt } from "../repair/node-folder.js";
 import { translateErrors } from "../repair/server-errors.js";
 import { readPieces, withSourceInErrors } from "./snapshot-input.js";
 
-const OTHER_NODES = `Or restore the snapshot on them too, and keep --initial-cluster on all: with --auto-replace, they then join by themselves.
-Only the node whose name sorts first starts the cluster, unless you pass --only-node.
+const NEXT_STEPS = `Restore the snapshot on the other nodes too, and start all of them with their usual options.
+That needs --auto-replace, as from \`quorate init\`: for other setups, see \`quorate snapshot restore --help\`.
 `;
 
 /** `quorate snapshot restore FILE`: makes the data directory of a new cluster from a snapshot. */
@@ -15,14 +15,14 @@ export const snapshotRestore = defineCommand({
   name: "snapshot restore",
   summary: "Create the data directory of a new cluster from a snapshot",
   details:
-    "Works offline. Stop all nodes, restore on each, and start them. The node whose name sorts first in --initial-cluster starts the new cluster, and with --auto-replace the others join it. You can also restore only that node, and add the others as new members. Keys keep their versions and revisions, and leases, quotas, users and tokens are restored: credentials that were revoked after the snapshot become valid again. The cluster gets a new history ID, and fencing tokens higher than all earlier ones; earlier revisions count as compacted. Needs @quorate/server.",
+    "Works offline. Stop all nodes, restore on each, and start them. The node whose name sorts first in --initial-cluster starts the new cluster, and with --auto-replace the others join it. You can also restore only one node, with --only-node: start it without --join, and without --initial-cluster unless it has --auto-replace, and add the others with `quorate member add`. Keys keep their versions and revisions, and leases, quotas, users and tokens are restored: credentials that were revoked after the snapshot become valid again. The cluster gets a new history ID, and fencing tokens higher than all earlier ones; earlier revisions count as compacted. Needs @quorate/server.",
   local: "prints",
   positionals: { file: { describe: "The snapshot; - for stdin", required: true, completes: "file" } },
   options: {
     ...newClusterOptions,
     onlyNode: {
       type: "boolean",
-      describe: "Start the new cluster from this node although it is not the first; restore no other node",
+      describe: "Start the new cluster from this node, even if it is not the first; restore no other node",
     },
     raiseBy: {
       type: "string",
@@ -50,6 +50,8 @@ export const snapshotRestore = defineCommand({
         repair.restoreSnapshot({ ...options, isOnlyNode: onlyNode }, readPieces(file, terminal)),
       ),
     );
-    output.document(made, () => newClusterText(made, peerAddress) + (onlyNode ? "" : OTHER_NODES));
+    output.document(made, () =>
+      onlyNode ? newClusterText(made, peerAddress) : dataText(made, `the data of ${name}`) + NEXT_STEPS,
+    );
   },
 });

@@ -1,16 +1,16 @@
 import { SnapshotReader, snapshotBytes } from "@quorate/common/backup/snapshot-file";
 import { defineCommand } from "../../command.js";
 import { ago, bytes } from "../../output/quantity.js";
+import { loadRepair } from "../../server-main.js";
 import { translateErrors } from "../repair/server-errors.js";
 import { readPieces, withSourceInErrors } from "./snapshot-input.js";
-import { tryRestore } from "./trial-restore.js";
 
 /** `quorate snapshot verify FILE`: checks that a snapshot is complete and not corrupted. */
 export const snapshotVerify = defineCommand({
   name: "snapshot verify",
   summary: "Check the integrity of a snapshot, and show its origin",
   details:
-    "Verifies the file's checksum, and restores it into a temporary directory (TMPDIR), which takes as much space and memory as a restore. Without @quorate/server or that space, it warns and verifies only the checksum. Exits with 1 if the file is truncated or corrupt.",
+    "Verifies the file's checksum, and every row of its state. That takes little memory, and as much space in TMPDIR as the file. Without @quorate/server or that space, it warns and verifies only the checksum. Exits with 1 if the file is truncated or corrupt.",
   local: "prints",
   positionals: { file: { describe: "The snapshot; - for stdin", required: true, completes: "file" } },
   examples: [["quorate snapshot verify nightly.snapshot", "Show the snapshot's size, revision and date"]],
@@ -25,7 +25,7 @@ export const snapshotVerify = defineCommand({
     const { header, obstacle } = await withSourceInErrors(file, async () => {
       const pieces = checkPieces();
       try {
-        const obstacle = await translateErrors(() => tryRestore(file, pieces));
+        const obstacle = await translateErrors(() => verifyState(file, pieces));
         while (!(await pieces.next()).done);
         return { header: reader.end(), obstacle };
       } finally {
@@ -42,3 +42,25 @@ export const snapshotVerify = defineCommand({
     );
   },
 });
+
+/** Returns why the state could not be verified, if so. The remaining input is then left unread. */
+async function verifyState(from: string, pieces: AsyncIterator<Uint8Array>): Promise<string | undefined> {
+  // This iterator has no `return` method, so that a failure does not close the input.
+  const borrowed = { [Symbol.asyncIterator]: () => ({ next: () => pieces.next() }) };
+  let isLoaded = false;
+  try {
+    const repair = await loadRepair();
+    isLoaded = true;
+    if (await repair.verifySnapshot(from, borrowed)) return undefined;
+    return "its rows are intact, but the version that saved it did not count them: restore it to be sure";
+  } catch (error) {
+    if (error instanceof Error && (!isLoaded || isMachineLimitation(error))) return error.message;
+    throw error;
+  }
+}
+
+/** Matches errors by name, because the server's bundle has its own copies of the classes. */
+function isMachineLimitation({ name, code, syscall }: NodeJS.ErrnoException): boolean {
+  if (["SqliteMissing", "UnsupportedPlatform", "NotEnoughSpace"].includes(name)) return true;
+  return syscall !== undefined || code === "SQLITE_FULL";
+}

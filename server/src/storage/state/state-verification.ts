@@ -1,7 +1,7 @@
 import type { Database } from "better-sqlite3";
 import { hashOfSettings } from "../../state-machine/settings-hash.js";
 import { storageBounds } from "../bounds.js";
-import { CorruptData, NotEnoughSpace } from "../errors.js";
+import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../errors.js";
 import { findOsError } from "../os-error.js";
 import { damageOf } from "../sqlite.js";
 import type { RowContent } from "./change-row.js";
@@ -134,7 +134,8 @@ export function withDamageDetection<Result>(file: string, work: () => Result): R
     return work();
   } catch (thrown) {
     const cause = damageOf(file, thrown);
-    const isExplained = [CorruptData, Interrupted, NotEnoughSpace].some((kind) => cause instanceof kind);
+    const explained = [CorruptData, Interrupted, NotEnoughSpace, UnusableDataDirectory];
+    const isExplained = explained.some((kind) => cause instanceof kind);
     if (isExplained || findOsError(cause) !== undefined) throw cause;
     throw new CorruptData(`${file} is damaged: ${String(cause)}`, { cause });
   }
