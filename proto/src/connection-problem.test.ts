@@ -33,7 +33,7 @@ it.each([
   ],
   ...["Failed to connect", "Error: read ECONNRESET", "Error: write EPIPE"].map((error) => [
     `No connection established. Last error: ${error} (2026-01-02T03:04:05.678Z). Resolution note: `,
-    "the connection was closed immediately: the server rejected the client certificate, which may be revoked, or it is stopping",
+    "the connection was closed immediately: the server is starting or stopping. If it uses TLS, it may have rejected the client certificate",
   ]),
   [
     "No connection established. Last error: closed unanswered without TLS (2026-01-02T03:04:05.678Z). Resolution note: ",
@@ -45,6 +45,11 @@ it.each([
   ["a node said ECONNREFUSED", "a node said ECONNREFUSED"],
 ])("explains the connection error %j as %j", (details, told) => {
   expect(connectionProblem(details)).toBe(told);
+});
+
+it("suspects a revocation only if the client has a certificate", () => {
+  const details = "No connection established. Last error: Error: read ECONNRESET";
+  expect(connectionProblem(details, Date.now() + 60_000)).toContain("which may be revoked");
 });
 
 it("names the missing client certificate if a reset has overtaken the server's alert", () => {

@@ -38,17 +38,17 @@ const LOST = /^(?:Connection dropped|(?:Write error: )?(?:read|write) (?:ECONNRE
 /**
  * Explains a connection failure, given the details of a gRPC status. Unrecognized details are returned with
  * the timestamp and notes that grpc-js adds removed. `expiresMs` is when the client's certificate expires,
- * because a server does not say why it rejects one, or "none" if a TLS client has no certificate.
+ * because a server does not say why it rejects one, or "none" if a TLS client has no certificate. It is
+ * undefined if the client may not use TLS at all.
  */
-export function connectionProblem(
-  details: string,
-  expiresMs: number | "none" = Number.POSITIVE_INFINITY,
-): string {
+export function connectionProblem(details: string, expiresMs?: number | "none"): string {
   if (/^No connection established|^Name resolution failed/.test(details)) {
     const [pattern, meaning, mayBeExpiry] = meanings.find(([found]) => found.test(details)) ?? [];
     if (pattern === CLOSED_AT_ONCE && expiresMs === "none")
       return "the connection was closed immediately: the server is stopping, or it requires a client certificate, but none was presented";
-    if (mayBeExpiry && expiresMs !== "none" && expiresMs <= Date.now()) {
+    if (pattern === CLOSED_AT_ONCE && expiresMs === undefined)
+      return "the connection was closed immediately: the server is starting or stopping. If it uses TLS, it may have rejected the client certificate";
+    if (mayBeExpiry && typeof expiresMs === "number" && expiresMs <= Date.now()) {
       return `the client certificate has expired (${new Date(expiresMs).toISOString()}): renew it. A running application gets the new one if \`tls\` is a function`;
     }
     if (meaning !== undefined) return meaning;

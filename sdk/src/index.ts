@@ -44,6 +44,7 @@ export type {
   NodeReport,
 } from "./cluster/node-report.js";
 export type { NodeRole, NodeStatus } from "./cluster/node-status.js";
+export type { SurveyedMember, SurveyOptions } from "./cluster/surveyed-member.js";
 export type { TlsOptions, TlsProvider } from "./endpoints/tls-source.js";
 export type { LockContender, LockWait } from "./errors/lock-wait.js";
 export * from "./errors/quorate-error.js";

@@ -13,6 +13,7 @@ import { addAuthService } from "./api/native/auth/auth-service.js";
 import { services } from "./api/native/calls.js";
 import { addClusterService, type ClusterIdentity } from "./api/native/cluster/cluster-service.js";
 import { inspection } from "./api/native/cluster/inspection.js";
+import { memberQuery } from "./api/native/cluster/member-query.js";
 import { Heartbeats } from "./api/native/heartbeats.js";
 import { addKvService } from "./api/native/kv-service.js";
 import { addLeaseService } from "./api/native/lease-service.js";
@@ -79,7 +80,8 @@ export class ClientServices {
   constructor(parts: ClientServicesParts) {
     const { node, options, logger, identity, auditSink, issuer, tracer } = parts;
     const isToken = (text: string): boolean => node.machine.auth.token(hashOf(text)) !== undefined;
-    const audit = auditSink === undefined ? undefined : new Audit(auditSink, () => node.name, isToken);
+    const isKept = (): boolean => identity.auditLog() !== "";
+    const audit = auditSink && new Audit(auditSink, () => node.name, isToken, isKept);
     const thresholdMs = options.slowRequestMs || Number.POSITIVE_INFINITY;
     const requestLog = new RequestLog({ thresholdMs, logger, settling: () => node.settling });
     const operations = new Operations(node, bounds.minRevisionWaitMs, { audit, tracer, requestLog });
@@ -112,28 +114,28 @@ export class ClientServices {
       directory: options.dataDir,
       serverVersion: identity.version,
     });
+    this.inspect = inspection(node, operations.state, identity, this.sessions);
+    const query = memberQuery(node, this.inspect, (peer) => node.peerCalls.link(peer));
     const methods = new Map([
       ...addAuthService(server, operations.state, callers, this.#accounts),
       ...addKvService(server, operations),
       ...addLeaseService(server, operations, this.sessions),
       ...addSpaceService(server, operations),
-      ...addClusterService(server, node, operations, identity, callers, backups, clientCount),
+      ...addClusterService(server, node, operations, identity, callers, backups, clientCount, query),
     ]);
     addReflectionService(this.#grpc, [...services, Health]);
     this.endHealth = addHealthService(this.#grpc, {
       services: services.map(({ typeName }) => typeName),
       isReady: () => node.readiness.ready && callers.unreadyReason === undefined,
     });
-    this.inspect = inspection(node, operations.state, identity, this.sessions);
     this.console = new ConsoleOpening({
       node,
       methods,
       operations,
       guard,
       clusterId: identity.clusterId,
-      auditLog: options.auditLog,
-      inspect: this.inspect,
-      link: (peer) => node.peerCalls.link(peer),
+      auditLog: identity.auditLog,
+      query,
       logins: this.#accounts.logins,
       mode: options.console,
       ...clientRestrictions(options),

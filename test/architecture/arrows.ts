@@ -68,6 +68,7 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
       "codec",
       "state-machine",
       "raft",
+      "transport",
       "options",
       "bounds",
       "version",

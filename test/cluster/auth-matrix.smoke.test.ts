@@ -106,6 +106,7 @@ const cluster: Rows<typeof ClusterService> = {
   report: { request: {}, letIn: administrators },
   logLevel: { request: {}, letIn: administrators },
   searchAudit: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
+  survey: { request: { detailed: true }, letIn: users },
   timeline: { request: {}, letIn: users },
   join: { request: {}, letIn: everybody, refusal: "MEMBERSHIP_REFUSED" },
 };

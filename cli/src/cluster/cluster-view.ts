@@ -1,6 +1,6 @@
 import { hostOf } from "@quorate/common/address";
 import { type Leadership, leadershipOf } from "@quorate/common/health/survey";
-import type { Member, NodeStatus } from "@quorate/sdk";
+import type { Member, NodeStatus, SurveyedMember } from "@quorate/sdk";
 
 /**
  * A node's role, if known. An `unheard` node receives the leader's messages, but its responses do not reach
@@ -13,6 +13,7 @@ export interface NodeLine {
   readonly name: string | null;
   readonly endpoint: string;
   readonly role: NodeRole;
+  readonly version: string | null;
   readonly term: number | null;
   readonly revision: number | null;
   readonly appliedIndex: number | null;
@@ -24,6 +25,8 @@ export interface NodeLine {
   readonly memoryLow: boolean | null;
   /** A human-readable reason why the node is unreachable; null if it responded. */
   readonly problem: string | null;
+  /** The member's peer address, if `problem` is that of another node which has tried to reach it there. */
+  readonly askedAt?: string;
 }
 
 /** An endpoint's status response, or the reason why the request failed. */
@@ -37,15 +40,21 @@ export interface ClusterView {
   readonly leadership: Leadership;
 }
 
-/** Combines the member list and the status responses. `members` is empty if the list is unavailable. */
+/**
+ * Combines the member list and the status responses. `members` is empty if the list is unavailable.
+ * `relayed` is what one of the nodes has reported about the members.
+ */
 export function viewOf(
   members: readonly Member[],
   responses: ReadonlyMap<string, StatusResult>,
+  relayed: readonly SurveyedMember[] = [],
 ): ClusterView {
+  const direct = [...responses.values()].filter(isStatus);
+  const others = relayed.filter(({ name }) => !direct.some((status) => status.name === name));
   return {
-    nodes: nodeLines(members, responses),
+    nodes: nodeLines(members, responses, others),
     strangers: strangers(members, responses),
-    leadership: leadershipOf(members, [...responses.values()].filter(isStatus)),
+    leadership: leadershipOf(members, [...direct, ...others.flatMap(({ status }) => status ?? [])]),
   };
 }
 
@@ -53,20 +62,29 @@ export function viewOf(
  * Builds one row per node. An unreachable endpoint that no member advertises gets a row only if the member
  * list is unavailable. See {@link strangers}.
  */
-function nodeLines(members: readonly Member[], responses: ReadonlyMap<string, StatusResult>): NodeLine[] {
+function nodeLines(
+  members: readonly Member[],
+  responses: ReadonlyMap<string, StatusResult>,
+  relayed: readonly SurveyedMember[],
+): NodeLine[] {
   const lines: NodeLine[] = [];
   const listed: NodeStatus[] = [];
   for (const [endpoint, status] of responses) {
     if (!isStatus(status) || listed.some((other) => isSameNode(other, status))) continue;
     listed.push(status);
-    const { name, term, revision, appliedIndex, historyId, diskLow, memoryLow } = status;
-    const role = status.unheard ? "unheard" : status.role;
-    const progress = { term, revision, appliedIndex, history: historyId ?? null };
-    lines.push({ name, endpoint, role, ...progress, diskLow, memoryLow, problem: null });
+    lines.push(statusLine(endpoint, status));
   }
-  for (const { name, clientEndpoint } of members) {
+  // Otherwise the caller's own failure may only show that the endpoints are meant for another network.
+  const reachesAdvertised = lines.every(({ name, endpoint }) =>
+    members.some((member) => member.name === name && member.clientEndpoint === endpoint),
+  );
+  for (const { name, clientEndpoint: endpoint, peerAddress } of members) {
     if (listed.some((status) => status.name === name)) continue;
-    lines.push(unreachableLine(name, clientEndpoint, whyUnreachable(responses.get(clientEndpoint))));
+    const { status, problem } = relayed.find((each) => each.name === name) ?? {};
+    if (status !== undefined) lines.push(statusLine(endpoint, status));
+    else if (problem !== undefined && endpoint !== "" && !reachesAdvertised)
+      lines.push({ ...unreachableLine(name, endpoint, problem), askedAt: peerAddress });
+    else lines.push(unreachableLine(name, endpoint, whyUnreachable(responses.get(endpoint))));
   }
   const named = lines.sort((a, b) => compareNames(a.name ?? "", b.name ?? ""));
   if (members.length > 0) return named;
@@ -74,6 +92,13 @@ function nodeLines(members: readonly Member[], responses: ReadonlyMap<string, St
     isStatus(response) ? [] : unreachableLine(null, endpoint, response.problem),
   );
   return [...named, ...silent];
+}
+
+function statusLine(endpoint: string, status: NodeStatus): NodeLine {
+  const { name, version, term, revision, appliedIndex, historyId, diskLow, memoryLow } = status;
+  const role = status.unheard ? "unheard" : status.role;
+  const progress = { term, revision, appliedIndex, history: historyId ?? null };
+  return { name, endpoint, role, version, ...progress, diskLow, memoryLow, problem: null };
 }
 
 /** Nodes of other clusters may have the same name. A node may get its history ID between two responses. */
@@ -120,6 +145,7 @@ export function isStatus(response: StatusResult): response is NodeStatus {
 }
 
 const nothing = {
+  version: null,
   term: null,
   revision: null,
   appliedIndex: null,

@@ -1,6 +1,6 @@
 import type { Member, Quorate } from "@quorate/sdk";
-import { fetchStatuses } from "./cluster-status.js";
 import { isStatus, whyUnreachable } from "./cluster-view.js";
+import { fetchStatuses } from "./node-statuses.js";
 
 /** A member, with an endpoint at which it has responded or the reason why it has not. */
 export type ReachedMember = { readonly name: string } & (

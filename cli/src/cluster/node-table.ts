@@ -17,6 +17,7 @@ const columns: readonly Column[] = [
   { heading: "REVISION", align: "right" },
   { heading: "APPLIED", align: "right", optional: true },
   { heading: "HISTORY", align: "left", optional: true },
+  { heading: "VERSION", align: "left" },
 ];
 
 /** Formats the nodes as a table, highlighting the leader and unreachable nodes. */
@@ -27,7 +28,7 @@ export function nodeTable(nodes: readonly NodeLine[], { columns: widthMax, color
       node.name ?? "-",
       node.endpoint === "" ? "-" : node.endpoint,
       node.role,
-      ...[node.term, node.revision, node.appliedIndex, node.history].map((value) =>
+      ...[node.term, node.revision, node.appliedIndex, node.history, node.version].map((value) =>
         value === null ? "-" : String(value),
       ),
     ]),

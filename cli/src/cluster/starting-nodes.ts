@@ -1,8 +1,9 @@
 import type { StartingNode } from "@quorate/common/health/survey";
 import type { TlsOptions } from "@quorate/sdk";
-import type { ClusterView } from "./cluster-view.js";
+import { isStatus } from "./cluster-view.js";
 import { get, getWithUpgrade, RejectedCertificate, readinessReason, unverifiedStatus } from "./http-port.js";
 import { httpUrlOf } from "./node-addresses.js";
+import type { Survey } from "./survey.js";
 
 /** The timeout of each request, in milliseconds. After it, a node just counts as unreachable. */
 const TIMEOUT_MS = 2_000;
@@ -16,20 +17,18 @@ const CLOSED_PORT_ERROR = /refused|closed|lost|reset/i;
  * asks the usual HTTP port of each closed endpoint, and returns the results by endpoint.
  */
 export async function startingNodes(
-  view: { readonly nodes: readonly Probed[] } & Pick<ClusterView, "strangers">,
+  { responses, strangers }: Pick<Survey, "responses" | "strangers">,
   tls: TlsOptions | undefined,
 ): Promise<Map<string, StartingNode>> {
-  const silent = view.nodes
-    .filter(({ problem }) => CLOSED_PORT_ERROR.test(problem ?? ""))
-    .map(({ endpoint }) => endpoint);
-  const found = [...silent, ...view.strangers].map(async (endpoint) => {
+  const closed = [...responses].flatMap(([endpoint, response]) =>
+    !isStatus(response) && CLOSED_PORT_ERROR.test(response.problem) ? endpoint : [],
+  );
+  const found = [...new Set([...closed, ...strangers])].map(async (endpoint) => {
     const node = await startingNodeAt(endpoint, tls).catch(() => undefined);
     return node === undefined ? [] : [[endpoint, node] as const];
   });
   return new Map((await Promise.all(found)).flat());
 }
-
-type Probed = Pick<ClusterView["nodes"][number], "endpoint" | "problem">;
 
 /** With other ports than the usual ones, the response may come from a node that has long been serving. */
 async function startingNodeAt(

@@ -1,103 +1,155 @@
-import type { NodeSurvey } from "@quorate/common/health/survey";
-import type { Member, NodeReport, NodeStatus, Quorate } from "@quorate/sdk";
+import type { ClockOffset, NodeSurvey } from "@quorate/common/health/survey";
+import type { Member, NodeReport, NodeStatus, Quorate, SurveyedMember } from "@quorate/sdk";
 import type { GlobalOptions } from "../arguments/global-options.js";
 import { hasCode } from "../errors/has-code.js";
-import { fetchStatuses, NODE_STATUS_TIMEOUT_MS } from "./cluster-status.js";
-import { type ClusterView, isStatus, type NodeLine, viewOf } from "./cluster-view.js";
+import { type ClusterView, isStatus, type NodeLine, type StatusResult, viewOf } from "./cluster-view.js";
+import { isLoopback } from "./node-addresses.js";
+import { fetchStatuses, NODE_STATUS_TIMEOUT_MS, problemOf } from "./node-statuses.js";
+
+/** How long a node may take to report on the others, in milliseconds. It waits two seconds for them. */
+const RELAY_TIMEOUT_MS = 3_000;
 
 /** The responses of one node, with the full types of the SDK. */
-export interface SurveyedNode extends NodeSurvey, Pick<NodeLine, "role"> {
+export interface SurveyedNode extends Omit<NodeSurvey, keyof NodeLine>, NodeLine {
   readonly status: NodeStatus | undefined;
   readonly report: NodeReport | undefined;
 }
 
 /** The state of a cluster's nodes, collected in one round of requests. */
-export interface Survey extends Omit<ClusterView, "nodes"> {
+export interface Survey extends ClusterView {
   /** The time of the survey on the monotonic clock, in milliseconds. */
   readonly atMs: number;
   readonly time: Date;
-  /** Empty if no node returned the member list. */
+  /** The latest list that a node has returned; empty if none has. */
   readonly members: readonly Member[];
+  /** Why a node that responds has not returned the list. */
+  readonly membersProblem: string | undefined;
   readonly nodes: readonly SurveyedNode[];
+  /** What each endpoint that was asked has responded. */
+  readonly responses: ReadonlyMap<string, StatusResult>;
 }
 
-/** Polls the state of every node in a cluster. Unreachable nodes do not cause an error. */
+type Reach = Pick<GlobalOptions, "endpoints" | "tls" | "token">;
+type Details = Pick<SurveyedNode, "report" | "clock" | "rejection">;
+
+/** What one node has reported about the members, and when it was asked. */
+interface Relayed extends Exchange {
+  readonly members: readonly SurveyedMember[];
+}
+
+/** When a request was sent and answered, in Unix milliseconds. */
+interface Exchange {
+  readonly sentAtMs: number;
+  readonly receivedAtMs: number;
+}
+
+/**
+ * Polls the state of every node in a cluster. It asks each node itself, which also works for one that is cut off
+ * from the others. For the members that it cannot reach, it asks a node that has responded. Unreachable nodes do
+ * not cause an error.
+ */
 export class Surveyor implements AsyncDisposable {
-  readonly #client: Quorate;
-  readonly #configured: readonly string[];
-  readonly #showsToken: boolean;
+  /** The client that sends the survey's requests. */
+  readonly client: Quorate;
+  readonly #reach: Reach;
   #members: readonly Member[] = [];
 
-  private constructor(client: Quorate, configured: readonly string[], showsToken: boolean) {
-    this.#client = client;
-    this.#showsToken = showsToken;
-    this.#configured = configured;
+  private constructor(client: Quorate, reach: Reach) {
+    this.client = client;
+    this.#reach = reach;
   }
 
-  static async open({
-    endpoints,
-    tls,
-    token,
-  }: Pick<GlobalOptions, "endpoints" | "tls" | "token">): Promise<Surveyor> {
+  static async open(reach: Reach): Promise<Surveyor> {
     const { connect } = await import("@quorate/sdk");
-    return new Surveyor(
-      await connect([...endpoints], { session: false, tls, token }),
-      endpoints,
-      token !== undefined,
-    );
+    const { endpoints, tls, token } = reach;
+    return new Surveyor(await connect([...endpoints], { session: false, tls, token }), reach);
   }
 
-  /** The client that sends the survey's requests. */
-  get client(): Quorate {
-    return this.#client;
-  }
+  /** With `detailed`, it also reads the nodes' reports, which may need an administrator. */
+  async poll({ detailed = true } = {}): Promise<Survey> {
+    const responses = new Map<string, StatusResult>();
+    await this.#askMembers(responses);
+    const statuses = [...responses].flatMap(([at, status]) => (isStatus(status) ? { at, ...status } : []));
+    const responder = statuses.find(({ leaderId }) => leaderId !== undefined) ?? statuses[0];
+    const membersProblem = responder && (await this.#listMembers(responder.at));
+    await this.#askMembers(responses);
 
-  async poll(): Promise<Survey> {
-    const client = this.#client;
-    const timeoutMs = NODE_STATUS_TIMEOUT_MS;
-    this.#members = await client.members({ timeoutMs }).catch(() => this.#members);
     const members = this.#members;
-    const advertised = members.map(({ clientEndpoint }) => clientEndpoint).filter((each) => each !== "");
     const [atMs, time] = [performance.now(), new Date()];
-    const responses = await fetchStatuses(client, [...new Set([...this.#configured, ...advertised])]);
-    const { nodes: lines, ...view } = viewOf(members, responses);
-    const nodes = lines.map(async ({ name, endpoint, role, problem }) => {
-      const response = responses.get(endpoint);
-      const status =
-        response !== undefined && isStatus(response) && response.name === name ? response : undefined;
-      const fetched = status === undefined ? undefined : await reportOf(client, endpoint);
-      const rejection = this.#showsToken ? fetched?.rejection : undefined;
-      return {
-        name,
-        endpoint,
-        role,
-        problem,
-        status,
-        report: fetched?.report,
-        clock: fetched?.clock,
-        rejection,
-      };
+    const direct = viewOf(members, responses).nodes.filter(({ role }) => role !== "unreachable");
+    const isComplete = members.every(({ name }) => direct.some((node) => node.name === name));
+    const [relayed, details] = await Promise.all([
+      isComplete || responder === undefined ? undefined : this.#relay(responder.at, detailed),
+      Promise.all((detailed ? direct : []).map(({ endpoint }) => this.#detailsOf(endpoint))),
+    ]);
+    const view = viewOf(members, responses, relayed?.members);
+    const nodes = view.nodes.map((line): SurveyedNode => {
+      const response = responses.get(line.endpoint);
+      const at = direct.findIndex(({ name, endpoint }) => name === line.name && endpoint === line.endpoint);
+      if (at >= 0 && response !== undefined && isStatus(response))
+        return { ...line, status: response, report: undefined, clock: undefined, ...details[at] };
+      const { status, report } = relayed?.members.find(({ name }) => name === line.name) ?? {};
+      const clock = relayed && report && clockOf(report, relayed);
+      return { ...line, status, report, clock, clientProblem: status && this.#clientProblem(line, response) };
     });
-    return { ...view, atMs, time, members, nodes: await Promise.all(nodes) };
+    return { ...view, atMs, time, members, membersProblem, nodes, responses };
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#client.close();
+    return this.client.close();
+  }
+
+  /** Adds the responses of the configured and advertised endpoints that have not been asked yet. */
+  async #askMembers(responses: Map<string, StatusResult>): Promise<void> {
+    const known = [...this.#reach.endpoints, ...this.#members.map(({ clientEndpoint }) => clientEndpoint)];
+    const unasked = [...new Set(known)].filter((endpoint) => endpoint !== "" && !responses.has(endpoint));
+    for (const [endpoint, response] of await fetchStatuses(this.client, unasked))
+      responses.set(endpoint, response);
+  }
+
+  /** Uses only an endpoint that has just responded, because another might hang. Returns why it failed, if so. */
+  async #listMembers(endpoint: string): Promise<string | undefined> {
+    const { connect } = await import("@quorate/sdk");
+    const { tls, token } = this.#reach;
+    await using client = await connect(endpoint, { session: false, tls, token });
+    try {
+      this.#members = await client.members({ timeoutMs: NODE_STATUS_TIMEOUT_MS });
+      return undefined;
+    } catch (error) {
+      return problemOf(endpoint, error);
+    }
+  }
+
+  async #relay(endpoint: string, detailed: boolean): Promise<Relayed | undefined> {
+    const sentAtMs = Date.now();
+    const members = await this.client
+      .survey(endpoint, { detailed, timeoutMs: RELAY_TIMEOUT_MS })
+      .catch(() => undefined);
+    return members && { members, sentAtMs, receivedAtMs: Date.now() };
+  }
+
+  async #detailsOf(endpoint: string): Promise<Partial<Details>> {
+    const sentAtMs = Date.now();
+    try {
+      const report = await this.client.report(endpoint, { timeoutMs: NODE_STATUS_TIMEOUT_MS });
+      return { report, clock: clockOf(report, { sentAtMs, receivedAtMs: Date.now() }) };
+    } catch (error) {
+      const isRejected = this.#reach.token !== undefined && hasCode(error, "UNAUTHENTICATED");
+      return isRejected ? { rejection: error.message } : {};
+    }
+  }
+
+  /** A loopback endpoint is not meant for a caller that reaches the cluster at other addresses. */
+  #clientProblem({ endpoint }: NodeLine, response: StatusResult | undefined): NodeSurvey["clientProblem"] {
+    const { endpoints } = this.#reach;
+    if (response === undefined || isStatus(response)) return undefined;
+    if (isLoopback(endpoint) && !endpoints.some(isLoopback)) return undefined;
+    return { problem: response.problem, isConfigured: endpoints.includes(endpoint) };
   }
 }
 
-async function reportOf(
-  client: Quorate,
-  endpoint: string,
-): Promise<Partial<Pick<SurveyedNode, "report" | "clock" | "rejection">>> {
-  const sentAtMs = Date.now();
-  try {
-    const report = await client.report(endpoint, { timeoutMs: NODE_STATUS_TIMEOUT_MS });
-    const receivedAtMs = Date.now();
-    // The node read its clock at some point between the request and the response.
-    const errorMs = (receivedAtMs - sentAtMs) / 2;
-    return { report, clock: { aheadMs: report.time.getTime() - sentAtMs - errorMs, errorMs } };
-  } catch (error) {
-    return hasCode(error, "UNAUTHENTICATED") ? { rejection: error.message } : {};
-  }
+/** The node read its clock at some point between the request and the response. */
+function clockOf(report: NodeReport, { sentAtMs, receivedAtMs }: Exchange): ClockOffset {
+  const errorMs = (receivedAtMs - sentAtMs) / 2;
+  return { aheadMs: report.time.getTime() - sentAtMs - errorMs, errorMs };
 }

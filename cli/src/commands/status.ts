@@ -2,10 +2,10 @@ import { startingProblem } from "@quorate/common/health/starting-checks";
 import { parseDurationMs } from "../arguments/duration.js";
 import { currentTls } from "../arguments/global-options.js";
 import { resolveConnection, withheldSettings } from "../client/reserved.js";
-import { clusterStatus } from "../cluster/cluster-status.js";
 import { hasResponded, waitForLeader } from "../cluster/leader-wait.js";
 import { nodeTable } from "../cluster/node-table.js";
 import { startingNodes } from "../cluster/starting-nodes.js";
+import { Surveyor } from "../cluster/survey.js";
 import { defineCommand } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
@@ -14,7 +14,7 @@ import { count } from "../output/quantity.js";
 /** `quorate status`: shows the role and progress of each node. Exits with code 3 if there is no leader. */
 export const status = defineCommand({
   name: "status",
-  summary: "Show every node: role, term, revision; exits 3 if there is no leader",
+  summary: "Show every node: role, term, revision, version; exits 3 if there is no leader",
   options: {
     wait: {
       type: "string",
@@ -25,22 +25,23 @@ export const status = defineCommand({
   examples: [
     [
       "quorate status --output json",
-      'Print JSON of the form {"nodes": [{name, endpoint, role, term, revision, appliedIndex, history, diskLow, memoryLow, problem}], "strangers": [endpoint]}',
+      'Print JSON of the form {"nodes": [{name, endpoint, role, version, term, revision, appliedIndex, history, diskLow, memoryLow, problem}], "strangers": [endpoint]}',
     ],
   ],
   async run({ wait }, { terminal, output, options: given }) {
     const waitMs = wait === undefined ? 0 : parseDurationMs("wait", wait);
     const options = await resolveConnection(given);
-    const cluster = await waitForLeader(() => clusterStatus(options), waitMs);
+    await using surveyor = await Surveyor.open(options);
+    const cluster = await waitForLeader(() => surveyor.poll({ detailed: false }), waitMs);
     const { strangers, leadership, membersProblem } = cluster;
     const starting = await startingNodes(cluster, currentTls(options));
     const ifStarting = (endpoint: string): string | undefined => {
       const found = starting.get(endpoint);
       return found && startingProblem(found);
     };
-    const nodes = cluster.nodes.map((node) => ({
-      ...node,
-      problem: ifStarting(node.endpoint) ?? node.problem,
+    const nodes = cluster.nodes.map(({ status, report, clock, clientProblem, askedAt, ...line }) => ({
+      ...line,
+      problem: line.problem && (ifStarting(line.endpoint) ?? line.problem),
     }));
     output.document(
       { nodes, strangers },
@@ -50,13 +51,19 @@ export const status = defineCommand({
     for (const { name, endpoint, problem } of nodes) {
       if (problem !== null) terminal.error(`quorate: ${name ?? endpoint} cannot be reached: ${problem}`);
     }
-    if (membersProblem !== undefined) {
+    for (const { name, endpoint, clientProblem } of cluster.nodes) {
+      if (clientProblem?.isConfigured)
+        terminal.error(
+          `quorate: ${name} runs, but does not respond at ${endpoint}: ${clientProblem.problem}`,
+        );
+    }
+    if (membersProblem !== undefined && cluster.members.length === 0) {
       terminal.error(
         `quorate: only --endpoints are shown, because the member list is unavailable: ${membersProblem}`,
       );
     }
     for (const endpoint of leadership.state === "not-begun" ? [] : strangers) {
-      const advice = ifStarting(endpoint) ?? "remove it from --endpoints";
+      const advice = ifStarting(endpoint) ?? "unless its node is about to join, remove it from --endpoints";
       terminal.error(`quorate: ${endpoint} does not respond and is not in the member list: ${advice}`);
     }
     if (new Set(nodes.flatMap(({ history }) => history ?? [])).size > 1) {

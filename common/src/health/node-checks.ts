@@ -43,9 +43,9 @@ const blockedAdvice: Readonly<Record<string, string>> = {
     "Garbage collection takes longer the more the node stores. Delete unused keys, or use a faster machine.",
 };
 
-/** The finding for a node whose console serves keys without credentials. */
+/** The finding for a node whose console serves keys without credentials. Like the open client port, it takes `--insecure`. */
 export const exposedConsole: NodeFinding = {
-  severity: "risky",
+  severity: "note",
   check: "console",
   problem: "its console exposes all keys on the HTTP port without authentication",
   advice: "Run `quorate auth enable`. --console off or --http-tls-ca protects only the HTTP port.",

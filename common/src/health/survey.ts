@@ -101,6 +101,10 @@ export interface NodeSurvey {
   readonly clock: ClockOffset | undefined;
   /** Why the node rejected the caller's token; undefined if it did not. */
   readonly rejection?: string | undefined;
+  /** Where it has failed to respond, if that is not `endpoint`. */
+  readonly askedAt?: string | undefined;
+  /** Why a node that runs, as another one reports, does not respond to the caller at `endpoint`. */
+  readonly clientProblem?: { readonly problem: string; readonly isConfigured: boolean } | undefined;
 }
 
 /** A node that responds at its HTTP port, but has not opened its client port yet. */

@@ -20,6 +20,7 @@ import { raiseRevisionOptions } from "../cluster/arguments.js";
 import type { AuditOptions } from "../cluster/audit-page.js";
 import type { LogLevel } from "../cluster/cluster.js";
 import { importBatch } from "../cluster/import-batch.js";
+import type { SurveyOptions } from "../cluster/surveyed-member.js";
 import type { MutationId } from "../errors/quorate-error.js";
 import {
   deleteOptions,
@@ -61,6 +62,8 @@ const member = argument("member", nonEmptyText);
 const peerAddress = argument("peerAddress", nonEmptyText);
 
 const logLevel: Reader<LogLevel> = oneOf("trace", "debug", "info", "warn", "error", "fatal", "silent");
+
+const surveyOptions = optionsOf<SurveyOptions>({ ...callOptions.readers, detailed: flag });
 
 const auditOptions = optionsOf<AuditOptions>({
   ...callOptions.readers,
@@ -145,6 +148,7 @@ export const clientCalls = {
   observe: call("observe", key, options(observeOptions)),
   status: call("status", argument("endpoint", optional(oneEndpoint)), options(callOptions)),
   report: call("report", argument("endpoint", optional(oneEndpoint)), options(callOptions)),
+  survey: call("survey", argument("endpoint", optional(oneEndpoint)), options(surveyOptions)),
   logLevel: call(
     "logLevel",
     argument("level", optional(logLevel)),

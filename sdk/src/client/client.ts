@@ -503,6 +503,10 @@ export class QuorateClient extends Handle implements Quorate {
     return attempt(() => this.#cluster.logLevel(...clientCalls.logLevel(...args)));
   }
 
+  survey(...args: Parameters<Quorate["survey"]>): ReturnType<Quorate["survey"]> {
+    return attempt(() => this.#cluster.survey(...clientCalls.survey(...args)));
+  }
+
   timeline(...args: Parameters<Quorate["timeline"]>): ReturnType<Quorate["timeline"]> {
     return attempt(() => this.#cluster.timeline(...clientCalls.timeline(...args)));
   }

@@ -28,7 +28,7 @@ const unfenced = {
   "changes no key": `
     get list walk history stat watch outcome until cache config discover who leader observe fenced ids queue
     lockManager lease leases leaseStatus leaseKeys grantLease keepLeaseAlive saveLeases restoreLease renewLock
-    status report audit logLevel timeline members addMember promoteMember updateMember replaceMember removeMember
+    status report survey audit logLevel timeline members addMember promoteMember updateMember replaceMember removeMember
     transferLeadership saveSnapshot raiseRevision
     queue.sendOp queue.count message.text message.json lockManager.query
     config.onChange config.onProblem config.versions config.diff config.close`,

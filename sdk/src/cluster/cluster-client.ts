@@ -11,6 +11,7 @@ import { type Member, memberOf } from "./member.js";
 import { MemberRefresh } from "./member-refresh.js";
 import { type NodeReport, nodeReport } from "./node-report.js";
 import { type NodeStatus, nodeStatus } from "./node-status.js";
+import { type SurveyedMember, type SurveyOptions, surveyedMember } from "./surveyed-member.js";
 
 const service = grpcServiceDefinition(ClusterService);
 
@@ -65,6 +66,15 @@ export class ClusterClient implements Cluster {
       unbound: true,
     };
     return nodeReport(await this.#unary.call(call, options, endpoint));
+  }
+
+  async survey(
+    endpoint: string | undefined,
+    { detailed = false, ...options }: SurveyOptions,
+  ): Promise<SurveyedMember[]> {
+    const request = { $typeName: "quorate.v1.SurveyRequest" as const, detailed };
+    const call = { method: service.survey, request, mutation: false, unbound: true };
+    return (await this.#unary.call(call, options, endpoint)).members.map(surveyedMember);
   }
 
   async logLevel(

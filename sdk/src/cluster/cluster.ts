@@ -4,6 +4,7 @@ import type { ImportBatch } from "./import-batch.js";
 import type { Member } from "./member.js";
 import type { NodeReport } from "./node-report.js";
 import type { NodeStatus } from "./node-status.js";
+import type { SurveyedMember, SurveyOptions } from "./surveyed-member.js";
 
 /** The lowest severity that a node logs; with `silent` it logs nothing. */
 export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal" | "silent";
@@ -27,6 +28,11 @@ export interface Cluster {
    * administrator if authentication is enabled. Works without a quorum.
    */
   report(endpoint?: string, options?: CallOptions): Promise<NodeReport>;
+  /**
+   * Returns the status of every member, as the node at `endpoint`, or any reachable node, obtains it from them.
+   * The client need not reach the others. Works without a quorum.
+   */
+  survey(endpoint?: string, options?: SurveyOptions): Promise<SurveyedMember[]>;
   /**
    * Returns the log level of the node at `endpoint`, or of any reachable node. If `level` is given, sets it
    * until the node restarts. Requires an administrator if authentication is enabled.
@@ -95,7 +101,7 @@ export interface Cluster {
    * Downloads a physical backup, which includes every write acknowledged before the iteration starts. The
    * pieces, in order, are the file that `quorate snapshot verify` and `restore` read. `timeoutMs` limits each
    * wait for the node, not the whole download. Leaving the loop cancels it, and so does reading nothing for a
-   * minute. Requires an administrator if the cluster has users.
+   * minute. Requires an administrator if the cluster has one.
    */
   saveSnapshot(options?: CallOptions): AsyncIterableIterator<SnapshotPiece>;
 }

@@ -13,6 +13,19 @@ describe("endpoints", () => {
   });
 });
 
+it.each([
+  ["q1:7400,q2:7400", false],
+  ["q1:7400,localhost:7410", true],
+  ["own-name:7400", true],
+])("a client that was given %s uses an advertised loopback endpoint: %s", (given, isUsed) => {
+  const pool = new EndpointPool(parseEndpoints(given), Math.random);
+  pool.learnMembers(["127.0.0.1:7420", "q4:7400"]);
+  expect([pool.endpoints.includes("127.0.0.1:7420"), pool.endpoints.includes("q4:7400")]).toEqual([
+    isUsed,
+    true,
+  ]);
+});
+
 describe("an endpoint pool", () => {
   const rotated = (pool: EndpointPool): string[][] => [
     pool.candidates(0),

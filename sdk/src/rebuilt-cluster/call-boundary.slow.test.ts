@@ -65,7 +65,17 @@ const unobservedCalls = [
   // The mutation may be another client's, from any history.
   "outcome",
   // The calls of operators say nothing about whether an instance works.
-  ...["status", "report", "logLevel", "timeline", "members", "addMember", "promoteMember", "updateMember"],
+  ...[
+    "status",
+    "report",
+    "survey",
+    "logLevel",
+    "timeline",
+    "members",
+    "addMember",
+    "promoteMember",
+    "updateMember",
+  ],
   ...["replaceMember", "removeMember", "transferLeadership", "importBatch", "saveSnapshot", "raiseRevision"],
   ...["saveLeases", "audit"],
   // It never rejects.

@@ -65,9 +65,8 @@ function nodeSurvey({
 }: Member): NodeSurvey {
   return {
     name,
-    // Report the peer address, because that is where the server requested the status. "" marks a member that
-    // has never joined.
-    endpoint: clientEndpoint === "" ? "" : peerAddress,
+    endpoint: clientEndpoint,
+    askedAt: peerAddress,
     problem: problem ?? null,
     status: status && statusInfo(name, status),
     report: report && reportInfo(report),

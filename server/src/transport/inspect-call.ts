@@ -13,7 +13,7 @@ const { inspect: method } = grpcServiceDefinition(PeerService);
 /** Returns the status of this node. */
 export type Inspect = (request: InspectRequest) => Promise<InspectResponse>;
 
-/** Registers the read-only RPC with which other members' consoles query this node. */
+/** Registers the read-only RPC with which other members query this node. */
 export function addInspectionService(server: Server, admission: AdmissionState, inspect: Inspect): void {
   const handle: handleUnaryCall<InspectRequest, InspectResponse> = (call, callback) => {
     const caller = identify(call, admission);

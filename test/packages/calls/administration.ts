@@ -8,6 +8,7 @@ export async function cluster({ quorate, sdk }: Context): Promise<void> {
   equal(await quorate.logLevel("warn"), "warn");
   equal((await quorate.audit("/", { recursive: true })).kept, false);
   ok(Array.isArray(await quorate.timeline()));
+  ok((await quorate.survey()).every(({ status }) => status !== undefined));
   const pieces = await collect(quorate.saveSnapshot());
   equal(Buffer.concat(pieces.map(({ data }) => data)).length, pieces[0]?.totalBytes);
 

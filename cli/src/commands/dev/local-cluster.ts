@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { makeDirectory } from "@quorate/common/make-directory";
 import { shellWord } from "@quorate/common/shell-word";
-import { fetchStatuses } from "../../cluster/cluster-status.js";
 import { type NodeLine, unreachableLine, viewOf } from "../../cluster/cluster-view.js";
+import { fetchStatuses } from "../../cluster/node-statuses.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { ignoreNewFolder } from "../../files/git-ignore.js";

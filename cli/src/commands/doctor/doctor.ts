@@ -116,6 +116,15 @@ async function nodeDiagnosis(node: string, options: GlobalOptions): Promise<Diag
   return { findings, nodes: [node], serves: !findings.some(({ severity }) => severity === "wrong") };
 }
 
+/** Turns the same finding about several nodes into one. */
+function merged(findings: readonly Finding[]): Finding[] {
+  const groups = Map.groupBy(findings, (each) => JSON.stringify({ ...each, node: each.node === null }));
+  return [...groups.values()].flatMap((group) => {
+    const node = group.flatMap((each) => each.node ?? []).join(", ") || null;
+    return group.slice(0, 1).map((first) => ({ ...first, node }));
+  });
+}
+
 function diagnosisLines(
   findings: readonly Finding[],
   nodes: readonly string[],
@@ -124,7 +133,7 @@ function diagnosisLines(
 ): string[] {
   const paint = { wrong: colors.red, risky: colors.yellow, note: colors.cyan } as const;
   const indent = " ".repeat(severityLabels.risky.length + 2);
-  const lines = findings.flatMap(({ severity, node, problem, advice }) => {
+  const lines = merged(findings).flatMap(({ severity, node, problem, advice }) => {
     const about = node === null ? problem : `${node}: ${problem}`;
     const [first = "", ...more] = wrapped(about, columns - indent.length);
     return [

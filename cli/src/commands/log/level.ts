@@ -1,7 +1,7 @@
 import type { LogLevel, Quorate } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
-import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
 import { type ReachedMember, reachMembers } from "../../cluster/member-endpoints.js";
+import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/node-statuses.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";

@@ -37,7 +37,7 @@ export const memberAdd = defineCommand({
     });
     const next = argv.promote
       ? "It is promoted automatically once it has kept up for ten seconds"
-      : `Then, when it has caught up: quorate member promote ${member.name}`;
+      : `With --auto-replace, as from \`quorate init\` or under Compose, it becomes a voter by itself. Otherwise, when it has caught up: quorate member promote ${member.name}`;
     context.output.document(
       { member: memberJson(member), start },
       () =>

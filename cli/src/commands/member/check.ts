@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseDurationMs } from "../../arguments/duration.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { resolveConnection } from "../../client/reserved.js";
-import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
+import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/node-statuses.js";
 import { Surveyor } from "../../cluster/survey.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -18,7 +18,7 @@ export const memberCheck = defineCommand({
   name: "member check",
   summary: "Check whether a member can be stopped, or its data deleted, without losing the quorum",
   details:
-    "Exits with 0 if the other voters are a majority that is ready and has every committed write; otherwise it says why not, and exits with 1. It exits with 2 if the cluster has no such member. To delete the data of a ready voter, every other member must be ready too. The command changes nothing and reserves nothing, so act on one member at a time. It must reach every node. To repair a cluster that has no quorum, leave it out.",
+    "Exits with 0 if the other voters are a majority that is ready and has every committed write; otherwise it says why not, and exits with 1. It exits with 2 if the cluster has no such member. To delete the data of a ready voter, every other member must be ready too. The command changes nothing and reserves nothing, so act on one member at a time. One reachable node is enough. To repair a cluster that has no quorum, leave it out.",
   positionals: {
     member: { describe: "The member's name or ID; without it, any one member", completes: "member" },
   },
@@ -55,11 +55,11 @@ export const memberCheck = defineCommand({
         `there is no member "${argv.member}"; the members are ${names}`,
       );
     }
-    let earlier = await surveyor.poll();
+    let earlier = await surveyor.poll({ detailed: false });
     let obstacles: string[] = [];
     for (;;) {
       await sleep(SAMPLE_INTERVAL_MS);
-      const [now, reported] = [await surveyor.poll(), obstacles.join("; ")];
+      const [now, reported] = [await surveyor.poll({ detailed: false }), obstacles.join("; ")];
       obstacles = obstaclesTo(departure, earlier, now);
       if (obstacles.length === 0 || performance.now() >= deadlineMs) break;
       if (obstacles.join("; ") !== reported) terminal.error(`quorate: waiting: ${obstacles.join("; ")}`);

@@ -8,6 +8,7 @@ import { type Call, local } from "../../operations/calls.js";
 import { outcomeOf, RequestError } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import { revisionAtTime } from "../../operations/revision-times.js";
+import type { MemberQuery } from "../native/cluster/member-query.js";
 import { acquisitions } from "./acquisitions.js";
 import { auditRecords } from "./audit-records.js";
 import { children } from "./children.js";
@@ -35,20 +36,20 @@ import { sessionClients } from "./session-clients.js";
 import { signIn } from "./sign-in.js";
 import { sizes } from "./sizes.js";
 import { subtreeChanges } from "./subtree-changes.js";
-import { type SurveySources, sessionAddresses, survey } from "./survey.js";
+import { sessionAddresses, survey } from "./survey.js";
 import { workGroups } from "./work-groups.js";
 
 /** The console's dependencies and configuration. */
 export interface ConsoleSettings
   extends ConsoleBackend,
-    SurveySources,
     Pick<GuardSettings, "clientsNeedCertificates" | "clientsAreLocal" | "hosts"> {
   readonly node: Pick<NodeInfo, "name" | "leader" | "status">;
   readonly logins: Pick<Logins, "end">;
   readonly mode: ConsoleMode;
   readonly clusterId: number;
   /** The file of the audit log; "" for none, "-" for stdout. */
-  readonly auditLog: string;
+  readonly auditLog: () => string;
+  readonly query: MemberQuery;
 }
 
 /** Maximum number of revision timestamps per response. */
@@ -97,7 +98,7 @@ export class Console {
     search: (given, { reader }) => search(given, reader),
     "KV/children": (given, { reader }) => children(given, reader),
     holdings: (given, { reader }) =>
-      holdings(given, reader, (ids) => sessionAddresses(this.#settings, reader, ids)),
+      holdings(given, reader, (ids) => sessionAddresses(this.#settings.query, reader, ids)),
     clients: (given, { caller }) => sessionClients(given, caller.user, this.#settings.operations.state),
     services: this.#finding(services),
     locks: this.#finding(locks),
@@ -137,10 +138,10 @@ export class Console {
         times: await state.afterApply((view) => wanted.map((revision) => view.timeOf(revision) ?? 0)),
       };
     },
-    survey: (_, { caller, reader }) => survey(this.#settings, reader, this.#isAdministrator(caller)),
+    survey: (_, { reader }) => survey(this.#settings.node.name, reader),
     audit: async (given, { reader }) => {
       const { administrator } = await reader.call(whoAmI, {});
-      if (administrator) return auditRecords(this.#settings.auditLog, given);
+      if (administrator) return auditRecords(this.#settings.auditLog(), given);
       throw new RequestError("PERMISSION_DENIED", "only an administrator may read the audit log");
     },
   };

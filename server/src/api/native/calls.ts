@@ -77,6 +77,7 @@ const cluster: Calls<typeof ClusterService> = {
   saveSnapshot: changes("administrator"),
   // The report reveals users and their addresses.
   report: local(reads("administrator")),
+  survey: local(reads("user")),
   logLevel: local(changes("administrator")),
   searchAudit: local(reads("administrator")),
   timeline: local(reads("user")),

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/cluster.proto.
  */
 export const file_quorate_v1_cluster: GenFile = /*@__PURE__*/
-  fileDesc("ChhxdW9yYXRlL3YxL2NsdXN0ZXIucHJvdG8SCnF1b3JhdGUudjEiFQoTU2F2ZVNuYXBzaG90UmVxdWVzdCJcChRTYXZlU25hcHNob3RSZXNwb25zZRIRCgRkYXRhGAEgASgMSACIAQESGAoLdG90YWxfYnl0ZXMYAiABKARIAYgBAUIHCgVfZGF0YUIOCgxfdG90YWxfYnl0ZXMiEQoPVGltZWxpbmVSZXF1ZXN0IjsKEFRpbWVsaW5lUmVzcG9uc2USJwoFbWFya3MYASADKAsyGC5xdW9yYXRlLnYxLlRpbWVsaW5lTWFyayJECgxUaW1lbGluZU1hcmsSEAoIcmV2aXNpb24YASABKAMSDwoHdGltZV9tcxgCIAEoAxIRCglhZnRlcl9nYXAYAyABKAgiQAoLUGluZ1JlcXVlc3QSDwoHY29uZmlybRgBIAEoCBIUCgdob2xkX21zGAIgASgNSACIAQFCCgoIX2hvbGRfbXMiHwoMUGluZ1Jlc3BvbnNlEg8KB2NsaWVudHMYASABKAQiDwoNU3RhdHVzUmVxdWVzdCLDBAoOU3RhdHVzUmVzcG9uc2USDAoEbmFtZRgBIAEoCRIRCgltZW1iZXJfaWQYAiABKAQSEgoKY2x1c3Rlcl9pZBgDIAEoBBIQCghlbmRwb2ludBgEIAEoCRIeCgRyb2xlGAUgASgOMhAucXVvcmF0ZS52MS5Sb2xlEgwKBHRlcm0YBiABKAQSEQoJbGVhZGVyX2lkGAcgASgEEhAKCHJldmlzaW9uGAggASgDEhoKEmNvbXBhY3RlZF9yZXZpc2lvbhgJIAEoAxIVCg1hcHBsaWVkX2luZGV4GAogASgEEhQKDGNvbW1pdF9pbmRleBgLIAEoBBISCgpzdGF0ZV9oYXNoGAwgASgJEg8KB3ZlcnNpb24YDSABKAkSEQoJa2V5X2NvdW50GA4gASgDEhMKC2xlYXNlX2NvdW50GA8gASgDEhcKD2xvZ19maXJzdF9pbmRleBgQIAEoBBITCgt3YXRjaF9jb3VudBgRIAEoAxIPCgd1bmhlYXJkGBIgASgIEhIKCmhpc3RvcnlfaWQYEyABKAkSEAoIZGlza19sb3cYFCABKAgSEgoKbWVtb3J5X2xvdxgVIAEoCBIPCgd0aW1lX21zGBYgASgDEg8KB3N0YWxsZWQYFyABKAgSFgoOdW5yZWFkeV9yZWFzb24YGCABKAkSEwoLY29uZmxpY3RpbmcYGSABKAgSFwoKZmlsZXNfbG9zdBgaIAEoCEgAiAEBEhEKCWNvbnRpbnVlcxgbIAMoCUINCgtfZmlsZXNfbG9zdCIQCg5NZW1iZXJzUmVxdWVzdCJUCg9NZW1iZXJzUmVzcG9uc2USIwoHbWVtYmVycxgBIAMoCzISLnF1b3JhdGUudjEuTWVtYmVyEhIKBXN0YWxlGAIgASgISACIAQFCCAoGX3N0YWxlIskBCgZNZW1iZXISEQoJbWVtYmVyX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSFAoMcGVlcl9hZGRyZXNzGAMgASgJEhcKD2NsaWVudF9lbmRwb2ludBgEIAEoCRIPCgdsZWFybmVyGAUgASgIEg4KBmxlYWRlchgGIAEoCBIOCgZmb3JtYXQYByABKA0SDAoEem9uZRgIIAEoCRIcCg9sZWFkZXJfcHJpb3JpdHkYCSABKA1IAIgBAUISChBfbGVhZGVyX3ByaW9yaXR5IjYKEEFkZE1lbWJlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRIUCgxwZWVyX2FkZHJlc3MYAiABKAkiNwoRQWRkTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiJgoUUHJvbW90ZU1lbWJlclJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIjsKFVByb21vdGVNZW1iZXJSZXNwb25zZRIiCgZtZW1iZXIYASABKAsyEi5xdW9yYXRlLnYxLk1lbWJlciI7ChNVcGRhdGVNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCRIUCgxwZWVyX2FkZHJlc3MYAiABKAkiOgoUVXBkYXRlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiJQoTUmVtb3ZlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkiKQoUUmVtb3ZlTWVtYmVyUmVzcG9uc2USEQoJbWVtYmVyX2lkGAEgASgEIiYKFFJlcGxhY2VNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSI7ChVSZXBsYWNlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiKwoZVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBIOCgZtZW1iZXIYASABKAkiTgoaVHJhbnNmZXJMZWFkZXJzaGlwUmVzcG9uc2USIgoGbGVhZGVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXISDAoEdGVybRgCIAEoBCI7ChRSYWlzZVJldmlzaW9uUmVxdWVzdBIQCghyZXZpc2lvbhgBIAEoAxIRCgljb250aW51ZXMYAiADKAkiKQoVUmFpc2VSZXZpc2lvblJlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgDIg8KDVJlcG9ydFJlcXVlc3Qi7QoKDlJlcG9ydFJlc3BvbnNlEg8KB3RpbWVfbXMYASABKAMSEQoJdXB0aW1lX21zGAIgASgDEg4KBmNwdV9tcxgDIAEoAxIUCgxtZW1vcnlfYnl0ZXMYBCABKAMSFwoKaGVhcF9zaGFyZRgFIAEoDUgAiAEBEhcKD2Rpc2tfZnJlZV9ieXRlcxgGIAEoAxIWCg5kaXNrX21pbl9ieXRlcxgHIAEoAxITCgtzcGFjZV9ieXRlcxgIIAEoAxIXCg9zcGFjZV9ieXRlc19tYXgYCSABKAMSEgoKbGVhc2VzX21heBgKIAEoAxIXCg9zZXNzaW9uX3N0cmVhbXMYCyABKAMSMwoMY2VydGlmaWNhdGVzGAwgAygLMh0ucXVvcmF0ZS52MS5DZXJ0aWZpY2F0ZVJlcG9ydBIqCgdiYWNrdXBzGA0gASgLMhkucXVvcmF0ZS52MS5CYWNrdXBzUmVwb3J0Ei8KCm9wZXJhdGlvbnMYDiADKAsyGy5xdW9yYXRlLnYxLk9wZXJhdGlvblJlcG9ydBIrCghmYWlsdXJlcxgPIAMoCzIZLnF1b3JhdGUudjEuRmFpbHVyZVJlcG9ydBIvCgpsb2dfd3JpdGVzGBAgASgLMhsucXVvcmF0ZS52MS5EdXJhdGlvbnNSZXBvcnQSMQoLbGVhZGVyc2hpcHMYEyADKAsyHC5xdW9yYXRlLnYxLkxlYWRlcnNoaXBSZXBvcnQSFgoOY2xpZW50X3dhdGNoZXMYFCABKAMSGgoSY2xpZW50X3dhdGNoZXNfbWF4GBUgASgDEiUKBXR1cm5zGBYgAygLMhYucXVvcmF0ZS52MS5UdXJuUmVwb3J0EhQKDGhlYXJ0YmVhdF9tcxgXIAEoDRIbChNlbGVjdGlvbl90aW1lb3V0X21zGBggASgNEh8KEmF1ZGl0X3JlY29yZHNfbG9zdBgZIAEoA0gBiAEBEhwKD2NvbnNvbGVfZXhwb3NlZBgaIAEoCEgCiAEBEhsKDmxvZ19wZW5kaW5nX21zGBsgASgDSAOIAQESHQoQYXBwbHlfcGVuZGluZ19tcxgcIAEoA0gEiAEBEiIKFWNoZWNrcG9pbnRfcGVuZGluZ19tcxgdIAEoA0gFiAEBEiYKBWxpbmtzGB4gASgLMhcucXVvcmF0ZS52MS5MaW5rc1JlcG9ydBIiChVyZXRhaW5lZF9yZXN1bHRfYnl0ZXMYHyABKANIBogBARImChlyZXRhaW5lZF9yZXN1bHRfYnl0ZXNfbWF4GCAgASgDSAeIAQESIQoUcmVhZHNfd2l0aG91dF9tZW1vcnkYISABKANICIgBARIeChFsb2dfbGluZXNfZHJvcHBlZBgiIAEoA0gJiAEBEjYKDWNvbmZpZ3VyYXRpb24YIyABKAsyHy5xdW9yYXRlLnYxLkNvbmZpZ3VyYXRpb25SZXBvcnQSJAoEbG9hZBgkIAEoCzIWLnF1b3JhdGUudjEuTG9hZFJlcG9ydEINCgtfaGVhcF9zaGFyZUIVChNfYXVkaXRfcmVjb3Jkc19sb3N0QhIKEF9jb25zb2xlX2V4cG9zZWRCEQoPX2xvZ19wZW5kaW5nX21zQhMKEV9hcHBseV9wZW5kaW5nX21zQhgKFl9jaGVja3BvaW50X3BlbmRpbmdfbXNCGAoWX3JldGFpbmVkX3Jlc3VsdF9ieXRlc0IcChpfcmV0YWluZWRfcmVzdWx0X2J5dGVzX21heEIXChVfcmVhZHNfd2l0aG91dF9tZW1vcnlCFAoSX2xvZ19saW5lc19kcm9wcGVkSgQIERASSgQIEhATUghzdWJ0cmVlc1IOcmVjZW50X2NoYW5nZXMiSQoTQ29uZmlndXJhdGlvblJlcG9ydBIyCgh3YXJuaW5ncxgBIAMoCzIgLnF1b3JhdGUudjEuQ29uZmlndXJhdGlvbldhcm5pbmciRgoUQ29uZmlndXJhdGlvbldhcm5pbmcSDQoFY2hlY2sYASABKAkSDwoHcHJvYmxlbRgCIAEoCRIOCgZhZHZpY2UYAyABKAkiOAoLTGlua3NSZXBvcnQSKQoIcHJvYmxlbXMYASADKAsyFy5xdW9yYXRlLnYxLkxpbmtQcm9ibGVtIj0KC0xpbmtQcm9ibGVtEgwKBHBlZXIYASABKAkSDwoHYWRkcmVzcxgCIAEoCRIPCgdwcm9ibGVtGAMgASgJIisKClR1cm5SZXBvcnQSDQoFY2F1c2UYASABKAkSDgoGY3B1X3VzGAIgASgDIskBChFDZXJ0aWZpY2F0ZVJlcG9ydBIMCgRwb3J0GAEgASgJEhIKCmV4cGlyZXNfbXMYAiABKAMSJQoYZm9yZWlnbl9yZXZvY2F0aW9uX2xpc3RzGAMgASgISACIAQESFAoHcmV2b2tlZBgEIAEoDUgBiAEBEhoKDWZpbGVzX3Byb2JsZW0YBSABKAlIAogBAUIbChlfZm9yZWlnbl9yZXZvY2F0aW9uX2xpc3RzQgoKCF9yZXZva2VkQhAKDl9maWxlc19wcm9ibGVtImQKDUJhY2t1cHNSZXBvcnQSEAoIZXZlcnlfbXMYASABKAMSEwoGYWdlX21zGAIgASgDSACIAQESEAoIZmFpbHVyZXMYAyABKAMSDwoHZmFpbGluZxgEIAEoCEIJCgdfYWdlX21zIl4KD09wZXJhdGlvblJlcG9ydBIMCgRuYW1lGAEgASgJEg0KBWNvdW50GAIgASgDEi4KCWR1cmF0aW9ucxgDIAEoCzIbLnF1b3JhdGUudjEuRHVyYXRpb25zUmVwb3J0IiwKDUZhaWx1cmVSZXBvcnQSDAoEY29kZRgBIAEoCRINCgVjb3VudBgCIAEoAyI0Cg9EdXJhdGlvbnNSZXBvcnQSEQoJYm91bmRzX3VzGAEgAygDEg4KBmNvdW50cxgCIAMoAyJcCgpMb2FkUmVwb3J0EicKB3NvdXJjZXMYASADKAsyFi5xdW9yYXRlLnYxLlNvdXJjZUxvYWQSJQoFdG90YWwYAiABKAsyFi5xdW9yYXRlLnYxLkxvYWRDb3VudHMicQoKU291cmNlTG9hZBIKCgJpZBgBIAEoAxIMCgR1c2VyGAIgASgJEhMKC2FwcGxpY2F0aW9uGAMgASgJEgwKBGhvc3QYBCABKAkSJgoGY291bnRzGAUgASgLMhYucXVvcmF0ZS52MS5Mb2FkQ291bnRzIlcKCkxvYWRDb3VudHMSDQoFcmVhZHMYASABKAMSDgoGd3JpdGVzGAIgASgDEhYKDnJlY2VpdmVkX2J5dGVzGAMgASgDEhIKCnNlbnRfYnl0ZXMYBCABKAMiYAoQTGVhZGVyc2hpcFJlcG9ydBIPCgd0aW1lX21zGAEgASgDEgwKBHRlcm0YAiABKAQSDgoGbGVhZGVyGAMgASgJEg4KBnJlYXNvbhgEIAEoCRINCgVjYXVzZRgFIAEoCSJFChJTZWFyY2hBdWRpdFJlcXVlc3QSDAoEcGF0aBgBIAEoCRIRCglyZWN1cnNpdmUYAiABKAgSDgoGY3Vyc29yGAMgASgJIlcKE1NlYXJjaEF1ZGl0UmVzcG9uc2USDAoEa2VwdBgBIAEoCBIPCgdyZWNvcmRzGAIgAygJEgwKBG5leHQYAyABKAkSEwoLc2VhcmNoZWRfdG8YBCABKAkiIAoPTG9nTGV2ZWxSZXF1ZXN0Eg0KBWxldmVsGAEgASgJIiEKEExvZ0xldmVsUmVzcG9uc2USDQoFbGV2ZWwYASABKAkijAEKC0pvaW5SZXF1ZXN0EgwKBG5hbWUYASABKAkSEwoLaW5jYXJuYXRpb24YAiABKAkSFwoPY2xpZW50X2VuZHBvaW50GAMgASgJEg0KBWxldmVsGAQgASgNEh0KEGZvbGxvd3NfcmVmZXJyYWwYBSABKAhIAIgBAUITChFfZm9sbG93c19yZWZlcnJhbCJqCgxKb2luUmVzcG9uc2USEgoKY2x1c3Rlcl9pZBgBIAEoBBIiCgZtZW1iZXIYAiABKAsyEi5xdW9yYXRlLnYxLk1lbWJlchIVCghyZWZlcnJhbBgDIAEoCUgAiAEBQgsKCV9yZWZlcnJhbCpmCgRSb2xlEhQKEFJPTEVfVU5TUEVDSUZJRUQQABIRCg1ST0xFX0ZPTExPV0VSEAESEgoOUk9MRV9DQU5ESURBVEUQAhIPCgtST0xFX0xFQURFUhADEhAKDFJPTEVfTEVBUk5FUhAEMpcKCg5DbHVzdGVyU2VydmljZRI/CgZTdGF0dXMSGS5xdW9yYXRlLnYxLlN0YXR1c1JlcXVlc3QaGi5xdW9yYXRlLnYxLlN0YXR1c1Jlc3BvbnNlEjkKBFBpbmcSFy5xdW9yYXRlLnYxLlBpbmdSZXF1ZXN0GhgucXVvcmF0ZS52MS5QaW5nUmVzcG9uc2USQgoHTWVtYmVycxIaLnF1b3JhdGUudjEuTWVtYmVyc1JlcXVlc3QaGy5xdW9yYXRlLnYxLk1lbWJlcnNSZXNwb25zZRJICglBZGRNZW1iZXISHC5xdW9yYXRlLnYxLkFkZE1lbWJlclJlcXVlc3QaHS5xdW9yYXRlLnYxLkFkZE1lbWJlclJlc3BvbnNlElQKDVByb21vdGVNZW1iZXISIC5xdW9yYXRlLnYxLlByb21vdGVNZW1iZXJSZXF1ZXN0GiEucXVvcmF0ZS52MS5Qcm9tb3RlTWVtYmVyUmVzcG9uc2USUQoMVXBkYXRlTWVtYmVyEh8ucXVvcmF0ZS52MS5VcGRhdGVNZW1iZXJSZXF1ZXN0GiAucXVvcmF0ZS52MS5VcGRhdGVNZW1iZXJSZXNwb25zZRJRCgxSZW1vdmVNZW1iZXISHy5xdW9yYXRlLnYxLlJlbW92ZU1lbWJlclJlcXVlc3QaIC5xdW9yYXRlLnYxLlJlbW92ZU1lbWJlclJlc3BvbnNlElQKDVJlcGxhY2VNZW1iZXISIC5xdW9yYXRlLnYxLlJlcGxhY2VNZW1iZXJSZXF1ZXN0GiEucXVvcmF0ZS52MS5SZXBsYWNlTWVtYmVyUmVzcG9uc2USYwoSVHJhbnNmZXJMZWFkZXJzaGlwEiUucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0GiYucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRJUCg1SYWlzZVJldmlzaW9uEiAucXVvcmF0ZS52MS5SYWlzZVJldmlzaW9uUmVxdWVzdBohLnF1b3JhdGUudjEuUmFpc2VSZXZpc2lvblJlc3BvbnNlEj8KBkltcG9ydBIZLnF1b3JhdGUudjEuSW1wb3J0UmVxdWVzdBoaLnF1b3JhdGUudjEuSW1wb3J0UmVzcG9uc2USPwoGUmVwb3J0EhkucXVvcmF0ZS52MS5SZXBvcnRSZXF1ZXN0GhoucXVvcmF0ZS52MS5SZXBvcnRSZXNwb25zZRJFCghMb2dMZXZlbBIbLnF1b3JhdGUudjEuTG9nTGV2ZWxSZXF1ZXN0GhwucXVvcmF0ZS52MS5Mb2dMZXZlbFJlc3BvbnNlEk4KC1NlYXJjaEF1ZGl0Eh4ucXVvcmF0ZS52MS5TZWFyY2hBdWRpdFJlcXVlc3QaHy5xdW9yYXRlLnYxLlNlYXJjaEF1ZGl0UmVzcG9uc2USRQoIVGltZWxpbmUSGy5xdW9yYXRlLnYxLlRpbWVsaW5lUmVxdWVzdBocLnF1b3JhdGUudjEuVGltZWxpbmVSZXNwb25zZRI5CgRKb2luEhcucXVvcmF0ZS52MS5Kb2luUmVxdWVzdBoYLnF1b3JhdGUudjEuSm9pblJlc3BvbnNlElMKDFNhdmVTbmFwc2hvdBIfLnF1b3JhdGUudjEuU2F2ZVNuYXBzaG90UmVxdWVzdBogLnF1b3JhdGUudjEuU2F2ZVNuYXBzaG90UmVzcG9uc2UwAWIGcHJvdG8z", [file_quorate_v1_import]);
+  fileDesc("ChhxdW9yYXRlL3YxL2NsdXN0ZXIucHJvdG8SCnF1b3JhdGUudjEiFQoTU2F2ZVNuYXBzaG90UmVxdWVzdCJcChRTYXZlU25hcHNob3RSZXNwb25zZRIRCgRkYXRhGAEgASgMSACIAQESGAoLdG90YWxfYnl0ZXMYAiABKARIAYgBAUIHCgVfZGF0YUIOCgxfdG90YWxfYnl0ZXMiEQoPVGltZWxpbmVSZXF1ZXN0IjsKEFRpbWVsaW5lUmVzcG9uc2USJwoFbWFya3MYASADKAsyGC5xdW9yYXRlLnYxLlRpbWVsaW5lTWFyayJECgxUaW1lbGluZU1hcmsSEAoIcmV2aXNpb24YASABKAMSDwoHdGltZV9tcxgCIAEoAxIRCglhZnRlcl9nYXAYAyABKAgiQAoLUGluZ1JlcXVlc3QSDwoHY29uZmlybRgBIAEoCBIUCgdob2xkX21zGAIgASgNSACIAQFCCgoIX2hvbGRfbXMiHwoMUGluZ1Jlc3BvbnNlEg8KB2NsaWVudHMYASABKAQiDwoNU3RhdHVzUmVxdWVzdCLDBAoOU3RhdHVzUmVzcG9uc2USDAoEbmFtZRgBIAEoCRIRCgltZW1iZXJfaWQYAiABKAQSEgoKY2x1c3Rlcl9pZBgDIAEoBBIQCghlbmRwb2ludBgEIAEoCRIeCgRyb2xlGAUgASgOMhAucXVvcmF0ZS52MS5Sb2xlEgwKBHRlcm0YBiABKAQSEQoJbGVhZGVyX2lkGAcgASgEEhAKCHJldmlzaW9uGAggASgDEhoKEmNvbXBhY3RlZF9yZXZpc2lvbhgJIAEoAxIVCg1hcHBsaWVkX2luZGV4GAogASgEEhQKDGNvbW1pdF9pbmRleBgLIAEoBBISCgpzdGF0ZV9oYXNoGAwgASgJEg8KB3ZlcnNpb24YDSABKAkSEQoJa2V5X2NvdW50GA4gASgDEhMKC2xlYXNlX2NvdW50GA8gASgDEhcKD2xvZ19maXJzdF9pbmRleBgQIAEoBBITCgt3YXRjaF9jb3VudBgRIAEoAxIPCgd1bmhlYXJkGBIgASgIEhIKCmhpc3RvcnlfaWQYEyABKAkSEAoIZGlza19sb3cYFCABKAgSEgoKbWVtb3J5X2xvdxgVIAEoCBIPCgd0aW1lX21zGBYgASgDEg8KB3N0YWxsZWQYFyABKAgSFgoOdW5yZWFkeV9yZWFzb24YGCABKAkSEwoLY29uZmxpY3RpbmcYGSABKAgSFwoKZmlsZXNfbG9zdBgaIAEoCEgAiAEBEhEKCWNvbnRpbnVlcxgbIAMoCUINCgtfZmlsZXNfbG9zdCIQCg5NZW1iZXJzUmVxdWVzdCJUCg9NZW1iZXJzUmVzcG9uc2USIwoHbWVtYmVycxgBIAMoCzISLnF1b3JhdGUudjEuTWVtYmVyEhIKBXN0YWxlGAIgASgISACIAQFCCAoGX3N0YWxlIskBCgZNZW1iZXISEQoJbWVtYmVyX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSFAoMcGVlcl9hZGRyZXNzGAMgASgJEhcKD2NsaWVudF9lbmRwb2ludBgEIAEoCRIPCgdsZWFybmVyGAUgASgIEg4KBmxlYWRlchgGIAEoCBIOCgZmb3JtYXQYByABKA0SDAoEem9uZRgIIAEoCRIcCg9sZWFkZXJfcHJpb3JpdHkYCSABKA1IAIgBAUISChBfbGVhZGVyX3ByaW9yaXR5IjYKEEFkZE1lbWJlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRIUCgxwZWVyX2FkZHJlc3MYAiABKAkiNwoRQWRkTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiJgoUUHJvbW90ZU1lbWJlclJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIjsKFVByb21vdGVNZW1iZXJSZXNwb25zZRIiCgZtZW1iZXIYASABKAsyEi5xdW9yYXRlLnYxLk1lbWJlciI7ChNVcGRhdGVNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCRIUCgxwZWVyX2FkZHJlc3MYAiABKAkiOgoUVXBkYXRlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiJQoTUmVtb3ZlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkiKQoUUmVtb3ZlTWVtYmVyUmVzcG9uc2USEQoJbWVtYmVyX2lkGAEgASgEIiYKFFJlcGxhY2VNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSI7ChVSZXBsYWNlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiKwoZVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBIOCgZtZW1iZXIYASABKAkiTgoaVHJhbnNmZXJMZWFkZXJzaGlwUmVzcG9uc2USIgoGbGVhZGVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXISDAoEdGVybRgCIAEoBCI7ChRSYWlzZVJldmlzaW9uUmVxdWVzdBIQCghyZXZpc2lvbhgBIAEoAxIRCgljb250aW51ZXMYAiADKAkiKQoVUmFpc2VSZXZpc2lvblJlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgDIiEKDVN1cnZleVJlcXVlc3QSEAoIZGV0YWlsZWQYASABKAgiPQoOU3VydmV5UmVzcG9uc2USKwoHbWVtYmVycxgBIAMoCzIaLnF1b3JhdGUudjEuU3VydmV5ZWRNZW1iZXIirgEKDlN1cnZleWVkTWVtYmVyEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyEioKBnN0YXR1cxgCIAEoCzIaLnF1b3JhdGUudjEuU3RhdHVzUmVzcG9uc2USKgoGcmVwb3J0GAMgASgLMhoucXVvcmF0ZS52MS5SZXBvcnRSZXNwb25zZRIPCgdwcm9ibGVtGAQgASgJEg8KB3Vua25vd24YBSABKAgiDwoNUmVwb3J0UmVxdWVzdCLtCgoOUmVwb3J0UmVzcG9uc2USDwoHdGltZV9tcxgBIAEoAxIRCgl1cHRpbWVfbXMYAiABKAMSDgoGY3B1X21zGAMgASgDEhQKDG1lbW9yeV9ieXRlcxgEIAEoAxIXCgpoZWFwX3NoYXJlGAUgASgNSACIAQESFwoPZGlza19mcmVlX2J5dGVzGAYgASgDEhYKDmRpc2tfbWluX2J5dGVzGAcgASgDEhMKC3NwYWNlX2J5dGVzGAggASgDEhcKD3NwYWNlX2J5dGVzX21heBgJIAEoAxISCgpsZWFzZXNfbWF4GAogASgDEhcKD3Nlc3Npb25fc3RyZWFtcxgLIAEoAxIzCgxjZXJ0aWZpY2F0ZXMYDCADKAsyHS5xdW9yYXRlLnYxLkNlcnRpZmljYXRlUmVwb3J0EioKB2JhY2t1cHMYDSABKAsyGS5xdW9yYXRlLnYxLkJhY2t1cHNSZXBvcnQSLwoKb3BlcmF0aW9ucxgOIAMoCzIbLnF1b3JhdGUudjEuT3BlcmF0aW9uUmVwb3J0EisKCGZhaWx1cmVzGA8gAygLMhkucXVvcmF0ZS52MS5GYWlsdXJlUmVwb3J0Ei8KCmxvZ193cml0ZXMYECABKAsyGy5xdW9yYXRlLnYxLkR1cmF0aW9uc1JlcG9ydBIxCgtsZWFkZXJzaGlwcxgTIAMoCzIcLnF1b3JhdGUudjEuTGVhZGVyc2hpcFJlcG9ydBIWCg5jbGllbnRfd2F0Y2hlcxgUIAEoAxIaChJjbGllbnRfd2F0Y2hlc19tYXgYFSABKAMSJQoFdHVybnMYFiADKAsyFi5xdW9yYXRlLnYxLlR1cm5SZXBvcnQSFAoMaGVhcnRiZWF0X21zGBcgASgNEhsKE2VsZWN0aW9uX3RpbWVvdXRfbXMYGCABKA0SHwoSYXVkaXRfcmVjb3Jkc19sb3N0GBkgASgDSAGIAQESHAoPY29uc29sZV9leHBvc2VkGBogASgISAKIAQESGwoObG9nX3BlbmRpbmdfbXMYGyABKANIA4gBARIdChBhcHBseV9wZW5kaW5nX21zGBwgASgDSASIAQESIgoVY2hlY2twb2ludF9wZW5kaW5nX21zGB0gASgDSAWIAQESJgoFbGlua3MYHiABKAsyFy5xdW9yYXRlLnYxLkxpbmtzUmVwb3J0EiIKFXJldGFpbmVkX3Jlc3VsdF9ieXRlcxgfIAEoA0gGiAEBEiYKGXJldGFpbmVkX3Jlc3VsdF9ieXRlc19tYXgYICABKANIB4gBARIhChRyZWFkc193aXRob3V0X21lbW9yeRghIAEoA0gIiAEBEh4KEWxvZ19saW5lc19kcm9wcGVkGCIgASgDSAmIAQESNgoNY29uZmlndXJhdGlvbhgjIAEoCzIfLnF1b3JhdGUudjEuQ29uZmlndXJhdGlvblJlcG9ydBIkCgRsb2FkGCQgASgLMhYucXVvcmF0ZS52MS5Mb2FkUmVwb3J0Qg0KC19oZWFwX3NoYXJlQhUKE19hdWRpdF9yZWNvcmRzX2xvc3RCEgoQX2NvbnNvbGVfZXhwb3NlZEIRCg9fbG9nX3BlbmRpbmdfbXNCEwoRX2FwcGx5X3BlbmRpbmdfbXNCGAoWX2NoZWNrcG9pbnRfcGVuZGluZ19tc0IYChZfcmV0YWluZWRfcmVzdWx0X2J5dGVzQhwKGl9yZXRhaW5lZF9yZXN1bHRfYnl0ZXNfbWF4QhcKFV9yZWFkc193aXRob3V0X21lbW9yeUIUChJfbG9nX2xpbmVzX2Ryb3BwZWRKBAgREBJKBAgSEBNSCHN1YnRyZWVzUg5yZWNlbnRfY2hhbmdlcyJJChNDb25maWd1cmF0aW9uUmVwb3J0EjIKCHdhcm5pbmdzGAEgAygLMiAucXVvcmF0ZS52MS5Db25maWd1cmF0aW9uV2FybmluZyJGChRDb25maWd1cmF0aW9uV2FybmluZxINCgVjaGVjaxgBIAEoCRIPCgdwcm9ibGVtGAIgASgJEg4KBmFkdmljZRgDIAEoCSI4CgtMaW5rc1JlcG9ydBIpCghwcm9ibGVtcxgBIAMoCzIXLnF1b3JhdGUudjEuTGlua1Byb2JsZW0iPQoLTGlua1Byb2JsZW0SDAoEcGVlchgBIAEoCRIPCgdhZGRyZXNzGAIgASgJEg8KB3Byb2JsZW0YAyABKAkiKwoKVHVyblJlcG9ydBINCgVjYXVzZRgBIAEoCRIOCgZjcHVfdXMYAiABKAMiyQEKEUNlcnRpZmljYXRlUmVwb3J0EgwKBHBvcnQYASABKAkSEgoKZXhwaXJlc19tcxgCIAEoAxIlChhmb3JlaWduX3Jldm9jYXRpb25fbGlzdHMYAyABKAhIAIgBARIUCgdyZXZva2VkGAQgASgNSAGIAQESGgoNZmlsZXNfcHJvYmxlbRgFIAEoCUgCiAEBQhsKGV9mb3JlaWduX3Jldm9jYXRpb25fbGlzdHNCCgoIX3Jldm9rZWRCEAoOX2ZpbGVzX3Byb2JsZW0iZAoNQmFja3Vwc1JlcG9ydBIQCghldmVyeV9tcxgBIAEoAxITCgZhZ2VfbXMYAiABKANIAIgBARIQCghmYWlsdXJlcxgDIAEoAxIPCgdmYWlsaW5nGAQgASgIQgkKB19hZ2VfbXMiXgoPT3BlcmF0aW9uUmVwb3J0EgwKBG5hbWUYASABKAkSDQoFY291bnQYAiABKAMSLgoJZHVyYXRpb25zGAMgASgLMhsucXVvcmF0ZS52MS5EdXJhdGlvbnNSZXBvcnQiLAoNRmFpbHVyZVJlcG9ydBIMCgRjb2RlGAEgASgJEg0KBWNvdW50GAIgASgDIjQKD0R1cmF0aW9uc1JlcG9ydBIRCglib3VuZHNfdXMYASADKAMSDgoGY291bnRzGAIgAygDIlwKCkxvYWRSZXBvcnQSJwoHc291cmNlcxgBIAMoCzIWLnF1b3JhdGUudjEuU291cmNlTG9hZBIlCgV0b3RhbBgCIAEoCzIWLnF1b3JhdGUudjEuTG9hZENvdW50cyJxCgpTb3VyY2VMb2FkEgoKAmlkGAEgASgDEgwKBHVzZXIYAiABKAkSEwoLYXBwbGljYXRpb24YAyABKAkSDAoEaG9zdBgEIAEoCRImCgZjb3VudHMYBSABKAsyFi5xdW9yYXRlLnYxLkxvYWRDb3VudHMiVwoKTG9hZENvdW50cxINCgVyZWFkcxgBIAEoAxIOCgZ3cml0ZXMYAiABKAMSFgoOcmVjZWl2ZWRfYnl0ZXMYAyABKAMSEgoKc2VudF9ieXRlcxgEIAEoAyJgChBMZWFkZXJzaGlwUmVwb3J0Eg8KB3RpbWVfbXMYASABKAMSDAoEdGVybRgCIAEoBBIOCgZsZWFkZXIYAyABKAkSDgoGcmVhc29uGAQgASgJEg0KBWNhdXNlGAUgASgJIkUKElNlYXJjaEF1ZGl0UmVxdWVzdBIMCgRwYXRoGAEgASgJEhEKCXJlY3Vyc2l2ZRgCIAEoCBIOCgZjdXJzb3IYAyABKAkiVwoTU2VhcmNoQXVkaXRSZXNwb25zZRIMCgRrZXB0GAEgASgIEg8KB3JlY29yZHMYAiADKAkSDAoEbmV4dBgDIAEoCRITCgtzZWFyY2hlZF90bxgEIAEoCSIgCg9Mb2dMZXZlbFJlcXVlc3QSDQoFbGV2ZWwYASABKAkiIQoQTG9nTGV2ZWxSZXNwb25zZRINCgVsZXZlbBgBIAEoCSKMAQoLSm9pblJlcXVlc3QSDAoEbmFtZRgBIAEoCRITCgtpbmNhcm5hdGlvbhgCIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYAyABKAkSDQoFbGV2ZWwYBCABKA0SHQoQZm9sbG93c19yZWZlcnJhbBgFIAEoCEgAiAEBQhMKEV9mb2xsb3dzX3JlZmVycmFsImoKDEpvaW5SZXNwb25zZRISCgpjbHVzdGVyX2lkGAEgASgEEiIKBm1lbWJlchgCIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyEhUKCHJlZmVycmFsGAMgASgJSACIAQFCCwoJX3JlZmVycmFsKmYKBFJvbGUSFAoQUk9MRV9VTlNQRUNJRklFRBAAEhEKDVJPTEVfRk9MTE9XRVIQARISCg5ST0xFX0NBTkRJREFURRACEg8KC1JPTEVfTEVBREVSEAMSEAoMUk9MRV9MRUFSTkVSEAQy2AoKDkNsdXN0ZXJTZXJ2aWNlEj8KBlN0YXR1cxIZLnF1b3JhdGUudjEuU3RhdHVzUmVxdWVzdBoaLnF1b3JhdGUudjEuU3RhdHVzUmVzcG9uc2USOQoEUGluZxIXLnF1b3JhdGUudjEuUGluZ1JlcXVlc3QaGC5xdW9yYXRlLnYxLlBpbmdSZXNwb25zZRJCCgdNZW1iZXJzEhoucXVvcmF0ZS52MS5NZW1iZXJzUmVxdWVzdBobLnF1b3JhdGUudjEuTWVtYmVyc1Jlc3BvbnNlEkgKCUFkZE1lbWJlchIcLnF1b3JhdGUudjEuQWRkTWVtYmVyUmVxdWVzdBodLnF1b3JhdGUudjEuQWRkTWVtYmVyUmVzcG9uc2USVAoNUHJvbW90ZU1lbWJlchIgLnF1b3JhdGUudjEuUHJvbW90ZU1lbWJlclJlcXVlc3QaIS5xdW9yYXRlLnYxLlByb21vdGVNZW1iZXJSZXNwb25zZRJRCgxVcGRhdGVNZW1iZXISHy5xdW9yYXRlLnYxLlVwZGF0ZU1lbWJlclJlcXVlc3QaIC5xdW9yYXRlLnYxLlVwZGF0ZU1lbWJlclJlc3BvbnNlElEKDFJlbW92ZU1lbWJlchIfLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVxdWVzdBogLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVzcG9uc2USVAoNUmVwbGFjZU1lbWJlchIgLnF1b3JhdGUudjEuUmVwbGFjZU1lbWJlclJlcXVlc3QaIS5xdW9yYXRlLnYxLlJlcGxhY2VNZW1iZXJSZXNwb25zZRJjChJUcmFuc2ZlckxlYWRlcnNoaXASJS5xdW9yYXRlLnYxLlRyYW5zZmVyTGVhZGVyc2hpcFJlcXVlc3QaJi5xdW9yYXRlLnYxLlRyYW5zZmVyTGVhZGVyc2hpcFJlc3BvbnNlElQKDVJhaXNlUmV2aXNpb24SIC5xdW9yYXRlLnYxLlJhaXNlUmV2aXNpb25SZXF1ZXN0GiEucXVvcmF0ZS52MS5SYWlzZVJldmlzaW9uUmVzcG9uc2USPwoGSW1wb3J0EhkucXVvcmF0ZS52MS5JbXBvcnRSZXF1ZXN0GhoucXVvcmF0ZS52MS5JbXBvcnRSZXNwb25zZRI/CgZSZXBvcnQSGS5xdW9yYXRlLnYxLlJlcG9ydFJlcXVlc3QaGi5xdW9yYXRlLnYxLlJlcG9ydFJlc3BvbnNlEj8KBlN1cnZleRIZLnF1b3JhdGUudjEuU3VydmV5UmVxdWVzdBoaLnF1b3JhdGUudjEuU3VydmV5UmVzcG9uc2USRQoITG9nTGV2ZWwSGy5xdW9yYXRlLnYxLkxvZ0xldmVsUmVxdWVzdBocLnF1b3JhdGUudjEuTG9nTGV2ZWxSZXNwb25zZRJOCgtTZWFyY2hBdWRpdBIeLnF1b3JhdGUudjEuU2VhcmNoQXVkaXRSZXF1ZXN0Gh8ucXVvcmF0ZS52MS5TZWFyY2hBdWRpdFJlc3BvbnNlEkUKCFRpbWVsaW5lEhsucXVvcmF0ZS52MS5UaW1lbGluZVJlcXVlc3QaHC5xdW9yYXRlLnYxLlRpbWVsaW5lUmVzcG9uc2USOQoESm9pbhIXLnF1b3JhdGUudjEuSm9pblJlcXVlc3QaGC5xdW9yYXRlLnYxLkpvaW5SZXNwb25zZRJTCgxTYXZlU25hcHNob3QSHy5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlcXVlc3QaIC5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlc3BvbnNlMAFiBnByb3RvMw", [file_quorate_v1_import]);
 
 /**
  * @generated from message quorate.v1.SaveSnapshotRequest
@@ -797,6 +797,93 @@ export const RaiseRevisionResponseSchema: GenMessage<RaiseRevisionResponse> = /*
   messageDesc(file_quorate_v1_cluster, 25);
 
 /**
+ * @generated from message quorate.v1.SurveyRequest
+ */
+export type SurveyRequest = Message<"quorate.v1.SurveyRequest"> & {
+  /**
+   * Also return the members' reports and state hashes. Ignored unless the caller may call Report.
+   *
+   * @generated from field: bool detailed = 1;
+   */
+  detailed: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.SurveyRequest.
+ * Use `create(SurveyRequestSchema)` to create a new message.
+ */
+export const SurveyRequestSchema: GenMessage<SurveyRequest> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 26);
+
+/**
+ * @generated from message quorate.v1.SurveyResponse
+ */
+export type SurveyResponse = Message<"quorate.v1.SurveyResponse"> & {
+  /**
+   * All members, as in MembersResponse.
+   *
+   * @generated from field: repeated quorate.v1.SurveyedMember members = 1;
+   */
+  members: SurveyedMember[];
+};
+
+/**
+ * Describes the message quorate.v1.SurveyResponse.
+ * Use `create(SurveyResponseSchema)` to create a new message.
+ */
+export const SurveyResponseSchema: GenMessage<SurveyResponse> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 27);
+
+/**
+ * A member, and what it has told the node that makes a survey.
+ *
+ * @generated from message quorate.v1.SurveyedMember
+ */
+export type SurveyedMember = Message<"quorate.v1.SurveyedMember"> & {
+  /**
+   * The member.
+   *
+   * @generated from field: quorate.v1.Member member = 1;
+   */
+  member?: Member | undefined;
+
+  /**
+   * Its status, if it has responded.
+   *
+   * @generated from field: quorate.v1.StatusResponse status = 2;
+   */
+  status?: StatusResponse | undefined;
+
+  /**
+   * Its report, if it has responded to a detailed survey.
+   *
+   * @generated from field: quorate.v1.ReportResponse report = 3;
+   */
+  report?: ReportResponse | undefined;
+
+  /**
+   * Why it has not responded.
+   *
+   * @generated from field: string problem = 4;
+   */
+  problem: string;
+
+  /**
+   * The node has not tried to reach it, so it may be working normally.
+   *
+   * @generated from field: bool unknown = 5;
+   */
+  unknown: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.SurveyedMember.
+ * Use `create(SurveyedMemberSchema)` to create a new message.
+ */
+export const SurveyedMemberSchema: GenMessage<SurveyedMember> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 28);
+
+/**
  * @generated from message quorate.v1.ReportRequest
  */
 export type ReportRequest = Message<"quorate.v1.ReportRequest"> & {
@@ -807,7 +894,7 @@ export type ReportRequest = Message<"quorate.v1.ReportRequest"> & {
  * Use `create(ReportRequestSchema)` to create a new message.
  */
 export const ReportRequestSchema: GenMessage<ReportRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 26);
+  messageDesc(file_quorate_v1_cluster, 29);
 
 /**
  * @generated from message quorate.v1.ReportResponse
@@ -1058,7 +1145,7 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
  * Use `create(ReportResponseSchema)` to create a new message.
  */
 export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 27);
+  messageDesc(file_quorate_v1_cluster, 30);
 
 /**
  * @generated from message quorate.v1.ConfigurationReport
@@ -1077,7 +1164,7 @@ export type ConfigurationReport = Message<"quorate.v1.ConfigurationReport"> & {
  * Use `create(ConfigurationReportSchema)` to create a new message.
  */
 export const ConfigurationReportSchema: GenMessage<ConfigurationReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 28);
+  messageDesc(file_quorate_v1_cluster, 31);
 
 /**
  * @generated from message quorate.v1.ConfigurationWarning
@@ -1110,7 +1197,7 @@ export type ConfigurationWarning = Message<"quorate.v1.ConfigurationWarning"> & 
  * Use `create(ConfigurationWarningSchema)` to create a new message.
  */
 export const ConfigurationWarningSchema: GenMessage<ConfigurationWarning> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 29);
+  messageDesc(file_quorate_v1_cluster, 32);
 
 /**
  * @generated from message quorate.v1.LinksReport
@@ -1129,7 +1216,7 @@ export type LinksReport = Message<"quorate.v1.LinksReport"> & {
  * Use `create(LinksReportSchema)` to create a new message.
  */
 export const LinksReportSchema: GenMessage<LinksReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 30);
+  messageDesc(file_quorate_v1_cluster, 33);
 
 /**
  * @generated from message quorate.v1.LinkProblem
@@ -1162,7 +1249,7 @@ export type LinkProblem = Message<"quorate.v1.LinkProblem"> & {
  * Use `create(LinkProblemSchema)` to create a new message.
  */
 export const LinkProblemSchema: GenMessage<LinkProblem> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 31);
+  messageDesc(file_quorate_v1_cluster, 34);
 
 /**
  * @generated from message quorate.v1.TurnReport
@@ -1188,7 +1275,7 @@ export type TurnReport = Message<"quorate.v1.TurnReport"> & {
  * Use `create(TurnReportSchema)` to create a new message.
  */
 export const TurnReportSchema: GenMessage<TurnReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 32);
+  messageDesc(file_quorate_v1_cluster, 35);
 
 /**
  * @generated from message quorate.v1.CertificateReport
@@ -1235,7 +1322,7 @@ export type CertificateReport = Message<"quorate.v1.CertificateReport"> & {
  * Use `create(CertificateReportSchema)` to create a new message.
  */
 export const CertificateReportSchema: GenMessage<CertificateReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 33);
+  messageDesc(file_quorate_v1_cluster, 36);
 
 /**
  * @generated from message quorate.v1.BackupsReport
@@ -1276,7 +1363,7 @@ export type BackupsReport = Message<"quorate.v1.BackupsReport"> & {
  * Use `create(BackupsReportSchema)` to create a new message.
  */
 export const BackupsReportSchema: GenMessage<BackupsReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 34);
+  messageDesc(file_quorate_v1_cluster, 37);
 
 /**
  * @generated from message quorate.v1.OperationReport
@@ -1309,7 +1396,7 @@ export type OperationReport = Message<"quorate.v1.OperationReport"> & {
  * Use `create(OperationReportSchema)` to create a new message.
  */
 export const OperationReportSchema: GenMessage<OperationReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 35);
+  messageDesc(file_quorate_v1_cluster, 38);
 
 /**
  * @generated from message quorate.v1.FailureReport
@@ -1335,7 +1422,7 @@ export type FailureReport = Message<"quorate.v1.FailureReport"> & {
  * Use `create(FailureReportSchema)` to create a new message.
  */
 export const FailureReportSchema: GenMessage<FailureReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 36);
+  messageDesc(file_quorate_v1_cluster, 39);
 
 /**
  * A latency histogram.
@@ -1363,7 +1450,7 @@ export type DurationsReport = Message<"quorate.v1.DurationsReport"> & {
  * Use `create(DurationsReportSchema)` to create a new message.
  */
 export const DurationsReportSchema: GenMessage<DurationsReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 37);
+  messageDesc(file_quorate_v1_cluster, 40);
 
 /**
  * @generated from message quorate.v1.LoadReport
@@ -1389,7 +1476,7 @@ export type LoadReport = Message<"quorate.v1.LoadReport"> & {
  * Use `create(LoadReportSchema)` to create a new message.
  */
 export const LoadReportSchema: GenMessage<LoadReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 38);
+  messageDesc(file_quorate_v1_cluster, 41);
 
 /**
  * @generated from message quorate.v1.SourceLoad
@@ -1436,7 +1523,7 @@ export type SourceLoad = Message<"quorate.v1.SourceLoad"> & {
  * Use `create(SourceLoadSchema)` to create a new message.
  */
 export const SourceLoadSchema: GenMessage<SourceLoad> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 39);
+  messageDesc(file_quorate_v1_cluster, 42);
 
 /**
  * @generated from message quorate.v1.LoadCounts
@@ -1476,7 +1563,7 @@ export type LoadCounts = Message<"quorate.v1.LoadCounts"> & {
  * Use `create(LoadCountsSchema)` to create a new message.
  */
 export const LoadCountsSchema: GenMessage<LoadCounts> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 40);
+  messageDesc(file_quorate_v1_cluster, 43);
 
 /**
  * @generated from message quorate.v1.LeadershipReport
@@ -1523,7 +1610,7 @@ export type LeadershipReport = Message<"quorate.v1.LeadershipReport"> & {
  * Use `create(LeadershipReportSchema)` to create a new message.
  */
 export const LeadershipReportSchema: GenMessage<LeadershipReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 41);
+  messageDesc(file_quorate_v1_cluster, 44);
 
 /**
  * @generated from message quorate.v1.SearchAuditRequest
@@ -1556,7 +1643,7 @@ export type SearchAuditRequest = Message<"quorate.v1.SearchAuditRequest"> & {
  * Use `create(SearchAuditRequestSchema)` to create a new message.
  */
 export const SearchAuditRequestSchema: GenMessage<SearchAuditRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 42);
+  messageDesc(file_quorate_v1_cluster, 45);
 
 /**
  * @generated from message quorate.v1.SearchAuditResponse
@@ -1597,7 +1684,7 @@ export type SearchAuditResponse = Message<"quorate.v1.SearchAuditResponse"> & {
  * Use `create(SearchAuditResponseSchema)` to create a new message.
  */
 export const SearchAuditResponseSchema: GenMessage<SearchAuditResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 43);
+  messageDesc(file_quorate_v1_cluster, 46);
 
 /**
  * @generated from message quorate.v1.LogLevelRequest
@@ -1616,7 +1703,7 @@ export type LogLevelRequest = Message<"quorate.v1.LogLevelRequest"> & {
  * Use `create(LogLevelRequestSchema)` to create a new message.
  */
 export const LogLevelRequestSchema: GenMessage<LogLevelRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 44);
+  messageDesc(file_quorate_v1_cluster, 47);
 
 /**
  * @generated from message quorate.v1.LogLevelResponse
@@ -1635,7 +1722,7 @@ export type LogLevelResponse = Message<"quorate.v1.LogLevelResponse"> & {
  * Use `create(LogLevelResponseSchema)` to create a new message.
  */
 export const LogLevelResponseSchema: GenMessage<LogLevelResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 45);
+  messageDesc(file_quorate_v1_cluster, 48);
 
 /**
  * @generated from message quorate.v1.JoinRequest
@@ -1682,7 +1769,7 @@ export type JoinRequest = Message<"quorate.v1.JoinRequest"> & {
  * Use `create(JoinRequestSchema)` to create a new message.
  */
 export const JoinRequestSchema: GenMessage<JoinRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 46);
+  messageDesc(file_quorate_v1_cluster, 49);
 
 /**
  * @generated from message quorate.v1.JoinResponse
@@ -1715,7 +1802,7 @@ export type JoinResponse = Message<"quorate.v1.JoinResponse"> & {
  * Use `create(JoinResponseSchema)` to create a new message.
  */
 export const JoinResponseSchema: GenMessage<JoinResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 47);
+  messageDesc(file_quorate_v1_cluster, 50);
 
 /**
  * Roles of a node.
@@ -1897,6 +1984,16 @@ export const ClusterService: GenService<{
     methodKind: "unary";
     input: typeof ReportRequestSchema;
     output: typeof ReportResponseSchema;
+  },
+  /**
+   * Returns the status of every member, which the node obtains over its links to them. Works without a quorum.
+   *
+   * @generated from rpc quorate.v1.ClusterService.Survey
+   */
+  survey: {
+    methodKind: "unary";
+    input: typeof SurveyRequestSchema;
+    output: typeof SurveyResponseSchema;
   },
   /**
    * Returns the node's log level, and optionally changes it until the next restart. Works without a quorum.

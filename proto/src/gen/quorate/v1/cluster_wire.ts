@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, ConfigurationReport, ConfigurationWarning, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LoadCounts, LoadReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PingRequest, PingResponse, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, SearchAuditRequest, SearchAuditResponse, SourceLoad, StatusRequest, StatusResponse, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
+import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, ConfigurationReport, ConfigurationWarning, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LoadCounts, LoadReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PingRequest, PingResponse, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, SearchAuditRequest, SearchAuditResponse, SourceLoad, StatusRequest, StatusResponse, SurveyedMember, SurveyRequest, SurveyResponse, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeSaveSnapshotRequest(w: WireWriter, m: Written<SaveSnapshotRequest>): void {
@@ -929,6 +929,117 @@ export function readRaiseRevisionResponse(r: WireReader, end: number): RaiseRevi
     switch (r.tag()) {
       case 8:
         m.revision = r.int64();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeSurveyRequest(w: WireWriter, m: Written<SurveyRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.detailed !== false) {
+    w.bool(m.detailed, 8);
+  }
+}
+
+export function readSurveyRequest(r: WireReader, end: number): SurveyRequest {
+  const m: SurveyRequest = {
+    $typeName: "quorate.v1.SurveyRequest",
+    detailed: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.detailed = r.bool();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeSurveyResponse(w: WireWriter, m: Written<SurveyResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.members.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeSurveyedMember(w, m.members[i]!);
+    w.lengthFrom(end, 10);
+  }
+}
+
+export function readSurveyResponse(r: WireReader, end: number): SurveyResponse {
+  const m: SurveyResponse = {
+    $typeName: "quorate.v1.SurveyResponse",
+    members: [],
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.members.push(readSurveyedMember(r, r.end(end)));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeSurveyedMember(w: WireWriter, m: Written<SurveyedMember>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.unknown !== false) {
+    w.bool(m.unknown, 40);
+  }
+  if (m.problem !== "") {
+    w.string(m.problem, 34);
+  }
+  if (m.report !== undefined) {
+    const end = w.length;
+    writeReportResponse(w, m.report);
+    w.lengthFrom(end, 26);
+  }
+  if (m.status !== undefined) {
+    const end = w.length;
+    writeStatusResponse(w, m.status);
+    w.lengthFrom(end, 18);
+  }
+  if (m.member !== undefined) {
+    const end = w.length;
+    writeMember(w, m.member);
+    w.lengthFrom(end, 10);
+  }
+}
+
+export function readSurveyedMember(r: WireReader, end: number): SurveyedMember {
+  const m: SurveyedMember = {
+    $typeName: "quorate.v1.SurveyedMember",
+    problem: "",
+    unknown: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        if (m.member !== undefined) r.leave();
+        m.member = readMember(r, r.end(end));
+        break;
+      case 18:
+        if (m.status !== undefined) r.leave();
+        m.status = readStatusResponse(r, r.end(end));
+        break;
+      case 26:
+        if (m.report !== undefined) r.leave();
+        m.report = readReportResponse(r, r.end(end));
+        break;
+      case 34:
+        m.problem = r.string(end);
+        break;
+      case 40:
+        m.unknown = r.bool();
         break;
       default:
         r.leave();

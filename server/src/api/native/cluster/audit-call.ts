@@ -5,12 +5,12 @@ import type { Method } from "../method.js";
 import { changeIn, linePatternOf } from "./audit-match.js";
 import { searchAuditLog } from "./audit-search.js";
 
-/** Searches the audit log in the file `log` for the changes of a key or subtree. */
-export function auditCall(log: string): Method<typeof ClusterService.method.searchAudit> {
+/** Searches the audit log in the file that `log` returns for the changes of a key or subtree. */
+export function auditCall(log: () => string): Method<typeof ClusterService.method.searchAudit> {
   return async ({ request: { path, recursive, cursor } }) => {
     const wanted = { key: recursive ? directoryKeyOf(path) : keyOf(path), recursive };
     const page = await searchAuditLog(
-      log,
+      log(),
       cursor,
       // The count of lost records tells the reader that the answer may be incomplete.
       (record) => (record.lost === undefined ? changeIn(record, wanted) : record),

@@ -4,6 +4,8 @@ import {
   ClusterService,
   grpcServiceDefinition,
   ImportResponseSchema,
+  InspectRequestSchema,
+  type MembersResponse,
   MembersResponseSchema,
   type PingRequest,
   PingResponseSchema,
@@ -11,6 +13,7 @@ import {
   Role,
   type StatusResponse,
   StatusResponseSchema,
+  SurveyResponseSchema,
   TimelineResponseSchema,
 } from "@quorate/proto";
 import type { PhysicalBackups } from "../../../backup/physical-backups.js";
@@ -36,6 +39,7 @@ import { auditCall } from "./audit-call.js";
 import { toImport } from "./import-request.js";
 import type { JoinMethod } from "./join-call.js";
 import { type LogLevelSetting, logLevelCall } from "./log-level-call.js";
+import type { MemberQuery } from "./member-query.js";
 import { toMember } from "./member-response.js";
 import { type Reported, reportCall } from "./report-call.js";
 import { snapshotCall } from "./snapshot-call.js";
@@ -51,8 +55,8 @@ export interface ClusterIdentity {
   readonly authObstacle: () => string | undefined;
   /** Undefined if the node has no log of its own. */
   readonly logLevels: LogLevelSetting | undefined;
-  /** The value of `--audit-log`. */
-  readonly auditLog: string;
+  /** Where audit records go at present, as in `--audit-log`; "" if none are kept. */
+  readonly auditLog: () => string;
   readonly join: JoinMethod;
 }
 
@@ -68,6 +72,7 @@ export function addClusterService(
   callers: Callers,
   backups: Pick<PhysicalBackups, "send">,
   clientCount: () => number,
+  query: MemberQuery,
 ): MethodList {
   /**
    * With authentication on, only administrators may see the state hash: a caller who knows all other data
@@ -91,13 +96,26 @@ export function addClusterService(
     return create(PingResponseSchema, { clients: BigInt(clientCount()) });
   };
 
-  const members: Method<typeof ClusterService.method.members> = async () => {
+  const members = async (): Promise<MembersResponse> => {
     // Operators need the list most when there is no quorum.
     const isCurrent = node.leader !== 0 && (await state.catchUp(MEMBERS_QUORUM_WAIT_MS));
     return create(MembersResponseSchema, {
       members: node.memberList.members().map((member) => toMember(member, node.leader)),
       ...(!isCurrent && { stale: true }),
     });
+  };
+
+  const survey: Method<typeof ClusterService.method.survey> = async ({ request, caller }) => {
+    const listed = (await members()).members;
+    const detailed = request.detailed && state.auth.checkAdministrator(caller.user) === undefined;
+    const asked = create(InspectRequestSchema, { detailed });
+    const surveyed = listed.map(async (member) => {
+      const response = await query(member, asked);
+      return "problem" in response
+        ? { member, ...response }
+        : { member, status: response.status, report: response.report };
+    });
+    return create(SurveyResponseSchema, { members: await Promise.all(surveyed) });
   };
 
   const timeline: Method<typeof ClusterService.method.timeline> = async () =>
@@ -125,6 +143,7 @@ export function addClusterService(
   // yet.
   const unbound = {
     status,
+    survey,
     report: reportCall(state, load, identity.reported),
     logLevel: logLevelCall(identity.logLevels),
     searchAudit: auditCall(identity.auditLog),

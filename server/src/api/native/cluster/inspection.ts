@@ -8,8 +8,8 @@ import { type ClusterIdentity, statusOf } from "./cluster-service.js";
 import { reportOf } from "./report-call.js";
 
 /**
- * Creates the handler that reports this node's status to the web console of any member. The requesting member
- * checks the user's permissions.
+ * Creates the handler that reports this node's status to any member. The requesting member checks
+ * the user's permissions.
  */
 export function inspection(
   node: NodeInfo,
