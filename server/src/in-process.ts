@@ -26,7 +26,7 @@ export async function startInProcess(
   });
   checkTogether(values);
   return startServer(
-    { ...values, unsafeSkipReadIndex: false },
+    { ...values, backupDir: "", auditLog: "", auditsWithoutUsers: false, unsafeSkipReadIndex: false },
     pino({ level: "silent" }),
     onFatal,
     memoryStorage,

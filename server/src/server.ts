@@ -15,6 +15,7 @@ import { Enrollment, needsEnrollment } from "./node/bootstrap/enrollment.js";
 import { establishIdentity, loadIdentity, recordStart, withNewStart } from "./node/bootstrap/identity.js";
 import { installationOf } from "./node/bootstrap/installation.js";
 import { mayHaveRivals, rivalReason } from "./node/bootstrap/restored-start.js";
+import { checkTlsIsKept, recordTls } from "./node/bootstrap/tls-record.js";
 import type { Node } from "./node/node.js";
 import type { NodeOptions, WatchedHeap } from "./node/node-options.js";
 import { NodeStartup } from "./node/node-startup.js";
@@ -73,6 +74,7 @@ export interface ServerExtras {
   readonly issuer?: Issuer | undefined;
   /** The process's heap. Without it, memory is not watched. */
   readonly heap?: WatchedHeap;
+  readonly makeRoom?: NodeOptions["makeRoom"];
   /** Traces operations. */
   readonly tracer?: Tracer | undefined;
   /** The log level. Without this, it cannot be changed at runtime. */
@@ -105,6 +107,7 @@ export async function startServer(
   extras: ServerExtras = {},
 ): Promise<RunningServer> {
   quietGrpc(logger);
+  checkTlsIsKept(options);
   const ports = await openPorts(options, logger);
   const server = new Server({ options, logger, onFatal, storage, ports, ...extras });
   await server.start();
@@ -204,6 +207,7 @@ class Server implements RunningServer {
       this.#backups = backUp?.(node);
       this.#measured &&= { ...this.#measured, backups: this.#backups };
       await clients.listen();
+      recordTls(options);
       this.#checklist?.start();
       this.#joinCluster(node, identity);
       void this.#firstAdministrator?.establish();
@@ -281,9 +285,9 @@ class Server implements RunningServer {
   }
 
   #openNode(identity: Identity): Node {
-    const { options, heap, storage, logger, onFatal, tracer, names } = this.#parts;
+    const { options, heap, makeRoom, storage, logger, onFatal, tracer, names } = this.#parts;
     const setting = { directory: this.#directory, storage, logger, onFatal, tracer };
-    const node = openNode({ ...setting, options: { ...nodeOptions(options, identity), heap } });
+    const node = openNode({ ...setting, options: { ...nodeOptions(options, identity), heap, makeRoom } });
     this.#node = node;
     if (names !== undefined) {
       names.lookUp = (id) => node.memberName(id);
@@ -301,7 +305,7 @@ class Server implements RunningServer {
       reported: () => this.#measured,
       authObstacle: () => this.#authObstacle,
       logLevels,
-      auditLog: options.auditLog,
+      auditLog: () => (options.auditsWithoutUsers || node.machine.auth.hasUsers ? options.auditLog : ""),
       join: addJoinService(this.#peerServer, node, clusterId, options.peerTlsCa !== ""),
     };
     const clients = new ClientServices({

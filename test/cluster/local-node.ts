@@ -67,7 +67,9 @@ export class LocalNode {
     mkdirSync(this.dataDir, { recursive: true });
     const onStderr = (text: string): void => appendFileSync(this.#logFile, text);
     onStderr("");
-    const run = new ServerRun(flags, { program, env: { ...process.env, ...env }, detached, onStderr });
+    // A backup would run at a moment that no test chooses. A flag overrides this.
+    const allEnv = { QUORATE_BACKUP_DIR: "null", ...process.env, ...env };
+    const run = new ServerRun(flags, { program, env: allEnv, detached, onStderr });
     this.#run = run;
     void run.ended.then(({ code, signal, error }) => {
       if (this.#ended.has(run)) return;

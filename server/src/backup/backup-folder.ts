@@ -34,12 +34,13 @@ export class BackupFolder {
       makePrivateDirectory(this.#path);
       return readdir(this.#path);
     });
-    const found = names.flatMap((name) => {
-      const [, fileHistory, time = ""] = /^quorate-([0-9a-f]{16})-(\d{8}T\d{6}Z)\.quorate$/.exec(name) ?? [];
-      return fileHistory === history ? [{ file: join(this.#path, name), madeMs: timeOf(time) }] : [];
-    });
-    const distanceMs = ({ madeMs }: KeptBackup): number => Math.abs(aroundMs - madeMs);
-    return found.sort((a, b) => distanceMs(a) - distanceMs(b));
+    return this.#byHistory(names, aroundMs).get(history) ?? [];
+  }
+
+  /** Returns the files of all backups but the newest of each history. */
+  async superseded(): Promise<string[]> {
+    const histories = this.#byHistory(await readdir(this.#path).catch(() => []), Date.now());
+    return [...histories.values()].flatMap((backups) => backups.slice(1)).map(({ file }) => file);
   }
 
   /**
@@ -54,17 +55,21 @@ export class BackupFolder {
   ): Promise<KeptBackup> {
     const time = new Date(madeMs).toISOString().replace(/[-:]|\.\d+/g, "");
     const file = join(this.#path, `quorate-${history}-${time}.quorate`);
-    // The name is fixed, so the next backup overwrites a temporary file left by a crash.
-    const draft = join(this.#path, `${history}-${node}.part`);
+    const draft = this.#draftOf(history, node);
     try {
       await write(draft);
       await rename(draft, file);
       await this.#sync();
       return { file, madeMs: timeOf(time) };
     } catch (error) {
-      await rm(draft, { force: true }).catch(() => undefined);
+      await this.removeDraft(history, node);
       throw error;
     }
+  }
+
+  /** Deletes the temporary file of a node's backup that failed or was killed. Never rejects. */
+  async removeDraft(history: string, node: string): Promise<void> {
+    await rm(this.#draftOf(history, node), { force: true }).catch(() => undefined);
   }
 
   /**
@@ -82,8 +87,22 @@ export class BackupFolder {
     if (freeBytes >= bytes + spareBytes) return;
     const wanted = bytes === 0 ? "" : `a backup needs about ${bytes}, and `;
     throw new Error(
-      `${freeBytes} bytes are free in ${this.#path}: ${wanted}${spareBytes} must stay free (--disk-space-min-bytes). Free some space, or keep fewer backups (--backups-kept)`,
+      `${freeBytes} bytes are free in ${this.#path}: ${wanted}${spareBytes} must stay free (a quarter more than --disk-space-min-bytes). Free some space, or keep fewer backups (--backups-kept)`,
     );
+  }
+
+  #draftOf(history: string, node: string): string {
+    return join(this.#path, `${history}-${node}.part`);
+  }
+
+  #byHistory(names: readonly string[], aroundMs: number): Map<string, KeptBackup[]> {
+    const found = names.flatMap((name) => {
+      const [, history, time = ""] = /^quorate-([0-9a-f]{16})-(\d{8}T\d{6}Z)\.quorate$/.exec(name) ?? [];
+      return history === undefined ? [] : [{ history, file: join(this.#path, name), madeMs: timeOf(time) }];
+    });
+    const distanceMs = ({ madeMs }: KeptBackup): number => Math.abs(aroundMs - madeMs);
+    found.sort((a, b) => distanceMs(a) - distanceMs(b));
+    return Map.groupBy(found, ({ history }) => history);
   }
 
   async #sync(): Promise<void> {

@@ -46,7 +46,7 @@ export class ScheduledBackups {
   readonly #stopping = new AbortController();
   readonly #timer: NodeJS.Timeout;
   #leading: Leading | undefined;
-  #isBusy = false;
+  #isBusy = true;
   #failures = 0;
   #isFailing = false;
 
@@ -56,6 +56,10 @@ export class ScheduledBackups {
     this.#fills = new FillWatch(parts.node.machine);
     this.#timer = setInterval(() => void this.#poll(), Math.min(backupBounds.backupPollMs, parts.everyMs));
     this.#timer.unref();
+    // This node may have been killed during a backup, and may never lead again.
+    void this.#folder.removeDraft(parts.node.machine.historyId, parts.node.name).then(() => {
+      this.#isBusy = false;
+    });
   }
 
   get report(): BackupReport {
@@ -129,7 +133,9 @@ export class ScheduledBackups {
   async #make(historyId: string, newest: KeptBackup | undefined): Promise<KeptBackup> {
     const { node, spareBytes, logger } = this.#parts;
     const folder = this.#folder;
-    await folder.checkFreeSpace(newest === undefined ? 0 : await sizeOf(newest.file), spareBytes);
+    const lastBytes = newest === undefined ? 0 : await sizeOf(newest.file);
+    // The store may have shrunk since.
+    await folder.checkFreeSpace(Math.min(lastBytes, node.machine.spaceBytes), spareBytes);
     const beganMs = Date.now();
     await this.#confirmLeadership();
     await node.entryApplied();

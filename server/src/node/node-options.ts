@@ -28,6 +28,8 @@ export interface NodeOptions extends ServerOptions {
   readonly commandFormat: number;
   /** The process heap. If absent, memory is not monitored. */
   readonly heap?: WatchedHeap | undefined;
+  /** Deletes old backups and audit files if the disk is short, also of space for a snapshot of `incomingBytes`. */
+  readonly makeRoom?: ((incomingBytes?: number) => Promise<void>) | undefined;
 }
 
 /** Returns the configured location and role of the node, or undefined if all settings are defaults. */

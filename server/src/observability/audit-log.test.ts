@@ -79,34 +79,12 @@ function logOn(disk) {
     filesKept: 9,
     spareBytes,
   });
-  return { log, spareBytes };
+  return log;
 }
 
-it("the audit log deletes its oldest files to stay clear of the node's reserve", async () => {
-  const { log, spareBytes } = logOn({ bytes: 400 });
-  for (let i = 1; i <= 6; i++) {
-    log.append({ i, text: "x".repeat(100) });
-    await log.written();
-    expect(spareBytes()).toBeGreaterThanOrEqual(0);
-  }
-  const kept = readdirSync(dir).flatMap((name) => linesOf(join(dir, name)));
-  expect(kept).toMatchObject([{ i: 6 }, { i: 5 }, { i: 4 }]);
-});
-
-it("the audit log keeps its files if deleting them would not make room", async () => {
-  const disk = { bytes: 1_000 };
-  const { log } = logOn(disk);
-  for (const i of [1, 2, 3]) {
-    if (i === 3) disk.bytes = 10;
-    log.append({ i, text: "x".repeat(100) });
-    await log.written();
-  }
-  expect(readdirSync(dir).flatMap((name) => linesOf(join(dir, name)))).toMatchObject([{ i: 2 }, { i: 1 }]);
-});
-
-it("the audit log counts records as lost while there is no room and nothing to delete", async () => {
+it("the audit log counts records as lost while they would use the node's reserve", async () => {
   const disk = { bytes: 10 };
-  const { log } = logOn(disk);
+  const log = logOn(disk);
   for (const i of [1, 2, 3]) {
     if (i === 3) disk.bytes = 100;
     log.append({ i });

@@ -1,5 +1,5 @@
 import { appendFileSync } from "node:fs";
-import { appendFile, open, rename, stat, truncate, unlink } from "node:fs/promises";
+import { appendFile, open, rename, stat, truncate } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
@@ -26,6 +26,12 @@ export const auditLogBounds: AuditLogBounds = {
   filesKept: bounds.auditFilesKept,
   waitingBytesMax: bounds.auditWaitingBytesMax,
 };
+
+/** Returns the paths that a log's rotated files have, oldest first. */
+export function rotatedFiles(file: string): string[] {
+  const { filesKept } = auditLogBounds;
+  return Array.from({ length: filesKept }, (_, at) => `${file}.${filesKept - at}`);
+}
 
 /** The part of stdout that records are written to. */
 export interface RecordStream {
@@ -129,7 +135,8 @@ export class AuditLog {
     if (!this.#endsWithNewline) await this.#removeTornLine();
     this.#endsWithNewline = true;
     const bytes = Buffer.byteLength(text);
-    await this.#makeRoom(bytes);
+    if (bytes > (this.#bounds.spareBytes?.() ?? bytes))
+      throw new Error("the disk is nearly full, and the node needs the rest (--disk-space-min-bytes)");
     const size = await sizeOf(this.#file);
     try {
       await appendFile(this.#file, text, { mode: 0o600 });
@@ -140,25 +147,6 @@ export class AuditLog {
       throw error;
     }
     if (size + bytes >= this.#bounds.fileBytesMax) await this.#rotate();
-  }
-
-  /** Deletes the oldest rotated files so that `bytes` more fit. Throws, and deletes none, if they cannot. */
-  async #makeRoom(bytes: number): Promise<void> {
-    const { filesKept, spareBytes } = this.#bounds;
-    let missingBytes = spareBytes === undefined ? 0 : bytes - spareBytes();
-    const oldest: string[] = [];
-    for (let number = filesKept; missingBytes > 0; number -= 1) {
-      if (number === 0)
-        throw new Error("the disk is nearly full, and the node needs the rest (--disk-space-min-bytes)");
-      const file = `${this.#file}.${number}`;
-      const size = await sizeOf(file);
-      if (size > 0) oldest.push(file);
-      missingBytes -= size;
-    }
-    for (const file of oldest) {
-      await unlink(file);
-      this.#logger.warn({ file }, "deleted the oldest audit records, because the disk is nearly full");
-    }
   }
 
   /** Truncates the file after its last complete line, and counts the partial record as lost. */

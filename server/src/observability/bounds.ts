@@ -2,11 +2,6 @@ const values = {
   /** The size at which the audit log is rotated. */
   auditFileBytesMax: 67_108_864,
   /**
-   * Bytes that the audit log leaves free besides `--disk-space-min-bytes`. The node's own files grow in steps,
-   * and by default a node that ran low needs this much to recover.
-   */
-  auditHeadroomBytes: 67_108_864,
-  /**
    * Milliseconds between writes to the audit file. A write takes four jobs of the thread pool, which also syncs
    * the log.
    */

@@ -54,7 +54,12 @@ export async function readOptions(
   const values = withoutNeedlessJoin(optionValues(given), warn);
   checkTogether(values);
   for (const warning of [...misspeltVariables(env), ...unlikelyValues(given)]) warn?.(warning);
-  return { ...values, unsafeSkipReadIndex: env.QUORATE_UNSAFE_TEST === "skip-read-index" };
+  const auditsWithoutUsers = given("audit-log") !== undefined || values.rootTokenFile !== "";
+  return {
+    ...values,
+    auditsWithoutUsers,
+    unsafeSkipReadIndex: env.QUORATE_UNSAFE_TEST === "skip-read-index",
+  };
 }
 
 /**

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { isMemberName, MEMBER_NAME_FORM } from "@quorate/common/member-name";
 import {
   dialledAddress,
@@ -8,7 +9,17 @@ import {
 } from "./addresses.js";
 import { ConfigurationError } from "./configuration-error.js";
 import { checkPeerPort } from "./open-ports.js";
-import { choice, integer, type Option, optionalOutput, path, structured, text, toggle } from "./option.js";
+import {
+  choice,
+  type DerivedDefault,
+  integer,
+  type Option,
+  optionalOutput,
+  path,
+  structured,
+  text,
+  toggle,
+} from "./option.js";
 
 export const logLevels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 export type LogLevel = (typeof logLevels)[number];
@@ -36,6 +47,10 @@ export const TXN_OPERATIONS_HIGHEST = 16_384;
 function readZone(given: string, flag: string): string {
   if (given === "" || isMemberName(given)) return given;
   throw new ConfigurationError(`${flag} must be ${MEMBER_NAME_FORM}; got "${given}"`);
+}
+
+function inDataDirectory(name: string): DerivedDefault {
+  return { description: `<data-dir>/${name}`, derive: (textOf) => join(textOf("data-dir"), name) };
 }
 
 /**
@@ -226,8 +241,9 @@ export const optionDefinitions = {
   }),
   auditLog: optionalOutput({
     help: "File in which to record every change and every denied request; - for stdout",
-    advice: "JSON lines, see [Security](security.md#audit-log). None by default; `quorate init` sets one",
-    default: "",
+    advice:
+      "The default file is written only once the cluster has users. `null` turns it off. See [Security](security.md#audit-log)",
+    default: inDataDirectory("audit.log"),
   }),
   rootTokenFile: path({
     help: "File with a token for the first administrator, root; turns authentication on, and is needed only until then",
@@ -424,8 +440,8 @@ export const optionDefinitions = {
   backupDir: optionalOutput({
     help: "Directory for the scheduled backups that this node takes while it is the leader",
     advice:
-      "Preferably on another machine's disk and shared by all nodes: see [Backup](backup.md#scheduled-backups). Several clusters can share one directory. None by default",
-    default: "",
+      "Preferably on another machine's disk and shared by all nodes: see [Backup](backup.md#scheduled-backups). Several clusters can share one directory. `null` turns them off",
+    default: inDataDirectory("backups"),
   }),
   backupEveryMs: integer({
     help: "Milliseconds between backups",
@@ -436,7 +452,7 @@ export const optionDefinitions = {
   }),
   backupsKept: integer({
     help: "Maximum number of backups; the oldest is removed when there is a new one",
-    advice: "The default keeps one week of backups",
+    advice: "The default keeps one week of backups. A node keeps fewer if it needs the disk space",
     unit: "backups",
     default: 28,
     min: 1,
@@ -476,6 +492,8 @@ export type OperatorOptions = { readonly [Name in keyof Definitions]: ReturnType
 
 /** The complete startup options of a server. */
 export interface ServerOptions extends OperatorOptions {
+  /** Whether the audit log is written even while the cluster has no users. */
+  readonly auditsWithoutUsers: boolean;
   /** Test-only, from QUORATE_UNSAFE_TEST: reads skip ReadIndex and may be stale. */
   readonly unsafeSkipReadIndex: boolean;
   /** Test-only, without a flag: the command format of the older version that this node pretends to be. */

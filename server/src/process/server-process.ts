@@ -1,13 +1,12 @@
 import { accessSync, closeSync, constants, existsSync, openSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isatty } from "node:tty";
-import { makePrivateDirectory } from "@quorate/common/make-directory";
 import { readableSecrets } from "@quorate/common/readable-secrets";
 import type { Logger } from "pino";
 import { directoryProblem } from "../checklist/directory-problem.js";
+import { recoveryBytes } from "../node/maintenance/disk-space.js";
 import { MemberRemoved } from "../node/members/member-removed.js";
 import { AuditLog, auditLogBounds } from "../observability/audit-log.js";
-import { observabilityBounds } from "../observability/bounds.js";
 import { LiveHeap } from "../observability/live-heap.js";
 import { LogLevels } from "../observability/log-levels.js";
 import { stderrOutput } from "../observability/log-output.js";
@@ -27,6 +26,7 @@ import { freeBytesOf } from "../storage/free-space.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import { SystemFailure } from "../storage/system-failure.js";
 import { VERSION } from "../version.js";
+import { DiskCleanup } from "./disk-cleanup.js";
 
 const EXIT_OK = 0;
 const EXIT_FATAL = 1;
@@ -81,6 +81,8 @@ async function serve(
 ): Promise<void> {
   // Checked now: once a terminal is gone, `isatty` no longer recognizes it.
   const hasTerminal = [0, 1, 2].some(isatty);
+  const cleanup = new DiskCleanup(options, logger);
+  await cleanup.start();
   const auditLog = openAuditLog(options, logger);
   const tracer = await tracingOf(options.name, logger);
   const backUp = await loadScheduledBackups(options, logger);
@@ -126,6 +128,7 @@ async function serve(
     auditSink: auditLog,
     issuer: await issuerOf(options, logger),
     heap: new LiveHeap(youngBytes),
+    makeRoom: cleanup.makeRoom,
     tracer,
     backUp,
     directoryProblem,
@@ -141,7 +144,7 @@ async function serve(
       return renderMetrics(measured, etcdMetricDefinitions);
     },
   });
-  auditLog?.create();
+  if (options.auditsWithoutUsers) auditLog?.create();
   // Start only now: long iterations delay no client while the state loads.
   turns.start();
 }
@@ -151,7 +154,7 @@ async function loadScheduledBackups(options: ServerOptions, logger: Logger): Pro
   const { backupDir: directory, backupEveryMs: everyMs, backupsKept: kept } = options;
   if (directory === "") return undefined;
   const { ScheduledBackups } = await import("../backup/scheduled-backups.js");
-  const spareBytes = options.diskSpaceMinBytes;
+  const spareBytes = recoveryBytes(options.diskSpaceMinBytes);
   return (node) => new ScheduledBackups({ node, directory, everyMs, kept, spareBytes, logger });
 }
 
@@ -222,13 +225,12 @@ export function runServer(storage: NodeStorage): Promise<void> {
 function openAuditLog(options: ServerOptions, logger: Logger): AuditLog | undefined {
   const { auditLog: file, dataDir } = options;
   if (file === "") return undefined;
+  const folder = dirname(resolve(file));
   try {
-    // The data directory does not exist at the first start. Any other missing folder may be an unmounted
-    // volume.
-    if (dirname(resolve(file)) === resolve(dataDir)) makePrivateDirectory(dataDir);
-    // The file is created later, so that a node that fails to start leaves its data directory empty.
+    // The file is created later, so that a node that fails to start leaves its data directory empty. That
+    // directory is checked when it is opened. Any other missing folder may be an unmounted volume.
     if (file !== "-" && existsSync(file)) closeSync(openSync(file, "a"));
-    else if (file !== "-") accessSync(`${dirname(resolve(file))}/`, constants.W_OK);
+    else if (file !== "-" && folder !== resolve(dataDir)) accessSync(`${folder}/`, constants.W_OK);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     const isDiskFull = ["ENOSPC", "EDQUOT"].includes(Reflect.get(Object(cause), "code"));
@@ -242,11 +244,10 @@ function openAuditLog(options: ServerOptions, logger: Logger): AuditLog | undefi
 
 /** The bytes that the audit log may still take. On the disk of the data directory, the node comes first. */
 function auditSpareBytes({ auditLog: file, dataDir, diskSpaceMinBytes }: ServerOptions): number {
-  if (diskSpaceMinBytes === 0) return Number.POSITIVE_INFINITY;
   const freeBytes = freeBytesOf(dataDir) ?? Number.POSITIVE_INFINITY;
-  const spareBytes = freeBytes - diskSpaceMinBytes - observabilityBounds.auditHeadroomBytes;
+  const spareBytes = freeBytes - recoveryBytes(diskSpaceMinBytes);
   // With ample space, it does not matter where the log is.
-  if (spareBytes > observabilityBounds.auditFileBytesMax) return spareBytes;
+  if (spareBytes > auditLogBounds.fileBytesMax) return spareBytes;
   const disk = (statSync(file, { throwIfNoEntry: false }) ?? statSync(dirname(file))).dev;
   return disk === statSync(dataDir).dev ? spareBytes : Number.POSITIVE_INFINITY;
 }

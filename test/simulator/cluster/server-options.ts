@@ -65,6 +65,7 @@ export function serverOptions(
     spaceBytesMax,
     diskSpaceMinBytes: DISK_SPACE_MIN_BYTES,
     logBytesKept,
+    auditsWithoutUsers: false,
     unsafeSkipReadIndex: false,
     commandFormat: node.version,
   };

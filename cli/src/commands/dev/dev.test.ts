@@ -96,7 +96,12 @@ describe("a local cluster", () => {
 
   it("removes node-specific variables from the environment that all nodes inherit", () => {
     const env = { PATH: "/bin", QUORATE_NAME: "x", QUORATE_ENDPOINTS: "x:1", QUORATE_LOG_LEVEL: "debug" };
-    expect(nodeEnvironment(env)).toEqual({ PATH: "/bin", QUORATE_LOG_LEVEL: "debug" });
+    expect(nodeEnvironment(env)).toEqual({
+      PATH: "/bin",
+      QUORATE_LOG_LEVEL: "debug",
+      QUORATE_BACKUP_DIR: "null",
+      QUORATE_AUDIT_LOG: "null",
+    });
   });
 
   it("finds a node's last message in a JSON or plain-text log", () => {

@@ -74,7 +74,7 @@ export class NodeProcess {
 
 /**
  * Returns the environment for node processes, without node-specific and CLI settings, which the nodes must
- * not inherit.
+ * not inherit. Unless the environment asks for them, the nodes keep no backups and no audit log.
  */
 export function nodeEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const excluded = new Set(
@@ -82,7 +82,8 @@ export function nodeEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
       .concat("ENDPOINTS", "DEBUG")
       .map((name) => `QUORATE_${name}`),
   );
-  return Object.fromEntries(Object.entries(env).filter(([name]) => !excluded.has(name)));
+  const inherited = Object.fromEntries(Object.entries(env).filter(([name]) => !excluded.has(name)));
+  return { QUORATE_BACKUP_DIR: "null", QUORATE_AUDIT_LOG: "null", ...inherited };
 }
 
 /** Extracts the message from the last line of a JSON or plain-text log. */

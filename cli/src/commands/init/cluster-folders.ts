@@ -1,7 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { copyFileSync, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { DATA_DIR } from "@quorate/common/path-placeholders";
 import { syncPath } from "@quorate/common/sync-path";
 import { tokenInFile } from "@quorate/common/variables";
 import { IGNORE_FILE, ignoreNewFolder } from "../../files/git-ignore.js";
@@ -25,9 +24,6 @@ import {
 import { checkNodes, type PlannedNode } from "./planned-nodes.js";
 import { sharedHosts } from "./shared-hosts.js";
 
-/** The data directory is the only place that a node can write to by hand, under systemd and in the image. */
-const BACKUP_DIR_DEFAULT = `${DATA_DIR}/backups`;
-
 /** The files of a node to which the operator may have added the CAs of clients. */
 const TRUST_FILES = ["client-ca.pem", "client-crl.pem"];
 
@@ -49,7 +45,7 @@ export async function writeNewCluster(request: FoldersRequest, from: string | un
     added: [],
     removed: [],
     hosts: distinctHosts([...(earlier === undefined ? [] : sharedHosts(earlier)), ...request.hosts]),
-    backupDir: request.backupDir ?? earlier?.plan.backupDir ?? BACKUP_DIR_DEFAULT,
+    backupDir: request.backupDir ?? earlier?.plan.backupDir ?? "",
   };
   const advice = "use --add or --update for that cluster, or another --dir for a new cluster";
   await fillNewFolders([admin, ...nodeFolders(request)], advice, async () => {

@@ -16,6 +16,7 @@ export interface ClusterPlan {
   readonly removed: readonly string[];
   /** Further names in the certificates of all nodes, such as a load balancer's. */
   readonly hosts: readonly string[];
+  /** "" for the server's default. */
   readonly backupDir: string;
 }
 

@@ -23,7 +23,7 @@ export const init = defineCommand({
   name: "init",
   summary: "Prepare a secure cluster: a folder for each node, and one for you",
   details:
-    "A node's folder has its certificates and a configuration with TLS on every port, authentication and scheduled backups. It works wherever it is copied. The folder admin has the CAs' keys and the administrator's context. The command contacts nothing, keeps your own options in the configurations, and prints the next steps.",
+    "A node's folder has its certificates and a configuration with TLS on every port and authentication. It works wherever it is copied. The folder admin has the CAs' keys and the administrator's context. The command contacts nothing, keeps your own options in the configurations, and prints the next steps.",
   local: "prints",
   positionals: {
     nodes: {

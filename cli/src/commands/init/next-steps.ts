@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { shellWord } from "@quorate/common/shell-word";
-import { adjacentAddresses } from "../../cluster/node-addresses.js";
+import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.js";
 import { oldAuthoritiesPath } from "../cert/old-authorities.js";
 import type { FoldersRequest } from "./folders-request.js";
 import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE } from "./layout.js";
@@ -17,7 +17,7 @@ export function stepsForNewCluster({ dir, nodes, backupDir }: FoldersRequest): s
   return `wrote ${foldersText(dir, nodes)} and ${join(dir, ADMIN_FOLDER)}
 
 1. Copy each node's folder to its machine, and start the node there:
-${nodes.map(startLine).join("\n")}
+${nodes.map((node) => startLine(node, dir)).join("\n")}
 2. Here, connect as the administrator, and check the cluster:
 ${exportLine(dir)}
      quorate status --wait 1m
@@ -36,7 +36,7 @@ export function stepsForSuccessor({ dir, nodes }: FoldersRequest, from: string):
   return `wrote ${foldersText(dir, nodes)} and ${join(dir, ADMIN_FOLDER)}: a new, empty cluster with the CAs and options of ${from}
 
 1. Copy each node's folder to its machine, and start the node there without any old data:
-${nodes.map(startLine).join("\n")}
+${nodes.map((node) => startLine(node, dir)).join("\n")}
 2. Here, connect as the administrator:
 ${exportLine(dir)}
      quorate status --wait 1m
@@ -57,7 +57,7 @@ ${note === undefined ? "" : `\n${note}\n`}
 ${exportLine(dir)}
 ${additions.join("\n")}
 2. Copy each node's folder to its machine, and start the node there:
-${nodes.map(startLine).join("\n")}
+${nodes.map((node) => startLine(node, dir)).join("\n")}
 
 A node becomes a voter once it has kept up for ten seconds. Then tell the other nodes about it: run
 \`${updateCommand(dir)}\`, and copy their files.
@@ -111,9 +111,11 @@ function foldersText(dir: string, nodes: readonly PlannedNode[]): string {
   return nodes.map(({ name }) => join(dir, name)).join(", ");
 }
 
-function startLine({ name, peerAddress }: PlannedNode): string {
+/** A node on loopback is a trial, whose folder stays where it is. */
+function startLine({ name, peerAddress }: PlannedNode, dir: string): string {
+  const file = join(isLoopback(peerAddress) ? dir : "", name, CONFIGURATION_FILE);
   const { client } = adjacentAddresses(peerAddress);
-  return `     quorate server --config ${name}/${CONFIGURATION_FILE}    # serves clients at ${client}`;
+  return `     quorate server --config ${shellWord(file)}    # serves clients at ${client}`;
 }
 
 function exportLine(dir: string): string {

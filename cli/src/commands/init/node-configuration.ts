@@ -1,12 +1,9 @@
 import { portOf } from "@quorate/common/address";
-import { CONFIG_DIR, DATA_DIR } from "@quorate/common/path-placeholders";
+import { CONFIG_DIR } from "@quorate/common/path-placeholders";
 import { adjacentAddresses, isLoopback } from "../../cluster/node-addresses.js";
 import type { ClusterPlan } from "./cluster-plan.js";
 import { CONFIGURATION_FILE, DATA_FOLDER, ROOT_TOKEN_FILE } from "./layout.js";
 import { nodeText, type PlannedNode } from "./planned-nodes.js";
-
-/** The data directory is the one place that a node can write under systemd, in a container and by hand. */
-export const AUDIT_LOG = `${DATA_DIR}/audit.log`;
 
 /** The environment file for `deploy/systemd/quorate.service`. */
 export const unitEnvironment = `# Read only by the systemd unit, with this folder at /etc/quorate. These variables override ${CONFIGURATION_FILE}.
@@ -19,6 +16,7 @@ NODE_OPTIONS=--max-old-space-size=1536
 /** Returns the text of a node's configuration file. */
 export function nodeConfiguration({ name, peerAddress }: PlannedNode, plan: ClusterPlan): string {
   const { client, http } = adjacentAddresses(peerAddress);
+  const backups = plan.backupDir === "" ? "" : `\nbackup-dir: ${quoted(plan.backupDir)}\n`;
   return `# Start this node with \`quorate server --config ${CONFIGURATION_FILE}\`. ${CONFIG_DIR} is the folder of this file.
 name: ${name}
 # The systemd unit uses /var/lib/quorate instead, and the image /data.
@@ -57,13 +55,7 @@ peer-tls-crl: ${CONFIG_DIR}/peer-crl.pem
 http-listen: ${quoted(listenAddress(http))}
 http-tls-cert: ${CONFIG_DIR}/client-cert.pem
 http-tls-key: ${CONFIG_DIR}/client-key.pem
-
-# Who changed what, for \`quorate audit\`. The log is rotated, and takes up to 640 MiB. null turns it off.
-audit-log: ${AUDIT_LOG}
-
-# The leader makes a backup every six hours. To outlive this machine, it must be on another one's disk.
-backup-dir: ${quoted(plan.backupDir)}
-`;
+${backups}`;
 }
 
 /**

@@ -14,7 +14,6 @@ import type { ConfigurationFile } from "./configuration-file.js";
 import { secretsIn } from "./folder-secrets.js";
 import type { FoldersRequest } from "./folders-request.js";
 import { ADMIN_FOLDER, CONFIGURATION_FILE, CONTEXTS_FILE, PLAN_FILE, ROOT_TOKEN_FILE } from "./layout.js";
-import { AUDIT_LOG } from "./node-configuration.js";
 import { certify, configurationOf, type PlannedFolders, reviseConfiguration } from "./node-folder.js";
 import type { PlannedNode } from "./planned-nodes.js";
 import { checkSameCluster, planInNodeFolders } from "./recovered-plan.js";
@@ -59,25 +58,12 @@ export async function updateFolders(
     else await reviseConfiguration(file, { before: old, after: node, plan, reset }, terminal);
     nodes.push({ ...node, hosts: await certify(node, { dir, plan }, dropped, terminal) });
   }
-  warnOfMissingAuditLogs(files, request);
   // Folders that the operator or an earlier version made have no .gitignore for all their files.
   const secrets = [ADMIN_FOLDER, ...files.keys()].flatMap((folder) => secretsIn(join(dir, folder)));
   for (const secret of [...secrets, join(admin, CONTEXTS_FILE)]) ignoreSecret(secret);
   await (token === undefined ? context.follow(before, plan) : context.create(plan, token));
   await writePlan(admin, plan);
   return nodes;
-}
-
-/** The option is not added, because the nodes' disks may have no room for the log. */
-function warnOfMissingAuditLogs(
-  files: ReadonlyMap<string, ConfigurationFile>,
-  { terminal }: FoldersRequest,
-): void {
-  const names = [...files].flatMap(([name, { options }]) => (options.has("audit-log") ? [] : [name]));
-  if (names.length === 0) return;
-  terminal.error(
-    `quorate: no audit log is configured for ${names.join(", ")}. If each disk has 640 MiB to spare, add \`audit-log: ${AUDIT_LOG}\` to ${CONFIGURATION_FILE}; \`audit-log: null\` silences this note`,
-  );
 }
 
 /** Reads and checks the configurations of the nodes that have a folder, by name. */

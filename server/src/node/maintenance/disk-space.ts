@@ -1,12 +1,16 @@
 import type { Logger } from "pino";
 import { freeBytesOf } from "../../storage/free-space.js";
 import { nodeBounds } from "../bounds.js";
+import type { NodeOptions } from "../node-options.js";
 import type { Part } from "../part.js";
 
 /**
- * The fraction by which free space must exceed the minimum to clear the low-space state. Prevents flapping.
+ * The free bytes that end a shortage: more than the minimum, to prevent flapping. Backups and the audit log
+ * leave this much free.
  */
-const RECOVERY_SHARE = 0.25;
+export function recoveryBytes(minBytes: number): number {
+  return Math.ceil(minBytes * 1.25);
+}
 
 /** Dependencies of {@link DiskSpace}. */
 export interface DiskSpaceParts {
@@ -14,6 +18,7 @@ export interface DiskSpaceParts {
   readonly directory: string;
   /** Bytes that should stay free; 0 turns the checks off. */
   readonly minBytes: number;
+  readonly makeRoom?: NodeOptions["makeRoom"];
   readonly logger: Logger;
 }
 
@@ -22,14 +27,16 @@ export class DiskSpace implements Part {
   /** Bytes that should stay free; 0 for no minimum. */
   readonly minBytes: number;
   readonly #directory: string;
+  readonly #makeRoom: DiskSpaceParts["makeRoom"];
   readonly #logger: Logger;
   #nextMs = 0;
   #low = false;
   #seenBytes = 0;
 
-  constructor({ directory, minBytes, logger }: DiskSpaceParts) {
+  constructor({ directory, minBytes, makeRoom, logger }: DiskSpaceParts) {
     this.#directory = directory;
     this.minBytes = minBytes;
+    this.#makeRoom = makeRoom;
     this.#logger = logger;
   }
 
@@ -51,12 +58,14 @@ export class DiskSpace implements Part {
 
   /** Checks the free space if the check interval has elapsed. */
   tick(nowMs: number): void {
-    if (this.minBytes === 0 || nowMs < this.#nextMs) return;
+    if (nowMs < this.#nextMs) return;
     this.#nextMs = nowMs + nodeBounds.diskSpaceIntervalMs;
+    void this.#makeRoom?.();
+    if (this.minBytes === 0) return;
     const freeBytes = freeBytesOf(this.#directory);
     if (freeBytes === undefined) return;
     this.#seenBytes = freeBytes;
-    const wantedBytes = this.#low ? this.minBytes * (1 + RECOVERY_SHARE) : this.minBytes;
+    const wantedBytes = this.#low ? recoveryBytes(this.minBytes) : this.minBytes;
     if (freeBytes < wantedBytes === this.#low) return;
     this.#low = !this.#low;
     if (this.warning === undefined) this.#logger.info({ freeBytes }, "free disk space is sufficient again");

@@ -8,6 +8,7 @@ import { statusOf } from "../../storage/file-presence.js";
 import { checkFreeSpace } from "../../storage/free-space.js";
 import { findOsError } from "../../storage/os-error.js";
 import { DamagedSnapshot, type SnapshotProgress } from "../../transport/snapshot-service.js";
+import type { NodeOptions } from "../node-options.js";
 
 /** Maximum bytes written between two syncs: syncing a large file at once would delay writes to the log. */
 const UNSYNCED_BYTES_MAX = 16_777_216;
@@ -72,11 +73,13 @@ interface Transfer {
  */
 export class SnapshotReceiver {
   readonly file: string;
+  readonly #makeRoom: NodeOptions["makeRoom"];
   #transfer: Transfer | undefined;
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(file: string) {
+  constructor(file: string, makeRoom?: NodeOptions["makeRoom"]) {
     this.file = file;
+    this.#makeRoom = makeRoom;
   }
 
   /**
@@ -119,6 +122,7 @@ export class SnapshotReceiver {
       );
     }
     this.#drop();
+    await this.#makeRoom?.(announced.size);
     checkFreeSpace(dirname(this.file), "a snapshot", announced.size);
     await (await open(this.file, "w", 0o600)).close();
     const transfer = { announced, term, offset: 0, synced: 0, hash: createHash("sha256"), verified: false };

@@ -88,14 +88,24 @@ export class Audit {
   readonly #sink: AuditSink;
   readonly #node: () => string;
   readonly #isToken: (text: string) => boolean;
+  readonly #isKept: () => boolean;
   #minuteBeganMs = Number.NEGATIVE_INFINITY;
   #anonymousRecords = 0;
   #leftOut = 0;
   #formattedMs = Number.NaN;
   #formatted = "";
 
-  /** `isToken` recognizes the cluster's tokens. One from a file has no form that would tell. */
-  constructor(sink: AuditSink, node: () => string, isToken: (text: string) => boolean = () => false) {
+  /**
+   * `isToken` recognizes the cluster's tokens. One from a file has no form that would tell. Nothing is recorded
+   * while `isKept` returns false.
+   */
+  constructor(
+    sink: AuditSink,
+    node: () => string,
+    isToken: (text: string) => boolean = () => false,
+    isKept = (): boolean => true,
+  ) {
+    this.#isKept = isKept;
     this.#isToken = isToken;
     this.#sink = sink;
     this.#node = node;
@@ -105,7 +115,7 @@ export class Audit {
   operation({ call, request, origin }: RequestInfo, outcome: OpResult | Problem): void {
     const code = isProblem(outcome) ? outcome.code : undefined;
     const isDenied = code !== undefined && denialCodes.has(code);
-    if (!isWrite(call, request) && !isDenied) return;
+    if ((!isWrite(call, request) && !isDenied) || !this.#isKept()) return;
     const { client, sessionId = 0, sequence = 0 } = origin;
     const subjects = isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(request, isDenied);
     // Written out as one object, because this runs for every change. JSON omits what is undefined.
@@ -191,6 +201,7 @@ export class Audit {
   }
 
   #record(record: Omit<AuditRecord, "time" | "node">): void {
+    if (!this.#isKept()) return;
     const subjects = record.subjects.map(safeName);
     this.#sink.append({ time: this.#now(), node: this.#node(), ...record, subjects });
   }
