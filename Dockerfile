@@ -1,5 +1,6 @@
-# One image for the server and the command line: `docker run quorate` starts a node, and `docker run quorate status` runs a command.
-# The node listens on all interfaces, so it needs TLS and authentication, or QUORATE_INSECURE=true.
+# One image for the server and the command line: `docker run quorate server --config FILE` starts a node, and
+# `docker run quorate status` runs a command. The node listens on all interfaces,
+# so it needs TLS and authentication, or QUORATE_INSECURE=true.
 ARG NODE_VERSION=26
 FROM docker.io/library/node:${NODE_VERSION}-bookworm-slim AS build
 WORKDIR /quorate

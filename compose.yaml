@@ -1,7 +1,7 @@
 # Three nodes that are reachable only from this machine. They require no authentication until `quorate auth enable`. From the host:
 #   quorate --endpoints 127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420 status
 # From a container in the network `quorate_default`: quorate --endpoints q1:7400,q2:7400,q3:7400 status
-# deploy/container/compose.etcd.yaml adds the etcd API.
+# In deploy/container, compose.secure.yaml adds TLS and authentication, and compose.etcd.yaml the etcd API.
 name: quorate
 
 x-node: &node
@@ -16,18 +16,20 @@ x-node: &node
   # A graceful shutdown responds to pending requests and writes the state to disk, which takes much less time than this.
   stop_grace_period: 10s
 
-x-environment: &environment
+x-client: &client
+  QUORATE_ENDPOINTS: q1:7400,q2:7400,q3:7400
+  QUORATE_TLS: "off"
+
+x-environment: &environment # For `docker compose exec q1 quorate status`.
+  <<: *client
   QUORATE_INITIAL_CLUSTER: q1=q1:7401,q2=q2:7401,q3=q3:7401
   QUORATE_CLUSTER_TOKEN: quorate-compose
   # Once the cluster has formed, put QUORATE_INITIAL_CLUSTER_STATE=existing in .env: empty volumes then wait instead of forming a new cluster.
   QUORATE_INITIAL_CLUSTER_STATE: ${QUORATE_INITIAL_CLUSTER_STATE:-new}
   # A node that has lost its volume rejoins by itself.
   QUORATE_AUTO_REPLACE: "on"
-  # No TLS and no authentication, so keep the ports below on 127.0.0.1. deploy/container/compose.secure.yaml adds both.
+  # No TLS and no authentication, so keep the ports below on 127.0.0.1.
   QUORATE_INSECURE: "true"
-  # For `docker compose exec q1 quorate status`.
-  QUORATE_ENDPOINTS: q1:7400,q2:7400,q3:7400
-  QUORATE_TLS: "off"
 
 services:
   q1:
@@ -61,6 +63,16 @@ services:
       QUORATE_CLIENT_ADVERTISE: 127.0.0.1:7420
     ports: ["127.0.0.1:7420:7400", "127.0.0.1:7422:7402"]
     volumes: ["q3:/data"]
+  # The command line, in a container of its own: `docker compose run --rm quorate status`. The profile keeps `up` from starting it.
+  quorate:
+    image: quorate
+    pull_policy: never
+    profiles: [commands]
+    init: true
+    environment:
+      <<: *client
+      # Passed on from your shell, if it is set.
+      QUORATE_TOKEN:
 
 volumes:
   q1:

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseEnv, promisify } from "node:util";
@@ -120,7 +120,9 @@ describe("with its defaults, a stranger on another machine", () => {
 
   it("reaches no port of Compose, whose open nodes are published only to their own machine", async () => {
     const files = ["../compose.yaml", "container/compose.etcd.yaml"].map(yamlOf);
-    const published = files.flatMap(({ services }) => Object.values(services).flatMap(({ ports }) => ports));
+    const published = files.flatMap(({ services }) =>
+      Object.values(services).flatMap(({ ports = [] }) => ports),
+    );
     expect(published.filter((port) => !port.startsWith("127.0.0.1:"))).toEqual([]);
     // Within the network of Compose, everything is open. This also shows that the stranger can tell.
     const env = container(files[0].services.q1.environment);
@@ -153,17 +155,25 @@ describe("with its defaults, a stranger on another machine", () => {
     },
   );
 
-  it("gets only the open calls from Compose's secure file", async () => {
-    await must(["cert", "init", "--dir", dir]);
-    await must(["cert", "node", "n1", "--host", address, "--dir", dir, "--machine", join(dir, "n1")]);
-    writeFileSync(join(dir, "n1/root-token"), "a".repeat(64));
-    const variables = ["../compose.yaml", "container/compose.secure.yaml"].map(
+  it("gets only the open calls from Compose's secure file, and no port without that file", async () => {
+    await must(["init", `n1=${address}`, "--dir", dir]);
+    const [open, secure] = ["../compose.yaml", "container/compose.secure.yaml"].map(
       (file) => yamlOf(file).services.q1.environment,
     );
-    const env = container(mounted(Object.assign({}, ...variables), "/certs", join(dir, "n1")));
-    start(["server"], env);
-    const owner = { ...env, QUORATE_TOKEN: "a".repeat(64) };
-    expect(await admittedOnceServing(owner, join(dir, "ca.crt"))).toEqual(openCalls);
+    const env = container(
+      mounted({ ...open, ...secure, QUORATE_BACKUP_DIR: dir }, "/etc/quorate", join(dir, "n1")),
+    );
+    const node = start(["server"], env);
+    const owner = { ...env, QUORATE_TOKEN_FILE: join(dir, "admin/root-token") };
+    expect(await admittedOnceServing(owner, join(dir, "admin/ca.crt"))).toEqual(openCalls);
+    await node.end("SIGTERM");
+
+    const refusal = { code: 2, stderr: expect.stringContaining("this node has run with TLS") };
+    expect(await start(["server"], container(open)).end()).toEqual(refusal);
+    rmSync(join(dir, "data/needs-tls.txt"));
+    start(["server"], container(open));
+    const plain = { ...container(open), QUORATE_TOKEN_FILE: owner.QUORATE_TOKEN_FILE };
+    await eventually(() => run(["put", "/key", "value"], plain).catch(() => false), "the node to serve");
   });
 
   it("gets no call from the kustomize overlay with TLS", async () => {

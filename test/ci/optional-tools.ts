@@ -5,6 +5,7 @@ import { hasLess, hasShell, hasTmux } from "../cli/screen.js";
 import { pythonWithGrpc } from "../cluster/python-grpc.js";
 import { SmallDisk } from "../cluster/small-disk.js";
 import { browserProgram } from "../console/browser.js";
+import { hasCompose } from "../deploy/compose-project.js";
 import { hasKubectl, hasSystemdAnalyze } from "../deploy/program.js";
 import { hasGoClient, pythonWithEtcd } from "../etcd/ecosystem/clients/clients.js";
 import { isInstalled } from "../etcd/ecosystem/programs.js";
@@ -80,6 +81,8 @@ export const optionalTools: readonly OptionalTool[] = [
   ),
   // Docker or Podman, with an image named quorate.
   tool("image", () => findEngine() !== undefined, { path: "test/jepsen/containers.nightly.test.ts" }),
+  // `docker compose`, with that image and the previous release's, named quorate:previous.
+  tool("compose", hasCompose, { path: "test/deploy/compose.nightly.test.ts" }),
 
   program("etcdctl", { path: "test/cli/etcdctl-habits.ci.test.ts" }),
   program("jq"),
@@ -117,6 +120,7 @@ export const optionalTools: readonly OptionalTool[] = [
     () => SmallDisk.isPossible,
     { path: "test/runbooks/full-disk.nightly.test.ts" },
     { path: "test/cluster/backups.ci.test.ts", title: "disk is full" },
+    { path: "test/cluster/default-files.ci.test.ts", title: "on a small disk" },
   ),
   tool(
     "linux",

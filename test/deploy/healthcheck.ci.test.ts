@@ -14,13 +14,17 @@ import { deployed } from "./program.js";
  * Runs the image's health check for a node with the given command line and environment, and returns its exit
  * code.
  */
-async function healthcheck(commandLine: readonly string[], httpListen: string): Promise<number> {
+async function healthcheck(
+  commandLine: readonly string[],
+  httpListen: string,
+  timeout?: number,
+): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-health-"));
   try {
     const file = join(folder, "cmdline");
     writeFileSync(file, commandLine.map((word) => `${word}\0`).join(""));
     const env = { ...process.env, QUORATE_HTTP_LISTEN: httpListen };
-    const child = spawn(deployed("container/healthcheck"), [file], { env, stdio: "ignore" });
+    const child = spawn(deployed("container/healthcheck"), [file], { env, timeout, stdio: "ignore" });
     const [code] = (await once(child, "exit")) as [number];
     return code;
   } finally {
@@ -52,36 +56,22 @@ it("the health check probes liveness at the node's configured address", async ()
   }
 });
 
-it("the health check uses HTTPS when the node has a certificate", async () => {
+it("the health check passes on a port with TLS, unless the node hangs", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-health-tls-"));
   try {
     expect(await cli(["cert", "init", "--dir", folder])).toMatchObject({ code: 0 });
     expect(await cli(["cert", "node", "n1", "--dir", folder])).toMatchObject({ code: 0 });
     const [cert = "", key = ""] = ["crt", "key"].map((ending) => join(folder, `n1.${ending}`));
-    let status = 200;
-    const server = createSecureServer(
-      { cert: readFileSync(cert), key: readFileSync(key) },
-      (request, response) => {
-        response.writeHead(request.url === "/livez" ? status : 404).end();
-      },
-    );
+    const server = createSecureServer({ cert: readFileSync(cert), key: readFileSync(key) });
     server.listen(0, "127.0.0.1");
     await once(server, "listening");
     const here = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     try {
-      expect(await healthcheck(["quorate", "server", "--http-tls-cert", cert], here)).toBe(0);
-      expect(await healthcheck(["quorate", "server", `--http-tls-cert=${cert}`], here)).toBe(0);
-      expect(await healthcheck(["quorate", "server"], here)).not.toBe(0);
-      const config = join(folder, "quorate.yaml");
-      writeFileSync(config, `\ufeffhttp-tls-cert: ${cert}\r\n`);
-      expect(await healthcheck(["quorate", "server", "--config", config], here)).toBe(0);
-      expect(await healthcheck(["quorate", "server", "--config", config, "--http-tls-cert="], here)).not.toBe(
-        0,
-      );
-      writeFileSync(config, `#http-tls-cert: ${cert}\nhttp-tls-cert: ""\n`);
-      expect(await healthcheck(["quorate", "server", "--config", config], here)).not.toBe(0);
-      status = 500;
-      expect(await healthcheck(["quorate", "server", "--http-tls-cert", cert], here)).not.toBe(0);
+      expect(await healthcheck(["quorate", "server"], here)).toBe(0);
+      // A node that hangs accepts the connection, but does not close it.
+      server.removeAllListeners("connection");
+      server.on("connection", (socket) => socket.resume());
+      expect(await healthcheck(["quorate", "server"], here, 1_000)).toBeNull();
     } finally {
       server.close();
     }

@@ -13,10 +13,11 @@ interface Service {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-const { services }: { services: Readonly<Record<string, Service>> } = parse(
-  readFileSync(join(root, "compose.yaml"), "utf8"),
-  { merge: true },
-);
+const {
+  services: { quorate: _, ...services },
+}: { services: Readonly<Record<string, Service>> } = parse(readFileSync(join(root, "compose.yaml"), "utf8"), {
+  merge: true,
+});
 
 it("deploy/README.md runs the command line in a service that compose.yaml builds and configures for it", () => {
   const [, name = ""] = /^docker compose exec (\S+) quorate status --wait \w+$/m.exec(containers) ?? [];
