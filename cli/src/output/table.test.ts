@@ -28,6 +28,7 @@ describe("a table", () => {
   it("drops optional columns on a narrow terminal, and highlights the leader", () => {
     const node = {
       endpoint: "127.0.0.1:7400",
+      version: "0.9.0",
       term: 1,
       revision: 2,
       appliedIndex: 3,
@@ -40,7 +41,7 @@ describe("a table", () => {
       { ...node, name: "n1", role: "leader" },
       { ...node, name: "n2", role: "follower" },
     ] as const;
-    expect(nodeTable(nodes, { columns: 80 })[0]).toMatch(/HISTORY$/);
+    expect(nodeTable(nodes, { columns: 90 })[0]).toMatch(/HISTORY +VERSION$/);
     for (const columns of [60, 40]) {
       const lines = nodeTable(nodes, { columns });
       expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(columns);
@@ -58,6 +59,7 @@ describe("a table", () => {
       name: null,
       endpoint: "h:1",
       role: "unreachable",
+      version: null,
       term: null,
       revision: null,
       appliedIndex: null,
@@ -67,7 +69,7 @@ describe("a table", () => {
       problem: "connection refused",
     };
     expect(nodeTable([{ ...node, role: "unreachable" }])[1]).toBe(
-      "-     h:1       unreachable     -         -        -  -",
+      "-     h:1       unreachable     -         -        -  -        -",
     );
   });
 });

@@ -136,8 +136,8 @@ describe("the health checks", () => {
     expect(after("silence", "leadership was not handed over")).toEqual(["risky elections"]);
   });
 
-  it("warns of a console that exposes keys", () => {
-    expect(found(survey([{}, { report: { consoleExposed: true } }, {}]))).toEqual(["risky console n2"]);
+  it("notes a console that exposes keys", () => {
+    expect(found(survey([{}, { report: { consoleExposed: true } }, {}]))).toEqual(["note console n2"]);
   });
 
   it("reports no findings for a healthy cluster", () => {

@@ -30,7 +30,7 @@ it.each([
   ["no --insecure", { ...allOpen, ...tls, insecure: false }, false, ["authentication"]],
   ["only TLS", { ...allOpen, ...tls }, false, ["client port", "etcd port", "console"]],
   ["only authentication", allOpen, true, ["client port", "etcd port", "peer port", "http port"]],
-  ["only the etcd port open", { etcdListen: open }, false, ["etcd port", "backups"]],
+  ["only the etcd port open", { etcdListen: open, backupDir: "" }, false, ["etcd port", "backups"]],
   [
     "backups among its data",
     { ...allOpen, ...tls, dataDir: "d/", backupDir: "d/b" },

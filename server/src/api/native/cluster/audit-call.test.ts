@@ -15,7 +15,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const write = (file, records) =>
   writeFileSync(file, records.map((each) => `${JSON.stringify({ outcome: "ok", ...each })}\n`).join(""));
-const page = (request) => auditCall(log)({ request: { recursive: false, cursor: "", ...request } });
+const page = (request) => auditCall(() => log)({ request: { recursive: false, cursor: "", ...request } });
 const times = ({ records }) => records.map((record) => JSON.parse(record).time);
 
 it("finds the calls that name a key or cover it, and no others", async () => {
