@@ -188,11 +188,14 @@ it("an interrupted restore leaves the cluster accessible only to administrators,
   expect(await able.auth.listTokens()).toHaveLength(TOKENS + 2);
 });
 
-it("a backup fails without an administrator if the cluster has users, although authentication is off", async () => {
+it("a backup needs an administrator if the cluster has one, although authentication is off", async () => {
   await using open = await LocalCluster.start({ nodes: 1 });
   await using anybody = await open.connect({ session: false });
+  await anybody.auth.setRole("all", { administrator: true });
   await anybody.auth.setUser("shop", []);
   const create = ["backup", "create", join(dir, "open.quorate")];
+  expect(await cli(create, open)).toMatchObject({ code: 0, stdout: expect.stringContaining("1 user") });
+  await anybody.auth.setUser("shop", ["all"]);
   expect(await cli(create, open)).toMatchObject({
     code: 8,
     stderr: expect.stringContaining("--without-users"),

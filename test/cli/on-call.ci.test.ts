@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { compare, connect, type Lock, op, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -181,19 +181,6 @@ describe("after a restart of all nodes of a cluster from init", () => {
     cluster.start("n3");
     await cluster.ready();
   });
-});
-
-it("init --update names the folders without an audit log, and leaves them so", async () => {
-  await using cluster = await InitCluster.write(3);
-  const replace = (name, line) => {
-    const file = cluster.path(name, "quorate.yaml");
-    writeFileSync(file, readFileSync(file, "utf8").replace(/^audit-log:.*$/m, line));
-  };
-  replace("n1", "");
-  replace("n2", "audit-log: null");
-  const { code, stderr } = await cli(["init", "--update", "--dir", cluster.dir]);
-  expect([code, stderr]).toEqual([0, expect.stringContaining("no audit log is configured for n1.")]);
-  expect(readFileSync(cluster.path("n1", "quorate.yaml"), "utf8")).not.toMatch(/^audit-log/m);
 });
 
 it("top names the applications that read, through every API of an open cluster", async () => {

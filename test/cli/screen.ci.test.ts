@@ -24,8 +24,8 @@ afterAll(async () => {
 describe.runIf(hasTmux)("on a terminal", () => {
   it.each([
     [60, "NAME  ENDPOINT ROLE TERM REVISION APPLIED"],
-    [80, "NAME  ENDPOINT ROLE TERM REVISION APPLIED HISTORY"],
-    [140, "NAME  ENDPOINT ROLE TERM REVISION APPLIED HISTORY"],
+    [80, "NAME  ENDPOINT ROLE TERM REVISION APPLIED VERSION"],
+    [140, "NAME  ENDPOINT ROLE TERM REVISION APPLIED HISTORY VERSION"],
   ])("tables and help do not wrap on a terminal of %i columns", async (columns, headings) => {
     using screen = new Screen(columns, env);
     screen.type("quorate status; quorate ls /screen --long; quorate member list; echo end");
