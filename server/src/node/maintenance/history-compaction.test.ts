@@ -38,6 +38,14 @@ describe("compaction of revisions being read", () => {
     expect(compaction.due(70_000, state(300, 50, full))).toBe(300);
   });
 
+  it("a nearly full store keeps a reader's revision while the history is smaller than the free space", () => {
+    const compaction = new HistoryCompaction({ historyRevisionsKept: 1_000, historyKeptMs: 0 });
+    const nearlyFull = { heldRevision: 50, spaceBytes: 980, spaceBytesMax: 1_000 };
+    expect(compaction.due(0, state(300, 20, { ...nearlyFull, historyBytes: 19 }))).toBe(50);
+    expect(compaction.due(0, state(300, 50, { ...nearlyFull, historyBytes: 19 }))).toBeUndefined();
+    expect(compaction.due(0, state(300, 50, { ...nearlyFull, historyBytes: 20 }))).toBe(300);
+  });
+
   it("successive readers delay compaction by at most one hour in total", () => {
     const compaction = new HistoryCompaction({ historyRevisionsKept: 100, historyKeptMs: 0 });
     const { historyHeldTotalMs } = bounds;

@@ -105,11 +105,21 @@ function byRejection({ revision, compactedRevision, curableNoSpaceRevision }: Hi
 }
 
 /**
+ * Compacts for space or memory. Readers keep their revision until the history is as large as the space that is
+ * left. Otherwise a nearly full store could not be backed up while anything is written.
+ */
+function bySpace(state: HistoryState): number {
+  const { revision, spaceBytes, historyBytes, spaceBytesMax, isMemoryLow, heldRevision } = state;
+  if (isMemoryLow && historyBytes > 0) return revision;
+  const wanted = byUsage(state);
+  return historyBytes < spaceBytesMax - spaceBytes ? Math.min(wanted, heldRevision) : wanted;
+}
+
+/**
  * Compacts the older half of the history when space begins to run out, all of it when it has almost run out.
  */
-function bySpace({ revision, compactedRevision, ...state }: HistoryState): number {
-  const { spaceBytes, historyBytes, spaceBytesMax, isMemoryLow } = state;
-  if (isMemoryLow && historyBytes > 0) return revision;
+function byUsage({ revision, compactedRevision, ...state }: HistoryState): number {
+  const { spaceBytes, historyBytes, spaceBytesMax } = state;
   if (spaceBytesMax === 0 || historyBytes === 0) return 0;
   const used = spaceBytes / spaceBytesMax;
   if (used >= bounds.spaceFullRatio) return revision;
