@@ -40,9 +40,14 @@ it("status, doctor and member check learn about the other members from the node 
   );
 });
 
-it("doctor warns if a node runs, but does not respond at an endpoint that was given", async () => {
+it("doctor and member check object if a node runs, but does not respond at an endpoint that was given", async () => {
   await using cluster = await LocalCluster.start({ flags: (name) => (name === "n3" ? elsewhere(name) : []) });
-  const { code, stdout } = await cli(["doctor"], { endpoints: [cluster.endpoints[0], "127.0.0.1:3"] });
+  const endpoints = [cluster.endpoints[0], "127.0.0.1:3"];
+  expect(await cli(["member", "check", "n1"], { endpoints })).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining("n3: it does not respond at 127.0.0.1:3"),
+  });
+  const { code, stdout } = await cli(["doctor"], { endpoints });
   expect([code, stdout]).toEqual([
     1,
     expect.stringMatching(/warning +n3: it runs, but does not respond here/),

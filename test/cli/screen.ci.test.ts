@@ -23,7 +23,7 @@ afterAll(async () => {
 /** Reported as skipped if tmux is not installed. */
 describe.runIf(hasTmux)("on a terminal", () => {
   it.each([
-    [60, "NAME  ENDPOINT ROLE TERM REVISION APPLIED"],
+    [60, "NAME  ENDPOINT ROLE TERM REVISION VERSION"],
     [80, "NAME  ENDPOINT ROLE TERM REVISION APPLIED VERSION"],
     [140, "NAME  ENDPOINT ROLE TERM REVISION APPLIED HISTORY VERSION"],
   ])("tables and help do not wrap on a terminal of %i columns", async (columns, headings) => {

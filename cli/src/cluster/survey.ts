@@ -1,3 +1,5 @@
+import { hostOf } from "@quorate/common/address";
+import { rejectedCertificateAdvice } from "@quorate/common/health/certificate-checks";
 import type { ClockOffset, NodeSurvey } from "@quorate/common/health/survey";
 import type { Member, NodeReport, NodeStatus, Quorate, SurveyedMember } from "@quorate/sdk";
 import type { GlobalOptions } from "../arguments/global-options.js";
@@ -90,7 +92,13 @@ export class Surveyor implements AsyncDisposable {
         return { ...line, status: response, report: undefined, clock: undefined, ...details[at] };
       const { status, report } = relayed?.members.find(({ name }) => name === line.name) ?? {};
       const clock = relayed && report && clockOf(report, relayed);
-      return { ...line, status, report, clock, clientProblem: status && this.#clientProblem(line, response) };
+      return {
+        ...line,
+        status,
+        report,
+        clock,
+        clientProblem: status && this.#clientProblem(line, responses),
+      };
     });
     return { ...view, atMs, time, members, membersProblem, nodes, responses };
   }
@@ -139,13 +147,33 @@ export class Surveyor implements AsyncDisposable {
     }
   }
 
-  /** A loopback endpoint is not meant for a caller that reaches the cluster at other addresses. */
-  #clientProblem({ endpoint }: NodeLine, response: StatusResult | undefined): NodeSurvey["clientProblem"] {
+  /** Looks for a member's own endpoint among those that have failed. */
+  #clientProblem(
+    { name, endpoint: advertised }: NodeLine,
+    responses: Survey["responses"],
+  ): NodeSurvey["clientProblem"] {
     const { endpoints } = this.#reach;
+    const configured = endpoints.find(
+      (each) => each === advertised || soleMemberAt(each, this.#members)?.name === name,
+    );
+    // A loopback endpoint is not meant for a caller that reaches the cluster at other addresses.
+    if (configured === undefined && isLoopback(advertised) && !endpoints.some(isLoopback)) return undefined;
+    const endpoint = configured ?? advertised;
+    const response = responses.get(endpoint);
     if (response === undefined || isStatus(response)) return undefined;
-    if (isLoopback(endpoint) && !endpoints.some(isLoopback)) return undefined;
-    return { problem: response.problem, isConfigured: endpoints.includes(endpoint) };
+    const { problem } = response;
+    return {
+      endpoint,
+      problem,
+      isFault: configured !== undefined || rejectedCertificateAdvice(problem) !== undefined,
+    };
   }
+}
+
+/** In a container network, an endpoint may have the host of a member's peer address. */
+function soleMemberAt(endpoint: string, members: readonly Member[]): Member | undefined {
+  const found = members.filter(({ peerAddress }) => hostOf(peerAddress) === hostOf(endpoint));
+  return found.length === 1 ? found[0] : undefined;
 }
 
 /** The node read its clock at some point between the request and the response. */

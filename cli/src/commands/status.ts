@@ -51,10 +51,10 @@ export const status = defineCommand({
     for (const { name, endpoint, problem } of nodes) {
       if (problem !== null) terminal.error(`quorate: ${name ?? endpoint} cannot be reached: ${problem}`);
     }
-    for (const { name, endpoint, clientProblem } of cluster.nodes) {
-      if (clientProblem?.isConfigured)
+    for (const { name, clientProblem } of cluster.nodes) {
+      if (clientProblem?.isFault)
         terminal.error(
-          `quorate: ${name} runs, but does not respond at ${endpoint}: ${clientProblem.problem}`,
+          `quorate: ${name} runs, but does not respond at ${clientProblem.endpoint}: ${clientProblem.problem}`,
         );
     }
     if (membersProblem !== undefined && cluster.members.length === 0) {

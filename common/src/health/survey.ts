@@ -103,8 +103,13 @@ export interface NodeSurvey {
   readonly rejection?: string | undefined;
   /** Where it has failed to respond, if that is not `endpoint`. */
   readonly askedAt?: string | undefined;
-  /** Why a node that runs, as another one reports, does not respond to the caller at `endpoint`. */
-  readonly clientProblem?: { readonly problem: string; readonly isConfigured: boolean } | undefined;
+  /**
+   * Why a node that runs, as another one reports, does not respond to the caller. `isFault` is false if that
+   * endpoint may just be meant for another network.
+   */
+  readonly clientProblem?:
+    | { readonly endpoint: string; readonly problem: string; readonly isFault: boolean }
+    | undefined;
 }
 
 /** A node that responds at its HTTP port, but has not opened its client port yet. */

@@ -33,7 +33,8 @@ export function obstaclesTo({ member, kind, voters }: Departure, earlier: Sample
   const problems = new Map<MemberInfo, string>();
   for (const each of members) {
     const status = statusOf(each, now);
-    const problem = status === undefined ? silenceOf(each, now) : problemOf(status, leader);
+    const problem =
+      status === undefined ? silenceOf(each, now) : (problemOf(status, leader) ?? clientFaultOf(status, now));
     if (problem !== undefined) problems.set(each, problem);
   }
   const voting = members.filter(({ learner }) => !learner);
@@ -84,6 +85,12 @@ function statusOf({ memberId }: MemberInfo, { nodes }: Sample): StatusInfo | und
 function silenceOf(member: MemberInfo, { nodes }: Sample): string {
   const cause = nodes.find(({ name }) => name === member.name)?.problem;
   return cause ? `it does not respond: ${cause}` : "it does not respond";
+}
+
+/** A rollout must stop at the first node that clients cannot use, although it has its place in the quorum. */
+function clientFaultOf(status: StatusInfo, { nodes }: Sample): string | undefined {
+  const found = nodes.find((node) => node.status === status)?.clientProblem;
+  return found?.isFault ? `it does not respond at ${found.endpoint}: ${found.problem}` : undefined;
 }
 
 function problemOf(status: StatusInfo, leader: StatusInfo): string | undefined {
