@@ -12,6 +12,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { beforeEach, describe, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { eventually } from "../eventually.js";
@@ -148,6 +149,41 @@ describe.runIf(SmallDisk.isPossible)("on a small disk", () => {
     cluster.launch(2);
     await eventually(async () => (await cluster.tryStatus(2))?.keyCount === 110, "the snapshot");
     expect(left().length).toBeLessThan(3);
+  });
+
+  it("a node deletes no backup that may be another cluster's, and none for a copy that it has made", async () => {
+    const shared = join(disk.path, "shared");
+    const flags = ["--data-dir", data, ...reserve, "--backup-dir", shared];
+    await using cluster = await LocalCluster.start({ nodes: 1, flags });
+    await using client = await cluster.connect();
+    for (let at = 0; at < 24; at++) await client.put(`/large/${at}`, randomBytes(MiB));
+    await eventually(() => existsSync(shared), "the directory");
+    const others = [1, 2].map((day) => backup("a", day).replace("backups", "../shared"));
+    const left = leave([...others, "audit.log.1"], 9 * MiB);
+    const pieces = client.saveSnapshot();
+    await pieces.next();
+    // Less than the node would want if it had no copy yet.
+    disk.fillBut(94 * MiB);
+    await sleep(2_500);
+    expect(left()).toHaveLength(3);
+    await pieces.return();
+    disk.makeRoom();
+    disk.fillBut(30 * MiB);
+    await eventually(() => left().length < 3, "the audit file to be deleted");
+    expect(left()).toEqual(others);
+  });
+
+  it("a node makes no backup that would leave no room for a copy of its state", async () => {
+    const flags = ["--data-dir", data, ...reserve, "--log-bytes-kept", "2MiB"];
+    await using cluster = await LocalCluster.start({ nodes: 1, flags });
+    await using client = await cluster.connect();
+    for (let at = 0; at < 70; at++) await client.put(`/large/${at}`, randomBytes(MiB));
+    await cluster.shutDown(0);
+    // Enough for the backup, but not for a copy too, even if the log shrinks at the start.
+    disk.fillBut(100 * MiB);
+    cluster.launch(0, ["--backup-dir", join(data, "backups")]);
+    await eventually(() => /the backup failed|made a backup/.test(cluster.log(0)), "an attempt");
+    expect(backupsIn(data)).toEqual([]);
   });
 
   it("a node keeps serving through more backups than its disk holds", async () => {

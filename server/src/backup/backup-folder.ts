@@ -37,10 +37,11 @@ export class BackupFolder {
     return this.#byHistory(names, aroundMs).get(history) ?? [];
   }
 
-  /** Returns the files of all backups but the newest of each history. */
-  async superseded(): Promise<string[]> {
+  /** Returns the files of all backups but the newest, of one history or of each. */
+  async superseded(only?: string): Promise<string[]> {
     const histories = this.#byHistory(await readdir(this.#path).catch(() => []), Date.now());
-    return [...histories.values()].flatMap((backups) => backups.slice(1)).map(({ file }) => file);
+    const chosen = only === undefined ? [...histories.values()] : [histories.get(only) ?? []];
+    return chosen.flatMap((backups) => backups.slice(1)).map(({ file }) => file);
   }
 
   /**
@@ -87,7 +88,7 @@ export class BackupFolder {
     if (freeBytes >= bytes + spareBytes) return;
     const wanted = bytes === 0 ? "" : `a backup needs about ${bytes}, and `;
     throw new Error(
-      `${freeBytes} bytes are free in ${this.#path}: ${wanted}${spareBytes} must stay free (a quarter more than --disk-space-min-bytes). Free some space, or keep fewer backups (--backups-kept)`,
+      `${freeBytes} bytes are free in ${this.#path}: ${wanted}${spareBytes} must stay free (for --disk-space-min-bytes and, on the data disk, a copy of the state). Free some space, or keep fewer backups (--backups-kept)`,
     );
   }
 

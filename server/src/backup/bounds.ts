@@ -24,8 +24,8 @@ const values = {
    * The number of characters of a backup generated before yielding to the event loop (about a millisecond).
    */
   backupPieceLength: 65_536,
-  /** The number of backup chunks (a few MB) written between checks of free disk space. */
-  backupSpaceCheckPieces: 64,
+  /** The bytes of a backup that are written between checks of free disk space. */
+  backupSpaceCheckBytes: 2_097_152,
   /** Chunk size of a physical backup, in bytes. Reading, hashing and sending a chunk takes 1 to 2 ms. */
   physicalBackupPieceBytes: 1_048_576,
   /** The retry delay suggested to a client while another physical backup is in progress, in milliseconds. */

@@ -53,7 +53,7 @@ function start(name: string, options: Partial<ScheduledBackupsParts> = {}): Sche
       },
     },
   };
-  const usual = { node, directory: join(folder, "made"), everyMs: 20, kept: 3, spareBytes: 0 };
+  const usual = { node, directory: join(folder, "made"), everyMs: 20, kept: 3, spareBytes: () => 0 };
   const made = new ScheduledBackups({ ...usual, logger: pino({ level: "silent" }), ...options });
   running.push(made);
   return made;
@@ -148,7 +148,7 @@ it("only the leader makes scheduled backups, and losing leadership aborts one", 
 it("a failed backup is reported, cleaned up and retried", async () => {
   writeFileSync(join(folder, "file"), "");
   const nowhere = start("n1", { directory: join(folder, "file", "below") });
-  const full = start("n2", { spareBytes: Number.MAX_SAFE_INTEGER });
+  const full = start("n2", { spareBytes: () => Number.MAX_SAFE_INTEGER });
   await eventuallyPasses(() => expect(nowhere.report.failures).toBeGreaterThan(1));
   await eventuallyPasses(() => expect(full.report.failures).toBeGreaterThan(1));
   expect(full.report.isFailing).toBe(true);

@@ -21,8 +21,8 @@ export interface ScheduledBackupsParts {
   readonly everyMs: number;
   /** The maximum number of backups to keep. */
   readonly kept: number;
-  /** Minimum free disk space to leave, in bytes. */
-  readonly spareBytes: number;
+  /** The bytes to leave free, given the size of the backup that the new one supersedes. */
+  readonly spareBytes: (previousBytes: number) => number;
   readonly logger: Logger;
 }
 
@@ -135,7 +135,7 @@ export class ScheduledBackups {
     const folder = this.#folder;
     const lastBytes = newest === undefined ? 0 : await sizeOf(newest.file);
     // The store may have shrunk since.
-    await folder.checkFreeSpace(Math.min(lastBytes, node.machine.spaceBytes), spareBytes);
+    await folder.checkFreeSpace(Math.min(lastBytes, node.machine.spaceBytes), spareBytes(lastBytes));
     const beganMs = Date.now();
     await this.#confirmLeadership();
     await node.entryApplied();
@@ -143,13 +143,20 @@ export class ScheduledBackups {
     this.#fills.backingUp(node.machine, beganMs);
     const release = node.heldHistory.hold(revision);
     const count = { keys: 0 };
-    let pieces = 0;
     const beforePiece = async (): Promise<void> => {
       if (!this.#leads) throw new Error("this node is no longer the leader");
-      pieces += 1;
-      if (pieces % backupBounds.backupSpaceCheckPieces === 0) await folder.checkFreeSpace(0, spareBytes);
       await node.entryApplied();
     };
+    async function* withinSpace(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+      let uncheckedBytes = 0;
+      for await (const piece of pieces) {
+        yield piece;
+        uncheckedBytes += piece.length;
+        if (uncheckedBytes < backupBounds.backupSpaceCheckBytes) continue;
+        uncheckedBytes = 0;
+        await folder.checkFreeSpace(0, spareBytes(lastBytes));
+      }
+    }
     const created = new Date(beganMs).toISOString();
     try {
       const made = await folder.add(historyId, beganMs, node.name, (draft) =>
@@ -157,6 +164,7 @@ export class ScheduledBackups {
           Readable.from(generateArchive({ node, revision, created, beforePiece, withUsers: true }, count)),
           // Use the fastest compression, to leave CPU time for serving requests.
           createGzip({ level: constants.Z_BEST_SPEED }),
+          withinSpace,
           createWriteStream(draft, { mode: 0o600, flush: true }),
           { signal: this.#stopping.signal },
         ),

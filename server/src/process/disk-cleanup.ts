@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { readdir, rm, stat } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "pino";
 import { BackupFolder } from "../backup/backup-folder.js";
@@ -11,6 +11,10 @@ import { freeBytesOf } from "../storage/free-space.js";
 
 /** Bytes to keep free for the node's own files, which grow in steps, and also between two checks. */
 const HEADROOM_BYTES = 67_108_864;
+/** Files that take fewer bytes together are kept, because deleting them would not help. */
+const WORTHWHILE_BYTES = 8_388_608;
+/** The files into which a node copies its state, or receives another's. */
+const COPIES = ["backup.db", "outgoing.db", "incoming.db"];
 /** Milliseconds that a start waits to learn which disk a directory is on. A remote one may hang. */
 const LOCATE_WAIT_MS = 1_000;
 
@@ -21,13 +25,16 @@ type CleanupOptions = Pick<ServerOptions, "dataDir" | "backupDir" | "auditLog" |
  *
  * Invariant: while such a file is left on the disk of the data directory, the node has its reserve, and room
  * for a copy of its state, without which it could neither send nor receive a snapshot. The newest backup of
- * each history is never deleted, and neither is a file on another disk.
+ * each history is never deleted, and neither is a file on another disk, or one that may be another cluster's.
  */
 export class DiskCleanup {
+  /** Returns the node's history ID; "" until it has one. */
+  history = (): string => "";
   readonly #options: CleanupOptions;
   readonly #logger: Logger;
-  /** Each lists the expendable files of a directory that is on the data disk. */
-  readonly #sources: (() => Promise<string[]> | string[])[] = [];
+  /** Whether the data disk is known to hold these files. */
+  #hasBackups = false;
+  #hasAuditLog = false;
   #running: Promise<void> | undefined;
 
   constructor(options: CleanupOptions, logger: Logger) {
@@ -39,12 +46,15 @@ export class DiskCleanup {
   async start(): Promise<void> {
     const { dataDir, backupDir, auditLog } = this.#options;
     await removeAbandonedCopies(dataDir);
-    const add = async (path: string, list: () => Promise<string[]> | string[]): Promise<void> => {
-      if (path !== "" && (await diskOf(path)) === (await diskOf(dataDir))) this.#sources.push(list);
-    };
+    const isOnDisk = async (path: string): Promise<boolean> =>
+      path !== "" && path !== "-" && (await diskOf(path)) === (await diskOf(dataDir));
     const located = Promise.all([
-      add(backupDir, () => new BackupFolder(backupDir).superseded()),
-      add(auditLog === "-" ? "" : auditLog, () => rotatedFiles(auditLog)),
+      isOnDisk(backupDir).then((isThere) => {
+        this.#hasBackups = isThere;
+      }),
+      isOnDisk(auditLog).then((isThere) => {
+        this.#hasAuditLog = isThere;
+      }),
     ]);
     await Promise.race([located, sleep(LOCATE_WAIT_MS)]);
     await this.makeRoom();
@@ -60,14 +70,27 @@ export class DiskCleanup {
     return this.#running;
   };
 
+  /** The bytes that a new backup must leave free, if it supersedes one of `previousBytes`. */
+  readonly spareBytesOfBackup = (previousBytes: number): number => {
+    const copyBytes = this.#hasBackups ? Math.max(0, this.#copyBytes(0) - previousBytes) : 0;
+    return recoveryBytes(this.#options.diskSpaceMinBytes) + copyBytes;
+  };
+
+  /** The bytes that a copy of the state needs, beyond those that one in progress has. */
+  #copyBytes(incomingBytes: number): number {
+    const sizeOf = (name: string): number =>
+      statSync(join(this.#options.dataDir, name), { throwIfNoEntry: false })?.size ?? 0;
+    return Math.max(0, Math.max(sizeOf("state.db"), incomingBytes) - Math.max(...COPIES.map(sizeOf)));
+  }
+
   async #deleteOldest(incomingBytes: number): Promise<void> {
     const { dataDir, diskSpaceMinBytes } = this.#options;
-    const stateBytes = statSync(join(dataDir, "state.db"), { throwIfNoEntry: false })?.size ?? 0;
-    const wantedBytes =
-      recoveryBytes(diskSpaceMinBytes) + HEADROOM_BYTES + Math.max(stateBytes, incomingBytes);
+    const wantedBytes = recoveryBytes(diskSpaceMinBytes) + HEADROOM_BYTES + this.#copyBytes(incomingBytes);
     let freeBytes = freeBytesOf(dataDir) ?? wantedBytes;
     if (freeBytes >= wantedBytes) return;
-    for (const { file, size } of await this.#expendableFiles()) {
+    const files = await this.#expendableFiles();
+    if (files.reduce((sum, { size }) => sum + size, 0) < WORTHWHILE_BYTES) return;
+    for (const { file, size } of files) {
       await rm(file, { force: true });
       this.#logger.warn(
         { file, freeBytes, wantedBytes },
@@ -80,15 +103,19 @@ export class DiskCleanup {
 
   /** The files that may be deleted, oldest first. */
   async #expendableFiles(): Promise<{ readonly file: string; readonly size: number }[]> {
-    const disk = await diskOf(this.#options.dataDir);
+    const { dataDir, backupDir, auditLog } = this.#options;
+    // Other clusters may share a directory that is not in the node's own.
+    const isOwn = !relative(dataDir, backupDir).startsWith("..");
+    const backups = this.#hasBackups
+      ? await new BackupFolder(backupDir).superseded(isOwn ? undefined : this.history())
+      : [];
+    const disk = await diskOf(dataDir);
     const found = [];
-    for (const list of this.#sources) {
-      for (const file of await list()) {
-        const status = await stat(file).catch(() => undefined);
-        // A volume may have been mounted on the directory since the start.
-        if (status !== undefined && status.dev === disk)
-          found.push({ file, size: status.size, writtenMs: status.mtimeMs });
-      }
+    for (const file of [...backups, ...(this.#hasAuditLog ? rotatedFiles(auditLog) : [])]) {
+      const status = await stat(file).catch(() => undefined);
+      // A volume may have been mounted on the directory since the start.
+      if (status !== undefined && status.dev === disk)
+        found.push({ file, size: status.size, writtenMs: status.mtimeMs });
     }
     return found.sort((a, b) => a.writtenMs - b.writtenMs);
   }

@@ -85,7 +85,7 @@ async function serve(
   await cleanup.start();
   const auditLog = openAuditLog(options, logger);
   const tracer = await tracingOf(options.name, logger);
-  const backUp = await loadScheduledBackups(options, logger);
+  const backUp = await loadScheduledBackups(options, cleanup, logger);
   let running: RunningServer | undefined;
   let stopping = false;
   const stop = (reason: string): void => {
@@ -150,12 +150,25 @@ async function serve(
 }
 
 /** Loads the scheduled backup code, if backups are configured. */
-async function loadScheduledBackups(options: ServerOptions, logger: Logger): Promise<ServerExtras["backUp"]> {
+async function loadScheduledBackups(
+  options: ServerOptions,
+  cleanup: DiskCleanup,
+  logger: Logger,
+): Promise<ServerExtras["backUp"]> {
   const { backupDir: directory, backupEveryMs: everyMs, backupsKept: kept } = options;
   if (directory === "") return undefined;
   const { ScheduledBackups } = await import("../backup/scheduled-backups.js");
-  const spareBytes = recoveryBytes(options.diskSpaceMinBytes);
-  return (node) => new ScheduledBackups({ node, directory, everyMs, kept, spareBytes, logger });
+  return (node) => {
+    cleanup.history = () => node.machine.historyId;
+    return new ScheduledBackups({
+      node,
+      directory,
+      everyMs,
+      kept,
+      spareBytes: cleanup.spareBytesOfBackup,
+      logger,
+    });
+  };
 }
 
 /** Loads the JWT verifier, if `--jwt-issuer` is set. */
