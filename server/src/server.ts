@@ -15,7 +15,7 @@ import { Enrollment, needsEnrollment } from "./node/bootstrap/enrollment.js";
 import { establishIdentity, loadIdentity, recordStart, withNewStart } from "./node/bootstrap/identity.js";
 import { installationOf } from "./node/bootstrap/installation.js";
 import { mayHaveRivals, rivalReason } from "./node/bootstrap/restored-start.js";
-import { checkTlsIsKept, recordTls } from "./node/bootstrap/tls-record.js";
+import { checkTlsIsKept } from "./node/bootstrap/tls-check.js";
 import type { Node } from "./node/node.js";
 import type { NodeOptions, WatchedHeap } from "./node/node-options.js";
 import { NodeStartup } from "./node/node-startup.js";
@@ -35,7 +35,12 @@ import type { ServerOptions } from "./options/server-options.js";
 import { addPeerServices } from "./peer-services.js";
 import { openPorts, type Ports } from "./ports/ports.js";
 import { listenGrpc, listenHttp, shutdown } from "./ports/serving.js";
-import { type DataDirectory, emptyDataDirectory, openDataDirectory } from "./storage/data-directory.js";
+import {
+  type DataDirectory,
+  emptyDataDirectory,
+  openDataDirectory,
+  requireTls,
+} from "./storage/data-directory.js";
 import { UnusableDataDirectory } from "./storage/errors.js";
 import { ClaimFile } from "./storage/identity/claim-file.js";
 import type { Identity } from "./storage/identity/identity-file.js";
@@ -207,7 +212,7 @@ class Server implements RunningServer {
       this.#backups = backUp?.(node);
       this.#measured &&= { ...this.#measured, backups: this.#backups };
       await clients.listen();
-      recordTls(options);
+      if (options.peerTlsCa !== "") requireTls(options.dataDir);
       this.#checklist?.start();
       this.#joinCluster(node, identity);
       void this.#firstAdministrator?.establish();

@@ -166,10 +166,15 @@ describe("with its defaults, a stranger on another machine", () => {
     const node = start(["server"], env);
     const owner = { ...env, QUORATE_TOKEN_FILE: join(dir, "admin/root-token") };
     expect(await admittedOnceServing(owner, join(dir, "admin/ca.crt"))).toEqual(openCalls);
+    await run(["snapshot", "save", join(dir, "snapshot")], owner);
     await node.end("SIGTERM");
 
-    const refusal = { code: 2, stderr: expect.stringContaining("this node has run with TLS") };
-    expect(await start(["server"], container(open)).end()).toEqual(refusal);
+    const member = ["--name", "n1", "--peer-address", `${address}:7401`];
+    await must(["snapshot", "restore", join(dir, "snapshot"), "--to", join(dir, "restored"), ...member]);
+    await must(["recover", "--from", join(dir, "data"), "--to", join(dir, "recovered"), ...member, "--yes"]);
+    const refusal = { code: 2, stderr: expect.stringContaining("has been served with TLS") };
+    for (const data of ["data", "restored", "recovered"])
+      expect(await start(["server", "--data-dir", join(dir, data)], container(open)).end()).toEqual(refusal);
     rmSync(join(dir, "data/needs-tls.txt"));
     start(["server"], container(open));
     const plain = { ...container(open), QUORATE_TOKEN_FILE: owner.QUORATE_TOKEN_FILE };

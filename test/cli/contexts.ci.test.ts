@@ -124,6 +124,7 @@ it("changes only the given options of a context, and removes those in --unset", 
     JSON.parse((await cli(["context", "list", "-o", "json"], { env })).stdout).contexts.staging;
   expect(await set("--endpoints", own.endpoint, "--token", "secret", "--tls-ca", "system")).toBe(0);
   expect(await set("--timeout", "9s")).toBe(0);
+  expect((await cli(["context", "set", "stagin", "--unset", "token"], { env })).code).toBe(1);
   const all = { endpoints: own.endpoint, token: "(hidden)", "tls-ca": "system", timeout: "9s" };
   expect(await saved()).toEqual(all);
   expect([await set("--tls", "off"), await set("--unset", "tokn")]).toEqual([2, 2]);

@@ -1,5 +1,15 @@
+import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  globSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -128,6 +138,21 @@ async function changedBy(sql: string): Promise<string> {
   );
   return damaged;
 }
+
+it("snapshot verify accepts the snapshots of all releases", async () => {
+  const released = join(import.meta.dirname, "../promises/released");
+  const verdicts = [];
+  for (const release of readdirSync(released).filter((name) =>
+    existsSync(join(released, name, "data.tar.gz")),
+  )) {
+    const folder = mkdtempSync(join(dir, "released-"));
+    execFileSync("tar", ["-xzf", join(released, release, "data.tar.gz"), "-C", folder]);
+    for (const snapshot of globSync(join(folder, "**/*.snapshot")))
+      verdicts.push((await cli(["snapshot", "verify", snapshot])).code);
+  }
+  expect(verdicts.length).toBeGreaterThanOrEqual(8);
+  expect(new Set(verdicts)).toEqual(new Set([0]));
+});
 
 it("snapshot verify does not vouch for the state of a version that kept no inventory", async () => {
   const damaged = await changedBy("DELETE FROM quota; DROP TABLE inventory");

@@ -111,7 +111,7 @@ describe.runIf(hasCompose())("a secure cluster under Compose", () => {
 
     await project.run("docker compose --file compose.yaml up --detach --no-deps q3");
     const refusal = async () =>
-      (await project.run("docker compose logs q3")).includes("this node has run with TLS");
+      (await project.run("docker compose logs q3")).includes("has been served with TLS");
     await eventually(refusal, "q3 to refuse to start without TLS");
   });
 });

@@ -95,10 +95,20 @@ const set = defineCommand({
       );
     }
     const { current, contexts } = readContexts(terminal.env);
+    if (unset.length > 0) known(argv.name, { current, contexts });
     const kept = Object.entries(contexts[argv.name] ?? {}).filter(([flag]) => !unset.includes(flag));
     const settings = Object.fromEntries([...kept, ...changes]);
     checkSettings(expandSettings(settings, terminal.env));
     await writeContexts(terminal.env, { current, contexts: { ...contexts, [argv.name]: settings } });
+    const earlier = contexts[argv.name];
+    if (
+      earlier?.token !== undefined &&
+      settings.token === earlier.token &&
+      settings.endpoints !== earlier.endpoints
+    )
+      terminal.error(
+        "note: the context keeps its token. If these endpoints are another cluster's, pass --unset token",
+      );
     output.document(
       { name: argv.name, ...withoutSecret(settings) },
       () =>

@@ -19,6 +19,8 @@ export interface SnapshotHeader {
   readonly member: string;
   readonly serverVersion: string;
   readonly stateBytes: number;
+  /** Present if that node uses TLS between the nodes. One that restores the snapshot then needs it too. */
+  readonly needsTls?: true;
 }
 
 /**
@@ -122,6 +124,7 @@ function parseHeader(head: Buffer): SnapshotHeader {
     member: String(member),
     serverVersion: String(serverVersion),
     stateBytes,
+    ...(fields.needsTls === true && { needsTls: true }),
   };
 }
 

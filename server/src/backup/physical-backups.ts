@@ -4,6 +4,7 @@ import { encodeSnapshotFile, snapshotBytes } from "@quorate/common/backup/snapsh
 import type { Node } from "../node/node.js";
 import { RequestError } from "../operations/errors.js";
 import { StateReader } from "../operations/state-reader.js";
+import { TLS_FILE } from "../storage/data-directory.js";
 import { removeDatabase } from "../storage/database-files.js";
 import { CopyUnavailable, NotEnoughSpace } from "../storage/errors.js";
 import { readPieces } from "../storage/file-pieces.js";
@@ -88,6 +89,7 @@ export class PhysicalBackups {
       member: node.name,
       serverVersion,
       stateBytes: statSync(this.#file).size,
+      ...(existsSync(join(this.#parts.directory, TLS_FILE)) && ({ needsTls: true } as const)),
     };
     for await (const piece of encodeSnapshotFile(
       header,

@@ -1,4 +1,4 @@
-import { mkdirSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { decodeBatch } from "../codec/command-codec.js";
 import { newHistoryId, newIncarnation } from "../node/bootstrap/incarnation.js";
@@ -10,7 +10,7 @@ import type { MemberAddress } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { encodeConfiguration, idText, type LogPosition } from "../raft/index.js";
 import { type CommandBody, inheritedUsersKey, StateMachine } from "../state-machine/index.js";
-import { type DataDirectory, RECOVERY_FILE } from "../storage/data-directory.js";
+import { type DataDirectory, RECOVERY_FILE, requireTls, TLS_FILE } from "../storage/data-directory.js";
 import { syncDirectory, writeDurably } from "../storage/durable-file.js";
 import { LogStore } from "../storage/log/log-store.js";
 import { StateFile } from "../storage/state/state-file.js";
@@ -49,6 +49,7 @@ export function makeDirectory(
   directory: DataDirectory,
 ): Promise<Recovered> {
   return foundCluster({ ...options, isOnlyNode: true }, directory, async (renew) => {
+    if (existsSync(join(survivor.directory, TLS_FILE))) requireTls(directory.path);
     const begin = applyAll(survivor, directory, renew);
     // Read the state back as the node will, so that any error surfaces now rather than at startup.
     const state = readState(directory.stateFile);

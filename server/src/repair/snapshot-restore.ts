@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 import { type SnapshotHeader, SnapshotReader } from "@quorate/common/backup/snapshot-file";
 import { decodeConfiguration } from "../raft/index.js";
 import { StateMachine } from "../state-machine/index.js";
-import type { DataDirectory } from "../storage/data-directory.js";
+import { type DataDirectory, requireTls } from "../storage/data-directory.js";
 import { requireDiskSupport } from "../storage/disk-support.js";
 import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../storage/errors.js";
 import { checkFreeSpace } from "../storage/free-space.js";
@@ -31,7 +31,8 @@ export async function restoreSnapshot(
   if (inPlace === undefined) checkEmpty(options.to);
   return await fillDirectory(inPlace ?? options.to, (directory) =>
     foundCluster(options, directory, async (renew) => {
-      const { member, history } = await extract(pieces, directory);
+      const { member, history, needsTls } = await extract(pieces, directory);
+      if (needsTls) requireTls(directory.path);
       const store = StateFile.open(directory.stateFile);
       try {
         const image = withDamageDetection(options.from, () => store.load());

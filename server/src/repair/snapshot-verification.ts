@@ -44,7 +44,7 @@ export async function verifySnapshot(from: string, pieces: AsyncIterable<Uint8Ar
   writeSync(descriptor, WITHOUT_WAL, 0, WITHOUT_WAL.length, FILE_VERSIONS_AT);
 
   const meta = withDamageDetection(from, () => {
-    db.exec("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF");
+    db.exec("PRAGMA journal_mode = MEMORY; PRAGMA synchronous = OFF");
     prepareTables(db, from);
     return new MetaTable(db, from).read();
   });

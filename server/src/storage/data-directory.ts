@@ -2,7 +2,7 @@ import { existsSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { makePrivateDirectory } from "@quorate/common/make-directory";
 import { syncPath } from "@quorate/common/sync-path";
-import { syncDirectory } from "./durable-file.js";
+import { syncDirectory, writeDurably } from "./durable-file.js";
 import { UnusableDataDirectory } from "./errors.js";
 import { type Identity, IdentityFile } from "./identity/identity-file.js";
 import { replaceAdvice } from "./identity/member-advice.js";
@@ -35,10 +35,19 @@ export interface DataDirectory {
 
 /** The file that records where a restore or recovery took the directory's data from. */
 export const RECOVERY_FILE = "recovered.json";
+/** Exists in a directory whose data has been served with TLS between the nodes. */
+export const TLS_FILE = "needs-tls.txt";
 /** The subdirectory with a complete new data directory, while its files replace the old ones. */
 export const REPLACEMENT_FOLDER = "new.ready";
 /** The start of the names of subdirectories that hold a member's earlier data. */
 export const RETIRED_PREFIX = "old";
+
+/** Records that a directory's data must not be served without TLS. */
+export function requireTls(path: string): void {
+  const file = join(path, TLS_FILE);
+  if (!existsSync(file))
+    writeDurably(file, "While this file exists, the node refuses to serve other machines without TLS.\n");
+}
 
 /** Returns the path of a subdirectory in which a recovery or restore has kept a member's data, if any. */
 export function retiredDataIn(path: string): string | undefined {

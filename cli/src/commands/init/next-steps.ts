@@ -12,7 +12,7 @@ import type { UpdatedNode } from "./updated-folders.js";
 export function stepsForNewCluster({ dir, nodes, backupDir }: FoldersRequest): string {
   const backups =
     backupDir === undefined
-      ? "Scheduled backups are in the leader's data directory, under backups: copy them to another machine."
+      ? "By default, scheduled backups are in the leader's data directory, under backups: copy them to another machine."
       : `Scheduled backups are in ${backupDir}, which every node must be able to write to.`;
   return `wrote ${foldersText(dir, nodes)} and ${join(dir, ADMIN_FOLDER)}
 

@@ -52,7 +52,7 @@ async function verifyState(from: string, pieces: AsyncIterator<Uint8Array>): Pro
     const repair = await loadRepair();
     isLoaded = true;
     if (await repair.verifySnapshot(from, borrowed)) return undefined;
-    return "its rows are intact, but the version that saved it did not count them: restore it to be sure";
+    return "the version that saved it did not count its rows: restore it to be sure";
   } catch (error) {
     if (error instanceof Error && (!isLoaded || isMachineLimitation(error))) return error.message;
     throw error;
