@@ -119,6 +119,12 @@ export function queueOfKey(path: string): string | undefined {
   return parseLane(found[1] ?? found[2] ?? "") === undefined ? undefined : path.slice(0, found.index);
 }
 
+/** Returns the queue of a dead letter; undefined for any other key. */
+export function queueOfDeadLetter(path: string): string | undefined {
+  const queue = queueOfKey(path);
+  return queue !== undefined && new QueuePaths(queue).isDeadLetter(path) ? queue : undefined;
+}
+
 /** Whether the path is a message or a dead letter of any queue, or a key below one. */
 export function isQueueKey(path: string): boolean {
   return queueOfKey(path) !== undefined;

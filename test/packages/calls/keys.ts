@@ -7,6 +7,7 @@ export async function keys({ quorate }: Context): Promise<void> {
   equal([entry?.text(), entry?.json()], ["[1]", [1]]);
   equal((await quorate.list("/keys")).nodes.length, 1);
   equal((await quorate.stat("/keys")).keys, 1);
+  equal((await quorate.listNames("/keys")).names.length, 1);
   equal((await quorate.history("/keys/a").next()).value?.revision, revision);
 
   const walk = quorate.walk("/keys");

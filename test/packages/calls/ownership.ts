@@ -104,6 +104,8 @@ export async function queues({ quorate }: Context): Promise<void> {
   ok(failed.toJSON() && queue.toJSON());
   await failed.retry();
   equal((await queue.count()).dead, 1);
+  equal((await queue.deadLetters()).letters.length, 1);
+  equal(await queue.discard([]), 0);
   equal(await queue.redrive(), 1);
   await (await queue.receive()).done();
 

@@ -4,6 +4,7 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
 import { queueConsume } from "./consume.js";
+import { queueDead, queueDiscard, queueRedrive } from "./dead-letters.js";
 
 const queueSend = defineCommand({
   name: "queue send",
@@ -60,30 +61,11 @@ const queueCount = defineCommand({
   },
 });
 
-const queueRedrive = defineCommand({
-  name: "queue redrive",
-  summary: "Return dead-lettered messages to the queue",
-  details: "Dead-lettered messages are stored below KEY/dead, each with the reason for its last failure.",
-  positionals: {
-    key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
-  },
-  examples: [["quorate queue redrive /queues/mail", "Retry the messages after fixing the cause"]],
-  async run(argv, context) {
-    const messages = await withClient(context, { session: "brief" }, (client) =>
-      client.queue(argv.key).redrive(),
-    );
-    context.output.document(
-      { key: argv.key, messages },
-      () => `requeued ${messages} ${messages === 1 ? "message" : "messages"}\n`,
-    );
-  },
-});
-
 /** `quorate queue …`: manages message queues, which redeliver each message until it is acknowledged. */
 export const queue: CommandGroup = {
   name: "queue",
   summary: "Send and process queue messages",
-  commands: [queueSend, queueConsume, queueCount, queueRedrive],
+  commands: [queueSend, queueConsume, queueCount, queueDead, queueRedrive, queueDiscard],
   examples: [
     ["quorate queue send /queues/mail ann@example.com", "Send a message"],
     [

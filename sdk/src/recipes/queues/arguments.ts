@@ -1,6 +1,6 @@
 import { PRIORITY_MAX } from "#common/recipes/message-queues";
 import { unexpected } from "../../arguments/bad-argument.js";
-import { call, options } from "../../arguments/call.js";
+import { argument, call, options } from "../../arguments/call.js";
 import { optionsOf } from "../../arguments/option-reader.js";
 import { callOptions, value, work } from "../../arguments/parameters.js";
 import {
@@ -8,8 +8,10 @@ import {
   duration,
   durationOrZero,
   listener,
+  listOf,
   positiveNumber,
   type Reader,
+  text,
   textValue,
   upTo,
   wholeNumber,
@@ -17,7 +19,15 @@ import {
 import { bounds } from "../../bounds.js";
 import { mutationOptions } from "../../kv/option-readers.js";
 import { acquireOptions } from "../ownership/arguments.js";
-import type { ConsumeOptions, MessageOptions, QueueOptions, RetryOptions, SendOptions } from "./options.js";
+import type {
+  ConsumeOptions,
+  DeadLetterOptions,
+  MessageOptions,
+  QueueOptions,
+  RedriveOptions,
+  RetryOptions,
+  SendOptions,
+} from "./options.js";
 
 export const queueOptions = optionsOf<QueueOptions>({
   attemptsMax: positiveNumber,
@@ -35,6 +45,15 @@ const retryOptions = optionsOf<RetryOptions>({
   delayMs: durationOrZero,
   reason: textValue,
 });
+/** Far more letters than anybody names at once. */
+const letters = listOf(text, 100_000);
+const lettersOrAll: Reader<string[] | "all"> = (value) => (value === "all" ? value : letters(value));
+const deadLetterOptions = optionsOf<DeadLetterOptions>({
+  ...callOptions.readers,
+  limit: positiveNumber,
+  after: text,
+});
+const redriveOptions = optionsOf<RedriveOptions>({ ...mutationOptions.readers, letters });
 const consumeOptions = optionsOf<ConsumeOptions>({
   signal: abortSignal,
   drainMs: durationOrZero,
@@ -51,7 +70,9 @@ export const queueCalls = {
   receive: call("queue.receive", options(acquireOptions)),
   consume: call("queue.consume", work, options(consumeOptions)),
   count: call("queue.count", options(callOptions)),
-  redrive: call("queue.redrive", options(mutationOptions)),
+  deadLetters: call("queue.deadLetters", options(deadLetterOptions)),
+  redrive: call("queue.redrive", options(redriveOptions)),
+  discard: call("queue.discard", argument("letters", lettersOrAll), options(mutationOptions)),
 };
 
 /** Argument validators for the methods of `Message`. */

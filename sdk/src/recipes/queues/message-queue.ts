@@ -3,11 +3,9 @@ import { countMessages, type ListQueuePage, type QueueCount } from "#common/reci
 import { bounds } from "../../bounds.js";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { inCall } from "../../errors/in-call.js";
-import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
-import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
-import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
-import type { TxnOp, TxnSpec } from "../../kv/txn.js";
+import type { MutationOptions } from "../../kv/options.js";
+import type { TxnOp } from "../../kv/txn.js";
 import { onceAborted } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Deadline } from "../../process/deadline.js";
@@ -21,20 +19,22 @@ import { whileWaiting } from "../ownership/waiting.js";
 import { queueCalls } from "./arguments.js";
 import { type Claim, countedAttempts, giveBack } from "./claim.js";
 import { type ConsumedQueue, consume, type Received } from "./consume.js";
-import { LengthLimit, type MeasuringClient } from "./length-limit.js";
+import { type DeadLetters, listDeadLetters, settleDeadLetters } from "./dead-letters.js";
+import { LengthLimit } from "./length-limit.js";
 import { Message } from "./message.js";
-import type { ConsumeOptions, MessageOptions, QueueOptions, SendOptions } from "./options.js";
+import type { MessageClient } from "./message-client.js";
+import type {
+  ConsumeOptions,
+  DeadLetterOptions,
+  MessageOptions,
+  QueueOptions,
+  RedriveOptions,
+  SendOptions,
+} from "./options.js";
 import { Claimant } from "./receive.js";
 
 /** The page size of `count`, in keys. It is the most that a node returns, since a page has no values. */
 const COUNT_PAGE_NODES = 10_000;
-
-/** The client methods that a message queue uses, besides the session. */
-export interface MessageClient extends MeasuringClient {
-  list(path: string, options?: ListOptions): Promise<Listing>;
-  put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
-  txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
-}
 
 /**
  * A message queue with at-least-once delivery. A message is redelivered until a receiver acknowledges it with
@@ -196,42 +196,25 @@ export class MessageQueue extends Handle {
     return (await countMessages(this.#paths, list, () => this.#clock.now())).count;
   }
 
-  /**
-   * Returns all dead letters to the queue, as new messages with the same priorities. Resolves with their
-   * number.
-   */
-  async redrive(...args: [options?: MutationOptions]): Promise<number> {
-    return inCall("queue.redrive", this.#redrive(...queueCalls.redrive(...args)));
+  /** Lists the messages that have reached the delivery limit, with the reasons. */
+  async deadLetters(...args: [options?: DeadLetterOptions]): Promise<DeadLetters> {
+    const [options] = queueCalls.deadLetters(...args);
+    return inCall("queue.deadLetters", listDeadLetters(this.#client, this.#paths, options));
   }
 
-  async #redrive(options: MutationOptions): Promise<number> {
-    const left = timeLeft(options);
-    const { signal } = options;
-    const { dead } = this.#paths;
-    let count = 0;
-    let after: string | undefined;
-    for (;;) {
-      const { nodes, more } = await this.#client.list(dead, {
-        signal,
-        ...left(),
-        limit: bounds.listPageNodes,
-        after,
-      });
-      for (const { path, entry } of nodes) {
-        after = path;
-        if (entry === undefined) continue;
-        const compares = [compare.modRevision(path).equals(entry.modRevision)];
-        const put = op.put(this.#paths.readyLane(this.#paths.priorityOfDead(path)), entry.value, {
-          sequential: true,
-        });
-        const { succeeded } = await this.#client.txn(
-          { compares, then: [op.delete(path, { recursive: true }), put] },
-          { ...options, ...left() },
-        );
-        if (succeeded) count += 1;
-      }
-      if (!more) return count;
-    }
+  /**
+   * Returns all dead letters to the queue, or those in `letters`, as new messages with the same priorities.
+   * Resolves with their number, without any that were gone already.
+   */
+  async redrive(...args: [options?: RedriveOptions]): Promise<number> {
+    const [{ letters = "all", ...options }] = queueCalls.redrive(...args);
+    return inCall("queue.redrive", settleDeadLetters(this.#client, this.#paths, "redrive", letters, options));
+  }
+
+  /** Deletes the dead letters with these paths, or all. Resolves with their number, like `redrive`. */
+  async discard(...args: [letters: readonly string[] | "all", options?: MutationOptions]): Promise<number> {
+    const [letters, options] = queueCalls.discard(...args);
+    return inCall("queue.discard", settleDeadLetters(this.#client, this.#paths, "discard", letters, options));
   }
 
   async #next(

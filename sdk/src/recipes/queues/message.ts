@@ -1,3 +1,4 @@
+import { reasonOf } from "#common/recipes/dead-letters";
 import { claimOf, type QueuePaths } from "#common/recipes/message-queues";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { inCall } from "../../errors/in-call.js";
@@ -169,7 +170,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
     const counted = countedAttempts(this.#claim, this.#attemptsMax);
     if (counted >= this.#attemptsMax) {
       const letter = this.#paths.deadLetter(path);
-      return this.#settle("retried", [op.put(letter, this.value), op.put(`${letter}/reason`, reason)], call);
+      return this.#settle("retried", [op.put(letter, this.value), op.put(reasonOf(letter), reason)], call);
     }
     const now = this.#clock.now();
     this.#retried = now;

@@ -31,6 +31,20 @@ export interface SendOptions extends MutationOptions, MessageOptions {
   readonly delayMs?: number | undefined;
 }
 
+/** Options of `deadLetters`. */
+export interface DeadLetterOptions extends CallOptions {
+  /** The most letters to return. A page of large messages has fewer. Default 100. */
+  readonly limit?: number | undefined;
+  /** List only the letters after this path, which is the last of the previous page. */
+  readonly after?: string | undefined;
+}
+
+/** Options of `redrive`. */
+export interface RedriveOptions extends MutationOptions {
+  /** The paths of the dead letters to return. Default: all. */
+  readonly letters?: readonly string[] | undefined;
+}
+
 /** Options of `retry`. */
 export interface RetryOptions extends CallOptions {
   /** How long to wait before it is delivered again, in milliseconds. Default 0. */
