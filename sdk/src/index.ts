@@ -135,13 +135,16 @@ export type { PartitionWorker } from "./recipes/partitions/partition-worker.js";
 export { fenceGate } from "./recipes/postgres-gate/fence-gate.js";
 export type { GateOptions } from "./recipes/postgres-gate/gated-transaction.js";
 export type { SqlClient, SqlPool } from "./recipes/postgres-gate/sql-connection.js";
+export type { DeadLetter, DeadLetters } from "./recipes/queues/dead-letters.js";
 export type { Message } from "./recipes/queues/message.js";
 export type { MessageQueue } from "./recipes/queues/message-queue.js";
 export type {
   ConsumeFailure,
   ConsumeOptions,
+  DeadLetterOptions,
   MessageOptions,
   QueueOptions,
+  RedriveOptions,
   RetryOptions,
   SendOptions,
 } from "./recipes/queues/options.js";
@@ -154,7 +157,7 @@ export type { Transaction } from "./recipes/stm/transaction.js";
 export type { LockManager, WebLock, WebLockInfo, WebLockSnapshot } from "./recipes/web-locks/lock-manager.js";
 export type { WebLockMode, WebLockOptions } from "./recipes/web-locks/web-lock-request.js";
 export type { MutationOutcome, MutationResult } from "./session/mutation-outcome.js";
-export type { Quota, QuotaLimits, Quotas, SubtreeStat } from "./space/space.js";
+export type { ListNamesOptions, Names, Quota, QuotaLimits, Quotas, SubtreeStat } from "./space/space.js";
 export type {
   DeleteEvent,
   ProgressWatchOptions,

@@ -84,6 +84,7 @@ const sessions: Rows<typeof SessionService> = {
 const watches: Rows<typeof WatchService> = { watch: "stream" };
 
 const space: Rows<typeof SpaceService> = {
+  listNames: { request: { path: "/a" }, letIn: users },
   stat: { request: { path: "/a" }, letIn: readers },
   setQuota: { request: { path: "/a", keysMax: 1_000n }, letIn: administrators },
   getQuota: { request: { path: "/a" }, letIn: readers },

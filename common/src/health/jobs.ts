@@ -9,22 +9,13 @@ import {
   withoutUnfinishedRun,
 } from "../recipes/job-record.js";
 import { parseSequentialPath, queueStart } from "../recipes/lock-queues.js";
-import type { ListPaths } from "../recipes/path-search.js";
+import type { StoreReader } from "./store-reader.js";
 
 /** How late a run may start, in milliseconds. It allows for a takeover, and for clocks that differ. */
 const LATE_MS_MAX = 60_000;
 
 /** The most processes that are counted for one job. */
 const PROCESSES_MAX = 1_000;
-
-/** The reads that describe a job. */
-export interface JobReader {
-  readonly list: (
-    ...args: Parameters<ListPaths>
-  ) => Promise<Awaited<ReturnType<ListPaths>> & { readonly revision: number }>;
-  /** Returns the value of a key at a revision, or undefined if there is no such key. */
-  readonly text: (path: string, revision: number) => Promise<string | undefined>;
-}
 
 /** A scheduled job. Times are in ISO 8601. */
 export interface Job extends JobRuns {
@@ -42,7 +33,10 @@ export interface Job extends JobRuns {
 }
 
 /** Reads a job at one revision. Returns undefined if the key is not that of a job with a record. */
-export async function readJob(reader: JobReader, key: string): Promise<Job | undefined> {
+export async function readJob(
+  reader: Pick<StoreReader, "list" | "text">,
+  key: string,
+): Promise<Job | undefined> {
   const queue = { keysOnly: true, recursive: true, after: queueStart(key), limit: PROCESSES_MAX } as const;
   const { nodes, revision } = await reader.list(key, queue);
   const [through, text] = await Promise.all([

@@ -6,7 +6,9 @@ import {
   type QueuedEntry,
   queueAt,
   queueStart,
+  readersOf,
   releaseRequestPath,
+  writersOf,
 } from "./lock-queues.js";
 import { unless } from "./unless.js";
 
@@ -41,32 +43,39 @@ export async function acquisitionOf(
   const entry = parseSequentialPath(path);
   if (entry === undefined) return undefined;
   const { directory: queue, revision: created } = entry;
-  const { kind } = queueAt(queue);
-  // A semaphore permit is held from the creation of its entry. For a read-write lock the revision is reported
-  // as unknown, because it depends on two queues.
+  const { key, kind } = queueAt(queue);
+  // A semaphore permit is held from the creation of its entry.
   if (kind === "held") return { path, revision: created };
-  if (kind === "read" || kind === "write") return undefined;
-  const after = queueStart(queue);
+  const rivals = kind === "read" ? [writersOf(key)] : kind === "write" ? [queue, readersOf(key)] : [queue];
   const atFirst = { revision: created, limit: QUEUE_KEYS_MAX };
-  const front = await list(queue, { ...atFirst, after });
+  const front = await list(queue, { ...atFirst, after: queueStart(queue) });
   const rest = front.more ? (await list(queue, { ...atFirst, after: etcdStart(queue) })).nodes : [];
   // The search below relies on entry names being in queue order, which is not true of etcd clients' entries.
   if ([...front.nodes, ...rest].some((node) => node.entry && isEtcdContender(queue, node.entry)))
     return undefined;
-  if (front.nodes[0]?.path === path) return { path, revision: created };
-  const firstAt = async (revision: number): Promise<string | undefined> =>
-    (await list(queue, { revision, after, limit: 1 })).nodes[0]?.path;
-  if ((await firstAt(newest)) !== path) return undefined;
-  // Binary search works because an entry that reaches the front stays there.
+  const blockerAt = async (revision: number): Promise<string | undefined> => {
+    for (const rival of rivals) {
+      const page =
+        rival === queue && revision === created
+          ? front
+          : await list(rival, { revision, after: queueStart(rival), limit: 1 });
+      const first = page.nodes[0]?.path ?? "";
+      if ((parseSequentialPath(first)?.revision ?? created) < created) return first;
+    }
+    return undefined;
+  };
+  let predecessor = await blockerAt(created);
+  if (predecessor === undefined) return { path, revision: created };
+  if ((await blockerAt(newest)) !== undefined) return undefined;
+  // Binary search works because no entry joins a queue ahead of this one.
   let [waited, held] = [created, newest];
-  let predecessor = front.nodes[0]?.path;
   while (held - waited > 1) {
     const middle = Math.floor((waited + held) / 2);
-    const first = await firstAt(middle);
-    if (first === path) held = middle;
-    else [waited, predecessor] = [middle, first];
+    const blocker = await blockerAt(middle);
+    if (blocker === undefined) held = middle;
+    else [waited, predecessor] = [middle, blocker];
   }
-  return predecessor === undefined ? undefined : { path: predecessor, revision: held };
+  return { path: predecessor, revision: held };
 }
 
 /** A transaction that changes one holder. The types of revisions and leases depend on the caller's API. */

@@ -78,6 +78,11 @@ export function isEtcdContender(key: string, entry: Omit<QueuedEntry, "createRev
   return lease !== 0n && entry.path === `${key}/${lease.toString(16)}`;
 }
 
+/** Whether a leased key has the name of a queue entry: a sequence number, or an etcd client's lease ID. */
+export function hasEntryName(path: string): boolean {
+  return /\/[0-9a-f]{1,16}$/.test(path);
+}
+
 /**
  * Whether a sequential put for `key` created this entry. If the entry was written manually or recreated, its
  * create revision differs from the revision in its name.

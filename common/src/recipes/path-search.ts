@@ -1,6 +1,6 @@
 // Finds the instances of a recipe, such as jobs or queues, by the paths of their keys.
+import { wholeStore } from "../pathless-keys.js";
 import { eachLimited } from "./each-limited.js";
-import type { QueuedEntry } from "./lock-queues.js";
 
 /** The keys in one page. */
 const PAGE_KEYS = 1_000;
@@ -9,25 +9,18 @@ const ROUND_PAGES = 16;
 /** A name that sorts after all ordinary ones. */
 const LAST_NAME = "\u{10ffff}";
 
-/** Lists the names below a path. The SDK's `list` is one. */
-export type ListPaths = (
+/** Lists the keys below a path that the user may list. The SDK's `listNames` is one. */
+export type ListNames = (
   path: string,
-  options: {
-    readonly keysOnly: true;
-    readonly recursive: true;
-    readonly limit: number;
-    readonly after?: string;
-  },
+  options: { readonly limit: number; readonly after?: string },
 ) => Promise<{
-  readonly nodes: readonly {
-    readonly path: string;
-    readonly entry?: Pick<QueuedEntry, "lease"> | undefined;
-  }[];
+  readonly names: readonly { readonly path: string; readonly leased: boolean }[];
   readonly more: boolean;
+  readonly partial: boolean;
 }>;
 
 /** Returns what a key belongs to, such as a job or a queue, or undefined if it is of no interest. */
-export type Match = (path: string, lease: QueuedEntry["lease"]) => string | undefined;
+export type Match = (path: string, isLeased: boolean) => string | undefined;
 
 /** When a search gives up. Without limits, it reads the name of every key. */
 export interface SearchLimits {
@@ -40,8 +33,10 @@ export interface SearchLimits {
 export interface Found<Item> {
   /** In the order of their paths. */
   readonly found: Item[];
-  /** False if there may be more. */
+  /** False if a limit has ended the search. */
   readonly isAll: boolean;
+  /** Whether the user may list only a part of the directory. */
+  readonly isPartial: boolean;
 }
 
 /** A directory to search, from its start or after a path. */
@@ -51,32 +46,29 @@ interface Place {
 }
 
 /**
- * Searches the keys below `roots`, and returns the distinct values of `match` for them. Large
- * directories take turns with the rest, so that they cannot use up the limit before it has been searched.
+ * Searches the keys below `root` that the user may list, and returns the distinct values of `match` for them.
+ * Large directories take turns with the rest, so that they cannot use up the limit before it has been searched.
  */
 export async function searchPaths(
-  list: ListPaths,
-  roots: readonly string[],
+  list: ListNames,
+  root: string,
   match: Match,
   { pagesMax = Number.POSITIVE_INFINITY, foundMax = Number.POSITIVE_INFINITY }: SearchLimits = {},
 ): Promise<Found<string>> {
   const found = new Set<string>();
-  const waiting: Place[] = roots.map((directory) => ({ directory }));
+  const waiting: Place[] = [{ directory: root }];
+  let isPartial = false;
   let pages = 0;
 
   const search = async ({ directory, ...from }: Place): Promise<void> => {
     pages += 1;
-    const { nodes, more } = await list(directory, {
-      keysOnly: true,
-      recursive: true,
-      limit: PAGE_KEYS,
-      ...from,
-    });
-    for (const { path, entry } of nodes) {
-      const matched = match(path, entry?.lease ?? 0);
+    const { names, more, partial } = await list(directory, { limit: PAGE_KEYS, ...from });
+    isPartial ||= partial;
+    for (const { path, leased } of names) {
+      const matched = match(path, leased);
       if (matched !== undefined) found.add(matched);
     }
-    const [first, last] = [nodes[0]?.path, nodes.at(-1)?.path];
+    const [first, last] = [names[0]?.path, names.at(-1)?.path];
     if (more && first !== undefined && last !== undefined) waiting.push(...restOf(directory, first, last));
   };
 
@@ -86,12 +78,13 @@ export async function searchPaths(
   return {
     found: [...found].sort().slice(0, foundMax),
     isAll: waiting.length === 0 && found.size <= foundMax,
+    isPartial,
   };
 }
 
 /** What is left of a directory after a page. A subdirectory that fills the page is searched apart. */
 function restOf(directory: string, first: string, last: string): Place[] {
-  const slash = first.indexOf("/", directory.length + 1);
+  const slash = first.indexOf("/", directory === wholeStore ? 1 : directory.length + 1);
   const child = first.slice(0, slash);
   const end = `${child}/${LAST_NAME}`;
   const isLarge = first.startsWith("/") && slash > 0 && last.startsWith(`${child}/`) && !last.startsWith(end);

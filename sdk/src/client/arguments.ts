@@ -55,6 +55,7 @@ import { partitionsOptions } from "../recipes/partitions/arguments.js";
 import { queueOptions } from "../recipes/queues/arguments.js";
 import { cronOptions, cronPattern } from "../recipes/schedule/arguments.js";
 import { idOptions } from "../recipes/stm/arguments.js";
+import { listNamesOptions } from "../space/arguments.js";
 import { watchOptions } from "../watch/arguments.js";
 import { connectOptions, endpoints, oneEndpoint } from "./connect-readers.js";
 
@@ -88,6 +89,7 @@ export const clientCalls = {
   list: call("list", path, options(listOptions)),
   walk: call("walk", path, options(walkOptions)),
   history: call("history", path, options(historyOptions)),
+  listNames: call("listNames", path, options(listNamesOptions)),
   stat: call("stat", path, options(callOptions)),
   put: call("put", path, value, options(putOptions)),
   delete: call("delete", path, options(deleteOptions)),

@@ -56,7 +56,7 @@ import { type TransactionWork, transact } from "../recipes/stm/transact.js";
 import { LockManager } from "../recipes/web-locks/lock-manager.js";
 import { type MutationOutcome, outcomeOf } from "../session/mutation-outcome.js";
 import type { SubtreeStat } from "../space/space.js";
-import { type SpaceClient, subtreeStat } from "../space/space-client.js";
+import { listNames, type SpaceClient, subtreeStat } from "../space/space-client.js";
 import type {
   ProgressWatchOptions,
   Watch,
@@ -181,6 +181,10 @@ export class QuorateClient extends Handle implements Quorate {
 
   history(...args: Parameters<Quorate["history"]>): AsyncGenerator<Version, void, undefined> {
     return readHistory(this.#routes.unary, ...clientCalls.history(...args));
+  }
+
+  listNames(...args: Parameters<Quorate["listNames"]>): ReturnType<Quorate["listNames"]> {
+    return attempt(() => listNames(this.#routes.unary, ...clientCalls.listNames(...args)));
   }
 
   stat(...args: Parameters<Quorate["stat"]>): Promise<SubtreeStat> {

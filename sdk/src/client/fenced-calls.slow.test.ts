@@ -17,6 +17,7 @@ const fenced = {
   register: ({ client }, options) => client.register("/services/db", "a:1", options),
   requestRelease: ({ client }, options) => client.requestRelease("/held", options),
   "queue.send": ({ queue }, options) => queue.send("1", options),
+  "queue.discard": ({ queue }, options) => queue.discard("all", options),
   "queue.redrive": ({ queue }, options) => queue.redrive(options),
   "config.publish": ({ config }, options) => config.publish({ limit: 3 }, options),
   "config.rollback": ({ config }, options) => config.rollback(config.versions().at(-1).revision, options),
@@ -26,11 +27,11 @@ const fenced = {
 /** The other calls, by the reason why they get no implicit fence. */
 const unfenced = {
   "changes no key": `
-    get list walk history stat watch outcome until cache config discover who leader observe fenced ids queue
+    get list listNames walk history stat watch outcome until cache config discover who leader observe fenced ids queue
     lockManager lease leases leaseStatus leaseKeys grantLease keepLeaseAlive saveLeases restoreLease renewLock
     status report survey audit logLevel timeline members addMember promoteMember updateMember replaceMember removeMember
     transferLeadership saveSnapshot raiseRevision
-    queue.sendOp queue.count message.text message.json lockManager.query
+    queue.sendOp queue.count queue.deadLetters message.text message.json lockManager.query
     config.onChange config.onProblem config.versions config.diff config.close`,
   "takes a lock or a place of its own, which an earlier lock does not protect": `
     lock tryLock withLock runWhileLocked readLock writeLock lockAll semaphore trySemaphore lockDetached

@@ -273,7 +273,7 @@ beforeAll(async () => {
     void client.transact(wait, { timeoutMs: Number.POSITIVE_INFINITY });
   });
   // Without an abort signal, `consume` would never return.
-  const { send, sendOp, receive, redrive } = queueCalls;
+  const { send, sendOp, receive, redrive, deadLetters } = queueCalls;
   queue = client.queue("/messages");
   await queue.send("text");
   message = await queue.receive();
@@ -288,7 +288,7 @@ beforeAll(async () => {
     ...callsOf("barrier.", barrier, barrierCalls),
     ...callsOf("ids.", ids, idAllocatorCalls),
     ...callsOf("tx.", tx, transactionCalls),
-    ...callsOf("queue.", queue, { send, sendOp, receive, redrive }),
+    ...callsOf("queue.", queue, { send, sendOp, receive, redrive, deadLetters }),
     ...callsOf("message.", message, messageCalls),
     ...callsOf("leadership.", leadership, { proclaim: leadershipCalls.proclaim }),
     ...callsOf("fenceGate.", fenceGate, fenceGateCalls),

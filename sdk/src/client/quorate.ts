@@ -59,7 +59,7 @@ import type { IdOptions } from "../recipes/stm/options.js";
 import type { TransactionWork } from "../recipes/stm/transact.js";
 import type { LockManager } from "../recipes/web-locks/lock-manager.js";
 import type { MutationOutcome } from "../session/mutation-outcome.js";
-import type { Quotas, SubtreeStat } from "../space/space.js";
+import type { ListNamesOptions, Names, Quotas, SubtreeStat } from "../space/space.js";
 import type {
   ProgressWatchOptions,
   Watch,
@@ -116,6 +116,11 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * Counts the keys and bytes of a subtree, which is a key and everything below it. The read is linearizable.
    */
   stat(path: string, options?: CallOptions): Promise<SubtreeStat>;
+  /**
+   * Lists the keys at any depth below a path, without their values. Unlike `list`, it skips those that the user
+   * may not list, instead of rejecting. Without a quorum, it reads the node's own state.
+   */
+  listNames(path: string, options?: ListNamesOptions): Promise<Names>;
   /** Quotas, which limit the size of subtrees. */
   readonly quota: Quotas;
   /** Users, roles and tokens. */

@@ -19,6 +19,7 @@ const boundCalls = {
   txn: (client) => client.txn({ then: [op.get("/a")] }),
   walk: (client) => client.walk("/a")[Symbol.asyncIterator]().next(),
   history: (client) => client.history("/a").next(),
+  listNames: (client) => client.listNames("/a"),
   stat: (client) => client.stat("/a"),
   watch: (client) => client.watch("/a").next(),
   transact: (client) => client.transact((tx) => tx.get("/a")),

@@ -1,11 +1,18 @@
 import { argument, call, options } from "../arguments/call.js";
 import { optionsOf } from "../arguments/option-reader.js";
 import { callOptions, path } from "../arguments/parameters.js";
-import { wholeNumber } from "../arguments/readers.js";
+import { positiveNumber, text, wholeNumber } from "../arguments/readers.js";
 import { mutationOptions } from "../kv/option-readers.js";
-import type { QuotaLimits } from "./space.js";
+import type { ListNamesOptions, QuotaLimits } from "./space.js";
 
 const quotaLimits = optionsOf<QuotaLimits>({ keysMax: wholeNumber, bytesMax: wholeNumber });
+
+/** Validates the options of `listNames`. */
+export const listNamesOptions = optionsOf<ListNamesOptions>({
+  ...callOptions.readers,
+  after: text,
+  limit: positiveNumber,
+});
 
 /** Argument validators for `client.quota`. */
 export const quotaCalls = {

@@ -4,7 +4,7 @@ import type { MutationOptions } from "../kv/options.js";
 import { fenceOf, int64, wirePath } from "../kv/request.js";
 import type { CallOptions } from "../process/call-options.js";
 import { quotaCalls } from "./arguments.js";
-import type { Quota, QuotaLimits, Quotas, SubtreeStat } from "./space.js";
+import type { ListNamesOptions, Names, Quota, QuotaLimits, Quotas, SubtreeStat } from "./space.js";
 
 const service = grpcServiceDefinition(SpaceService);
 
@@ -71,6 +71,21 @@ export class SpaceClient implements Quotas {
     const [subtree, options] = quotaCalls.delete(...args);
     await this.#set(subtree, {}, options);
   }
+}
+
+/** Lists the keys below a path that the user may list. */
+export async function listNames(
+  unary: UnaryCalls,
+  path: string,
+  { after = "", limit, ...options }: ListNamesOptions,
+): Promise<Names> {
+  const page = { path: wirePath(path), after, limit: int64("limit", limit) };
+  const request = { $typeName: "quorate.v1.ListNamesRequest", ...page } as const;
+  const { names, more, partial } = await unary.call(
+    { method: service.listNames, request, mutation: false },
+    options,
+  );
+  return { names: names.map((name) => ({ path: name.path, leased: name.leased })), more, partial };
 }
 
 /** Counts the keys and bytes in a subtree. */

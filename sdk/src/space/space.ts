@@ -22,6 +22,24 @@ export interface Quota {
   readonly bytes: number;
 }
 
+/** Options of `listNames`. */
+export interface ListNamesOptions extends CallOptions {
+  /** List only the paths after this one, which is the last of the previous page. */
+  readonly after?: string | undefined;
+  /** The most keys to return. The server also has a limit. */
+  readonly limit?: number | undefined;
+}
+
+/** A page of the keys that a user may list. */
+export interface Names {
+  /** In the order of their paths. `leased` says whether a key is attached to a lease or a session. */
+  readonly names: readonly { readonly path: string; readonly leased: boolean }[];
+  /** Whether there are further keys. */
+  readonly more: boolean;
+  /** Whether the user's permissions exclude a part of the directory. */
+  readonly partial: boolean;
+}
+
 /** The storage usage of a subtree. */
 export interface SubtreeStat {
   /** The revision at which the keys were counted. */

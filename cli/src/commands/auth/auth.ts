@@ -1,3 +1,4 @@
+import { rightNames, ruleText } from "@quorate/common/rule-text";
 import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -7,7 +8,6 @@ import { loadRepair } from "../../server-main.js";
 import { dataDirectoryAt } from "../repair/node-folder.js";
 import { translateErrors } from "../repair/server-errors.js";
 import { randomToken } from "./random-token.js";
-import { rightNames, ruleText } from "./rules.js";
 
 const single = { session: "none" } as const;
 

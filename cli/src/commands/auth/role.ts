@@ -1,4 +1,5 @@
 import { isRange } from "@quorate/common/rule-patterns";
+import { rightNames, ruleText } from "@quorate/common/rule-text";
 import { shellWord } from "@quorate/common/shell-word";
 import type { Quorate, RoleRule } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
@@ -7,7 +8,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { reportRemoved } from "../../output/removal-note.js";
 import { tableLines } from "../../output/table.js";
-import { parseRules, patternWarning, rightNames, ruleSyntax, ruleText } from "./rules.js";
+import { parseRules, patternWarning, ruleSyntax } from "./rules.js";
 
 const noSession = { session: "none" } as const;
 const name = { describe: "The role's name: any text without control characters", required: true } as const;

@@ -1,16 +1,8 @@
 import { isRange, patternProblem } from "@quorate/common/rule-patterns";
+import { rightNames, ruleText } from "@quorate/common/rule-text";
 import type { Right, RoleRule } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-
-export const rightNames = [
-  "list",
-  "read",
-  "watch",
-  "write",
-  "delete",
-  "quota",
-] as const satisfies readonly Right[];
 
 /** The syntax of a rule, in options and tables. */
 export const ruleSyntax =
@@ -48,10 +40,4 @@ function rightOf(option: string, text: string, name: string): Right {
     exitCode.usage,
     `--${option}: "${text}" is not a valid rule: expected ${ruleSyntax}`,
   );
-}
-
-/** Formats a rule in the syntax that `parseRules` accepts. */
-export function ruleText({ rights, path, recursive }: Required<RoleRule>): string {
-  const names = rights.length === rightNames.length ? "all" : rights.join(",");
-  return `${names}:${path}${recursive && path !== "/" ? "/" : ""}`;
 }

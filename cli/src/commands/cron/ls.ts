@@ -14,13 +14,10 @@ import { jobOfRecord } from "@quorate/common/recipes/job-record";
 import { searchPaths } from "@quorate/common/recipes/path-search";
 import { withoutSlash } from "../../arguments/option.js";
 import { withClient } from "../../client/client.js";
+import { storeReader } from "../../client/store-reader.js";
 import { defineCommand } from "../../command.js";
-import { exitCodeOf } from "../../errors/cluster-error.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { hasCode } from "../../errors/has-code.js";
 import { escapeLine } from "../../output/control-characters.js";
 import { type Column, tableLines } from "../../output/table.js";
-import { jobReader } from "./job-reader.js";
 
 const columns: readonly Column[] = [
   { heading: "JOB", align: "left" },
@@ -37,7 +34,7 @@ export const cronLs = defineCommand({
   name: "cron ls",
   summary: "List the scheduled jobs with their last and next runs, and say why one is overdue or has failed",
   details:
-    "Lists the jobs of `quorate cron` and of the SDK's `everyCron`. It reads the name of every key below PATH, so give a PATH in a large store. Times are in UTC.",
+    "Lists the jobs of `quorate cron` and of the SDK's `everyCron`. It reads the name of every key below PATH that you may list, so give a PATH in a large store. Times are in UTC.",
   positionals: {
     path: { describe: "A job, or a directory with jobs", default: "/", completes: "key", directory: true },
   },
@@ -48,16 +45,10 @@ export const cronLs = defineCommand({
   async run(argv, context) {
     const { terminal, output } = context;
     const path = withoutSlash(argv.path);
-    const { found, isAll } = await withClient(context, { session: "none" }, async (client) => {
-      const reader = jobReader(client);
-      const keys = (await searchPaths(reader.list, [path], jobOfRecord)).found;
-      return await eachPermitted(keys, (key) => readJob(reader, key));
-    }).catch((error: unknown) => {
-      if (path !== "/" || !hasCode(error, "PERMISSION_DENIED")) throw error;
-      throw new CommandFailure(
-        exitCodeOf(error),
-        `${error.message}; name a directory that you may read: quorate cron ls PATH`,
-      );
+    const { found, isAll, isPartial } = await withClient(context, { session: "none" }, async (client) => {
+      const reader = storeReader(client);
+      const { found: keys, isPartial } = await searchPaths(reader.names, path, jobOfRecord);
+      return { ...(await eachPermitted(keys, (key) => readJob(reader, key))), isPartial };
     });
     const nowMs = Date.now();
     const jobs = found.map((job) => ({ ...job, problems: jobProblems(job, nowMs) }));
@@ -72,7 +63,7 @@ export const cronLs = defineCommand({
       return `${[...tableLines(columns, rows, terminal.columns), ...below].join("\n")}\n`;
     };
     output.document({ path, jobs }, text, jobs);
-    if (!isAll) terminal.error("quorate: the jobs that you may not read are left out");
+    if (!isAll || isPartial) terminal.error("quorate: the jobs that you may not read are left out");
     else if (jobs.length === 0 && !output.structured)
       terminal.error(`quorate: there is no job at or below ${path}`);
   },

@@ -12,13 +12,13 @@ import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import type { Quorate, Watch } from "@quorate/sdk";
 import { parseDurationMs } from "../../arguments/duration.js";
 import { withClient } from "../../client/client.js";
+import { storeReader } from "../../client/store-reader.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
 import type { Terminal } from "../../terminal.js";
-import { jobReader } from "./job-reader.js";
 
 /** `quorate cron run KEY`: has the holder of a job's lock run it now. */
 export const cronRun = defineCommand({
@@ -63,7 +63,7 @@ interface Waiting {
 
 /** Requests a run, and resolves with it once it has ended. */
 async function runNow(client: Quorate, key: string, { waitMs, signal, terminal }: Waiting): Promise<JobRun> {
-  const job = await readJob(jobReader(client), key);
+  const job = await readJob(storeReader(client), key);
   if (job === undefined) throw failure(key, "there is no such job; `quorate cron ls` lists the jobs");
   if (job.processes === 0) throw failure(key, "no process is there to run the job; start its application");
   const request = jobRequestPath(key);

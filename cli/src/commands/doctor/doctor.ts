@@ -4,8 +4,10 @@ import { authorityExpiry, certificatesOf } from "@quorate/common/certificate-exp
 import { trustedCaExpiry } from "@quorate/common/health/certificate-checks";
 import { checkHealth } from "@quorate/common/health/checks";
 import { type Finding, type Severity, severityLabels, worstFirst } from "@quorate/common/health/finding";
+import { checkStore } from "@quorate/common/health/store-checks";
 import { currentTls, type GlobalOptions } from "../../arguments/global-options.js";
 import { resolveConnection, withheldSettings } from "../../client/reserved.js";
+import { storeReader } from "../../client/store-reader.js";
 import { startingNodes } from "../../cluster/starting-nodes.js";
 import { Surveyor } from "../../cluster/survey.js";
 import { defineCommand } from "../../command.js";
@@ -14,9 +16,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import type { Colors } from "../../output/colors.js";
 import { count } from "../../output/quantity.js";
-import { ruleFindings } from "./rule-checks.js";
 import { localSecretFindings } from "./secret-checks.js";
-import { workFindings } from "./work-checks.js";
 
 /** The line width used when stdout is not a terminal. */
 const COLUMNS_USUAL = 100;
@@ -35,7 +35,7 @@ export const doctor = defineCommand({
   name: "doctor",
   summary: "Diagnose problems and risks, and suggest fixes",
   details:
-    "Checks which nodes respond, the leader, fault tolerance, versions, lag, clocks, timing, disks, memory, space, certificates, leases, elections, backups, deny rules, and unassigned work. Ports that are open to the network without TLS or authentication, and keys or tokens that every user can read, are reported as notes. Given a URL or a data directory, it checks only that node. It changes nothing. Exit codes: 0 no problems (there may be notes); 1 a problem or risk; 3 no leader. With authentication on, most checks require an administrator.",
+    "Checks which nodes respond, the leader, fault tolerance, versions, lag, clocks, timing, disks, memory, space, certificates, leases, elections, backups, deny rules, jobs, dead letters, and unassigned work. Ports that are open to the network without TLS or authentication, and keys or tokens that every user can read, are reported as notes. Given a URL or a data directory, it checks only that node. It changes nothing. Exit codes: 0 no problems (there may be notes); 1 a problem or risk; 3 no leader. With authentication on, most checks require an administrator.",
   positionals: {
     node: {
       describe: "URL of a node's HTTP port, such as http://HOST:7402, or a node's data directory",
@@ -76,8 +76,7 @@ async function clusterDiagnosis(given: GlobalOptions): Promise<Diagnosis> {
     findings: [
       ...checkHealth({ ...survey, starting }),
       ...trustFindings(options),
-      ...(serves ? await ruleFindings(surveyor.client) : []),
-      ...(serves ? await workFindings(surveyor.client) : contextFindings(options)),
+      ...(serves ? await checkStore(storeReader(surveyor.client)) : contextFindings(options)),
     ],
     nodes: survey.nodes.map(({ name, endpoint }) => name ?? endpoint),
     serves,

@@ -1,13 +1,35 @@
-import { eachLimited } from "@quorate/common/recipes/each-limited";
-import { allContenders, lockOf, minRevisionFor } from "@quorate/common/recipes/lock-contenders";
+import { directoryOf } from "@quorate/common/key-paths";
+import { eachLimited, eachPermitted } from "@quorate/common/recipes/each-limited";
+import {
+  allContenders,
+  lockOf,
+  minRevisionFor,
+  readContenders,
+} from "@quorate/common/recipes/lock-contenders";
+import { hasEntryName, queueAt } from "@quorate/common/recipes/lock-queues";
+import { searchPaths } from "@quorate/common/recipes/path-search";
+import { unless } from "@quorate/common/recipes/unless";
 import type { ListOptions, Quorate } from "@quorate/sdk";
+import { storeReader } from "../../client/store-reader.js";
 import { listEntries } from "../keys/listing.js";
 
+/** Finds the locks below a path. `isPartial` is set if the user may read only a part of it. */
+export async function contendersBelow(client: Quorate, root: string, options: ListOptions) {
+  const whole = await inWholeSubtree(client, root, options).catch(unless("PERMISSION_DENIED"));
+  if (whole !== undefined) return whole;
+  const { found: keys } = await searchPaths(storeReader(client).names, root, (path, isLeased) =>
+    isLeased && hasEntryName(path) ? queueAt(directoryOf(path)).key : undefined,
+  );
+  const { found } = await eachPermitted(keys, (key) => readContenders(client, key, options));
+  const revision = found.reduce((newest, each) => Math.max(newest, each.revision), 0);
+  return { contenders: found.flatMap(({ contenders }) => contenders), revision, isPartial: true };
+}
+
 /**
- * Finds all locks below a path by scanning key names. It then reads the values of each run of adjacent queue
+ * Finds all locks below a path at one revision, by scanning key names. It then reads the values of each run of adjacent queue
  * entries with one request, and so never reads the values of other keys.
  */
-export async function contendersBelow(client: Quorate, root: string, options: ListOptions) {
+async function inWholeSubtree(client: Quorate, root: string, options: ListOptions) {
   const runs: { readonly after: string | undefined; count: number }[] = [];
   const walk = client.walk(root, { ...options, keysOnly: true });
   let [after, isInRun]: [string | undefined, boolean] = [undefined, false];

@@ -23,7 +23,7 @@ export const who = defineCommand({
   name: "who",
   summary: "Show the holders and waiters of locks, semaphores and elections; exits 1 if there are none",
   details:
-    "Lists native and etcd clients, each with its name, its user if authentication is on, and the application, host and PID of its session. A detached lock shows its remaining time instead. Whoever may read a lock sees these details, but a serializable read omits them. The workers of a group hold the locks of its partitions. TIME says how long a lock has been held. For a waiter, a read-write lock or compacted history it says when the client queued. Times from before feature level 16 are unknown.",
+    "Lists native and etcd clients, each with its name, its user if authentication is on, and the application, host and PID of its session. A detached lock shows its remaining time instead. Whoever may read a lock sees these details, but a serializable read omits them. The workers of a group hold the locks of its partitions. TIME says how long a lock has been held. For a waiter or compacted history it says when the client queued. Times from before feature level 16 are unknown.",
   positionals: {
     key: { describe: "The lock; without it, all locks", completes: "key" },
   },
@@ -48,6 +48,8 @@ export const who = defineCommand({
       { session: "none" },
       async (client) => {
         const read = await (isRecursive ? contendersBelow : readContenders)(client, key, { consistency });
+        if ("isPartial" in read)
+          context.terminal.error("quorate: the locks that you may not read are left out");
         const warning = isRecursive ? undefined : innerQueueWarning(key, read.contenders);
         if (warning !== undefined) context.terminal.error(`quorate: warning: ${warning}`);
         const queued = read.contenders.filter((each) => isSelected(context.prefix, each.key));

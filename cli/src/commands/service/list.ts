@@ -1,9 +1,12 @@
 import { directoryOf } from "@quorate/common/key-paths";
 import { clientsOf } from "@quorate/common/recipes/contender-details";
+import { eachPermitted } from "@quorate/common/recipes/each-limited";
+import { searchPaths } from "@quorate/common/recipes/path-search";
 import { indicatesService, mayBeInstance, parseInstance } from "@quorate/common/recipes/service-instances";
 import type { Quorate } from "@quorate/sdk";
 import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withClient } from "../../client/client.js";
+import { storeReader } from "../../client/store-reader.js";
 import { defineCommand } from "../../command.js";
 import { instanceCells, instanceTable, type ListedInstance } from "../../output/instance-table.js";
 import { listEntries } from "../keys/listing.js";
@@ -37,8 +40,15 @@ export const serviceList = defineCommand({
     const isRecursive = argv.recursive || service === "/";
     const all = await withClient(context, { session: "none" }, async (client) => {
       const found: { readonly instance: ListedInstance; readonly lease: number }[] = [];
-      for (const path of isRecursive ? await servicesBelow(client, service) : [service]) {
-        for (const entry of await listEntries(client, path, {})) {
+      const services = isRecursive ? await servicesBelow(client, service) : { found: [service], isAll: true };
+      const read = async (path: string) => ({ path, entries: await listEntries(client, path, {}) });
+      const listed = isRecursive
+        ? await eachPermitted(services.found, read)
+        : { found: [await read(service)], isAll: true };
+      if (!services.isAll || !listed.isAll)
+        context.terminal.error("quorate: the services that you may not read are left out");
+      for (const { path, entries } of listed.found) {
+        for (const entry of entries) {
           const details = parseInstance(entry.text());
           if (details === undefined) continue;
           const id = entry.path.slice(path.length + 1);
@@ -68,14 +78,20 @@ export const serviceList = defineCommand({
   },
 });
 
-/** Scans key names, and reads values only for keys that may be service instances. */
-async function servicesBelow(client: Quorate, root: string): Promise<string[]> {
-  const services = new Set<string>();
-  for await (const { path, lease } of client.walk(root, { keysOnly: true })) {
-    const directory = directoryOf(path);
-    if (path === root || services.has(directory) || !mayBeInstance(path, lease !== 0)) continue;
-    const text = (await client.get(path))?.text() ?? "";
-    if (indicatesService(path, lease !== 0, text)) services.add(directory);
-  }
-  return [...services].sort();
+/** Searches the names that the user may list, and reads values only for keys that may be service instances. */
+async function servicesBelow(client: Quorate, root: string): Promise<{ found: string[]; isAll: boolean }> {
+  const candidates = new Map<string, boolean>();
+  const { isPartial } = await searchPaths(storeReader(client).names, root, (path, isLeased) => {
+    if (mayBeInstance(path, isLeased)) candidates.set(path, isLeased);
+    return undefined;
+  });
+  const byDirectory = Map.groupBy([...candidates.keys()].sort(), directoryOf);
+  const { found, isAll } = await eachPermitted([...byDirectory], async ([directory, paths]) => {
+    for (const path of paths) {
+      const text = (await client.get(path))?.text() ?? "";
+      if (indicatesService(path, candidates.get(path) === true, text)) return directory;
+    }
+    return undefined;
+  });
+  return { found: found.sort(), isAll: isAll && !isPartial };
 }

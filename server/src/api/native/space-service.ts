@@ -2,7 +2,9 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import {
   GetQuotaResponseSchema,
   grpcServiceDefinition,
+  ListNamesResponseSchema,
   ListQuotasResponseSchema,
+  ListRequestSchema,
   type QuotaSchema,
   type SetQuotaRequest,
   SetQuotaResponseSchema,
@@ -11,12 +13,16 @@ import {
 } from "@quorate/proto";
 import { errorOf, outcomeOf } from "../../operations/errors.js";
 import type { Operations, SubtreeSpace } from "../../operations/operations.js";
-import { directoryKeyOf, directoryPathOf } from "../../operations/path.js";
+import { directoryKeyOf, directoryPathOf, pathOf } from "../../operations/path.js";
+import { permittedNames } from "../../operations/reads/permitted-names.js";
 import type { Key, QuotaUsage, SetQuota } from "../../state-machine/index.js";
 import type { ServiceServer } from "../grpc/guarded-server.js";
 import { allBound } from "./history-binding.js";
 import { grpcHandlers, type Method, type MethodList, methodList, type UnaryCall } from "./method.js";
-import { safeInteger, toFence } from "./requests.js";
+import { safeInteger, toFence, toList } from "./requests.js";
+
+/** How long the first page of `ListNames` waits for a quorum, in milliseconds. */
+const NAMES_QUORUM_WAIT_MS = 500;
 
 /** Registers the RPCs for subtree sizes and quotas on a gRPC server. */
 export function addSpaceService(
@@ -46,6 +52,18 @@ export function addSpaceService(
     });
   };
 
+  const listNames: Method<typeof SpaceService.method.listNames> = async ({ request, caller }) => {
+    const { path, after, limit } = request;
+    const range = toList(create(ListRequestSchema, { path, after, limit, recursive: true }));
+    // Unless there is no quorum, the names include every acknowledged write.
+    if (after === "") await state.catchUp(NAMES_QUORUM_WAIT_MS);
+    const { entries, more, isPartial } = await state.afterApply((view) =>
+      permittedNames(view, state.auth, caller.user, range),
+    );
+    const names = entries.map(({ key, lease }) => ({ path: pathOf(key), leased: lease !== 0 }));
+    return create(ListNamesResponseSchema, { names, more, partial: isPartial });
+  };
+
   const getQuota: Method<typeof SpaceService.method.getQuota> = async (call) => {
     const key = directoryKeyOf(call.request.path);
     const quota = await state.linearizableRead((view) => {
@@ -70,7 +88,7 @@ export function addSpaceService(
     return create(SetQuotaResponseSchema, { revision: BigInt(revision), ...quotaPart(quota) });
   };
 
-  const methods = { stat, setQuota, getQuota, listQuotas };
+  const methods = { stat, listNames, setQuota, getQuota, listQuotas };
   server.addService({ ...grpcServiceDefinition(SpaceService) }, allBound(state, grpcHandlers(methods)));
   return methodList(SpaceService, methods);
 }

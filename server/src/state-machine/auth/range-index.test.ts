@@ -80,3 +80,34 @@ it("substitutes any user name into a rule's path as a single segment", () => {
   expect(reads(withRules([own], "ann%2Fx"), "/home/ann%2Fx")).toBe(false);
   expect(reads(withRules([own], "jörg@x"), "/home/j\xc3\xb6rg@x")).toBe(true);
 });
+
+it("divides a range into the parts that are allowed", () => {
+  let state = 5;
+  const pick = (items) => {
+    state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fffffff;
+    return items[(state >>> 8) % items.length];
+  };
+  const bounds = ["/", "/a", "/a-", "/a/", "/a/b", "/a0", "/b", "0", "k", "\xff"];
+  const keys = bounds.flatMap((bound) => [bound, `${bound}\0`, `${bound}/x`]);
+  const isIn = (each, { key, end }) => each >= key && (end === "" || each < end);
+  const someRange = () => {
+    const key = pick(bounds);
+    return { key, end: pick([...bounds.filter((bound) => bound > key), ""]) };
+  };
+  const someRule = (deny) => ({
+    deny,
+    rights: ["read"],
+    ...pick([
+      { ...someRange(), recursive: false },
+      { key: pick(["/a", "/a/b", "/b"]), recursive: pick([true, false]) },
+    ]),
+  });
+  for (let round = 0; round < 3_000; round++) {
+    const person = withRules([false, false, pick([true, false]), true].map(someRule));
+    const range = someRange();
+    const parts = person.allowedParts("read", range);
+    expect(keys.filter((key) => parts.filter((part) => isIn(key, part)).length === 1)).toEqual(
+      keys.filter((key) => isIn(key, range) && reads(person, key)),
+    );
+  }
+});

@@ -8,6 +8,9 @@ export interface Interval {
   readonly to: Key;
 }
 
+/** The keys from `key` up to but not including `end`. */
+export type BoundedRange = NonNullable<Scope["range"]>;
+
 /** Sorts after every key, since keys consist of bytes. */
 const AFTER_ALL: Key = "\u0100";
 /** The cluster's own keys, such as those of users, sort before this one. No client key does. */
@@ -34,6 +37,24 @@ export class RangeIndex {
   /** Whether every key of the scope is allowed, and none is denied. */
   allows(scope: Scope): boolean {
     return intervalsOfScope(scope).every(({ from, to }) => to <= this.allowedUntil(from));
+  }
+
+  /** Returns the allowed parts of a range, in order. An `end` of "" means no upper bound. */
+  allowedParts({ key, end }: BoundedRange): BoundedRange[] {
+    const wanted = intervalOfRange(key, end);
+    const parts: BoundedRange[] = [];
+    for (let from = wanted.from; from < wanted.to;) {
+      const until = this.allowedUntil(from);
+      if (until > from)
+        parts.push({ key: from === wanted.from ? key : from, end: until >= wanted.to ? end : until });
+      const [allowed, denied] = [
+        firstEndingAfter(this.#allowed, until),
+        firstEndingAfter(this.#denied, until),
+      ];
+      if (allowed === undefined) break;
+      from = denied !== undefined && denied.from <= until ? denied.to : allowed.from;
+    }
+    return parts;
   }
 
   /** Returns the first key at or after `key` that is not allowed. */

@@ -1,7 +1,13 @@
 import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
 import type { OrderedKeys } from "../keys/ordered-keys.js";
 import type { Right, RoleRecord, Rule } from "./auth-records.js";
-import { type Interval, intervalsOfRule, intervalsOfScope, RangeIndex } from "./range-index.js";
+import {
+  type BoundedRange,
+  type Interval,
+  intervalsOfRule,
+  intervalsOfScope,
+  RangeIndex,
+} from "./range-index.js";
 import { RuleIndex, type Scope } from "./rule-index.js";
 
 const SLASH = 0x2f;
@@ -64,6 +70,11 @@ export class UserPermissions {
       key = keys.ceiling(end);
     }
     return true;
+  }
+
+  /** Returns the parts of a range to which the user has a right, in order. */
+  allowedParts(right: Right, range: BoundedRange): BoundedRange[] {
+    return this.isAdministrator ? [range] : this.#rangeIndex(right).allowedParts(range);
   }
 
   /**

@@ -8,7 +8,7 @@ import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
 import type { AcquaintRequest, AcquaintResponse, AdministerRequest, AdministerResponse, AppendEntries, AppendEntriesResult, DiscoverRequest, DiscoverResponse, EnrollRequest, EnrollResponse, EntryTraces, ExchangeRequest, ExchangeResponse, Heartbeat, HeartbeatResult, InspectRequest, InspectResponse, LinkProbe, LinkProbeResult, LogEntry, PeerMessage, Propose, ProposeRejected, ReadIndex, ReadIndexResult, RenewLeases, RenewLeasesResult, RequestVote, RequestVoteResult, SendSnapshotRequest, SendSnapshotResponse, Snapshot, StateAnswer, StateSample, StateVerdict, TimeoutNow } from "./peer_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
-import { readAddMemberRequest, readPromoteMemberRequest, readRemoveMemberRequest, readReplaceMemberRequest, readReportResponse, readStatusResponse, readTransferLeadershipRequest, readUpdateMemberRequest, writeAddMemberRequest, writePromoteMemberRequest, writeRemoveMemberRequest, writeReplaceMemberRequest, writeReportResponse, writeStatusResponse, writeTransferLeadershipRequest, writeUpdateMemberRequest } from "./cluster_wire.js";
+import { readAddMemberRequest, readPromoteMemberRequest, readRemoveMemberRequest, readReplaceMemberRequest, readReportResponse, readSearchAuditRequest, readSearchAuditResponse, readStatusResponse, readTransferLeadershipRequest, readUpdateMemberRequest, writeAddMemberRequest, writePromoteMemberRequest, writeRemoveMemberRequest, writeReplaceMemberRequest, writeReportResponse, writeSearchAuditRequest, writeSearchAuditResponse, writeStatusResponse, writeTransferLeadershipRequest, writeUpdateMemberRequest } from "./cluster_wire.js";
 import { readError, readTraceContext, writeError, writeTraceContext } from "./types_wire.js";
 
 export function writeDiscoverRequest(w: WireWriter, m: Written<DiscoverRequest>): void {
@@ -213,6 +213,11 @@ export function readEnrollResponse(r: WireReader, end: number): EnrollResponse {
 
 export function writeInspectRequest(w: WireWriter, m: Written<InspectRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.search !== undefined) {
+    const end = w.length;
+    writeSearchAuditRequest(w, m.search);
+    w.lengthFrom(end, 26);
+  }
   if (m.sessionIds.length !== 0) {
     const end = w.length;
     for (let i = m.sessionIds.length - 1; i >= 0; i--) w.int64(m.sessionIds[i]!, 0);
@@ -237,6 +242,10 @@ export function readInspectRequest(r: WireReader, end: number): InspectRequest {
       case 18:
         for (const last = r.end(end); r.at < last; ) m.sessionIds.push(r.int64());
         break;
+      case 26:
+        if (m.search !== undefined) r.leave();
+        m.search = readSearchAuditRequest(r, r.end(end));
+        break;
       default:
         r.leave();
     }
@@ -247,6 +256,11 @@ export function readInspectRequest(r: WireReader, end: number): InspectRequest {
 
 export function writeInspectResponse(w: WireWriter, m: Written<InspectResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.found !== undefined) {
+    const end = w.length;
+    writeSearchAuditResponse(w, m.found);
+    w.lengthFrom(end, 34);
+  }
   for (let i = m.sessionAddresses.length - 1; i >= 0; i--) {
     w.string(m.sessionAddresses[i]!, 26);
   }
@@ -279,6 +293,10 @@ export function readInspectResponse(r: WireReader, end: number): InspectResponse
         break;
       case 26:
         m.sessionAddresses.push(r.string(end));
+        break;
+      case 34:
+        if (m.found !== undefined) r.leave();
+        m.found = readSearchAuditResponse(r, r.end(end));
         break;
       default:
         r.leave();

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/space.proto.
  */
 export const file_quorate_v1_space: GenFile = /*@__PURE__*/
-  fileDesc("ChZxdW9yYXRlL3YxL3NwYWNlLnByb3RvEgpxdW9yYXRlLnYxIlcKBVF1b3RhEgwKBHBhdGgYASABKAkSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDEgwKBGtleXMYBCABKAMSDQoFYnl0ZXMYBSABKAMiGwoLU3RhdFJlcXVlc3QSDAoEcGF0aBgBIAEoCSKNAQoMU3RhdFJlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgDEgwKBGtleXMYAiABKAMSDQoFYnl0ZXMYAyABKAMSIAoFcXVvdGEYBCABKAsyES5xdW9yYXRlLnYxLlF1b3RhEhMKC3NwYWNlX2J5dGVzGAUgASgDEhcKD3NwYWNlX2J5dGVzX21heBgGIAEoAyJmCg9TZXRRdW90YVJlcXVlc3QSDAoEcGF0aBgBIAEoCRIQCghrZXlzX21heBgCIAEoAxIRCglieXRlc19tYXgYAyABKAMSIAoFZmVuY2UYBCABKAsyES5xdW9yYXRlLnYxLkZlbmNlIkYKEFNldFF1b3RhUmVzcG9uc2USEAoIcmV2aXNpb24YASABKAMSIAoFcXVvdGEYAiABKAsyES5xdW9yYXRlLnYxLlF1b3RhIh8KD0dldFF1b3RhUmVxdWVzdBIMCgRwYXRoGAEgASgJIjQKEEdldFF1b3RhUmVzcG9uc2USIAoFcXVvdGEYASABKAsyES5xdW9yYXRlLnYxLlF1b3RhIhMKEUxpc3RRdW90YXNSZXF1ZXN0IjcKEkxpc3RRdW90YXNSZXNwb25zZRIhCgZxdW90YXMYASADKAsyES5xdW9yYXRlLnYxLlF1b3RhMqQCCgxTcGFjZVNlcnZpY2USOQoEU3RhdBIXLnF1b3JhdGUudjEuU3RhdFJlcXVlc3QaGC5xdW9yYXRlLnYxLlN0YXRSZXNwb25zZRJFCghTZXRRdW90YRIbLnF1b3JhdGUudjEuU2V0UXVvdGFSZXF1ZXN0GhwucXVvcmF0ZS52MS5TZXRRdW90YVJlc3BvbnNlEkUKCEdldFF1b3RhEhsucXVvcmF0ZS52MS5HZXRRdW90YVJlcXVlc3QaHC5xdW9yYXRlLnYxLkdldFF1b3RhUmVzcG9uc2USSwoKTGlzdFF1b3RhcxIdLnF1b3JhdGUudjEuTGlzdFF1b3Rhc1JlcXVlc3QaHi5xdW9yYXRlLnYxLkxpc3RRdW90YXNSZXNwb25zZWIGcHJvdG8z", [file_quorate_v1_types]);
+  fileDesc("ChZxdW9yYXRlL3YxL3NwYWNlLnByb3RvEgpxdW9yYXRlLnYxIlcKBVF1b3RhEgwKBHBhdGgYASABKAkSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDEgwKBGtleXMYBCABKAMSDQoFYnl0ZXMYBSABKAMiPgoQTGlzdE5hbWVzUmVxdWVzdBIMCgRwYXRoGAEgASgJEg0KBWFmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgDIlYKEUxpc3ROYW1lc1Jlc3BvbnNlEiIKBW5hbWVzGAEgAygLMhMucXVvcmF0ZS52MS5LZXlOYW1lEgwKBG1vcmUYAiABKAgSDwoHcGFydGlhbBgDIAEoCCInCgdLZXlOYW1lEgwKBHBhdGgYASABKAkSDgoGbGVhc2VkGAIgASgIIhsKC1N0YXRSZXF1ZXN0EgwKBHBhdGgYASABKAkijQEKDFN0YXRSZXNwb25zZRIQCghyZXZpc2lvbhgBIAEoAxIMCgRrZXlzGAIgASgDEg0KBWJ5dGVzGAMgASgDEiAKBXF1b3RhGAQgASgLMhEucXVvcmF0ZS52MS5RdW90YRITCgtzcGFjZV9ieXRlcxgFIAEoAxIXCg9zcGFjZV9ieXRlc19tYXgYBiABKAMiZgoPU2V0UXVvdGFSZXF1ZXN0EgwKBHBhdGgYASABKAkSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDEiAKBWZlbmNlGAQgASgLMhEucXVvcmF0ZS52MS5GZW5jZSJGChBTZXRRdW90YVJlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgDEiAKBXF1b3RhGAIgASgLMhEucXVvcmF0ZS52MS5RdW90YSIfCg9HZXRRdW90YVJlcXVlc3QSDAoEcGF0aBgBIAEoCSI0ChBHZXRRdW90YVJlc3BvbnNlEiAKBXF1b3RhGAEgASgLMhEucXVvcmF0ZS52MS5RdW90YSITChFMaXN0UXVvdGFzUmVxdWVzdCI3ChJMaXN0UXVvdGFzUmVzcG9uc2USIQoGcXVvdGFzGAEgAygLMhEucXVvcmF0ZS52MS5RdW90YTLuAgoMU3BhY2VTZXJ2aWNlEjkKBFN0YXQSFy5xdW9yYXRlLnYxLlN0YXRSZXF1ZXN0GhgucXVvcmF0ZS52MS5TdGF0UmVzcG9uc2USSAoJTGlzdE5hbWVzEhwucXVvcmF0ZS52MS5MaXN0TmFtZXNSZXF1ZXN0Gh0ucXVvcmF0ZS52MS5MaXN0TmFtZXNSZXNwb25zZRJFCghTZXRRdW90YRIbLnF1b3JhdGUudjEuU2V0UXVvdGFSZXF1ZXN0GhwucXVvcmF0ZS52MS5TZXRRdW90YVJlc3BvbnNlEkUKCEdldFF1b3RhEhsucXVvcmF0ZS52MS5HZXRRdW90YVJlcXVlc3QaHC5xdW9yYXRlLnYxLkdldFF1b3RhUmVzcG9uc2USSwoKTGlzdFF1b3RhcxIdLnF1b3JhdGUudjEuTGlzdFF1b3Rhc1JlcXVlc3QaHi5xdW9yYXRlLnYxLkxpc3RRdW90YXNSZXNwb25zZWIGcHJvdG8z", [file_quorate_v1_types]);
 
 /**
  * The limits of a subtree. A put or transaction that would exceed them is rejected with ERROR_CODE_QUOTA_EXCEEDED.
@@ -65,6 +65,100 @@ export const QuotaSchema: GenMessage<Quota> = /*@__PURE__*/
   messageDesc(file_quorate_v1_space, 0);
 
 /**
+ * @generated from message quorate.v1.ListNamesRequest
+ */
+export type ListNamesRequest = Message<"quorate.v1.ListNamesRequest"> & {
+  /**
+   * The directory; "/" for all paths, and "etcd:" for all keys.
+   *
+   * @generated from field: string path = 1;
+   */
+  path: string;
+
+  /**
+   * List only paths that sort after this one, which is the last path of the previous page. Empty for the first page.
+   *
+   * @generated from field: string after = 2;
+   */
+  after: string;
+
+  /**
+   * Maximum number of keys; 0 for the server's limit.
+   *
+   * @generated from field: int64 limit = 3;
+   */
+  limit: bigint;
+};
+
+/**
+ * Describes the message quorate.v1.ListNamesRequest.
+ * Use `create(ListNamesRequestSchema)` to create a new message.
+ */
+export const ListNamesRequestSchema: GenMessage<ListNamesRequest> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_space, 1);
+
+/**
+ * @generated from message quorate.v1.ListNamesResponse
+ */
+export type ListNamesResponse = Message<"quorate.v1.ListNamesResponse"> & {
+  /**
+   * The keys, in path order.
+   *
+   * @generated from field: repeated quorate.v1.KeyName names = 1;
+   */
+  names: KeyName[];
+
+  /**
+   * True if there are further keys. The page then has at least one.
+   *
+   * @generated from field: bool more = 2;
+   */
+  more: boolean;
+
+  /**
+   * True if the caller's permissions exclude a part of the range, whether or not it has keys.
+   *
+   * @generated from field: bool partial = 3;
+   */
+  partial: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.ListNamesResponse.
+ * Use `create(ListNamesResponseSchema)` to create a new message.
+ */
+export const ListNamesResponseSchema: GenMessage<ListNamesResponse> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_space, 2);
+
+/**
+ * A key without its value.
+ *
+ * @generated from message quorate.v1.KeyName
+ */
+export type KeyName = Message<"quorate.v1.KeyName"> & {
+  /**
+   * Its path.
+   *
+   * @generated from field: string path = 1;
+   */
+  path: string;
+
+  /**
+   * Whether it is attached to a lease or a session.
+   *
+   * @generated from field: bool leased = 2;
+   */
+  leased: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.KeyName.
+ * Use `create(KeyNameSchema)` to create a new message.
+ */
+export const KeyNameSchema: GenMessage<KeyName> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_space, 3);
+
+/**
  * @generated from message quorate.v1.StatRequest
  */
 export type StatRequest = Message<"quorate.v1.StatRequest"> & {
@@ -81,7 +175,7 @@ export type StatRequest = Message<"quorate.v1.StatRequest"> & {
  * Use `create(StatRequestSchema)` to create a new message.
  */
 export const StatRequestSchema: GenMessage<StatRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_space, 1);
+  messageDesc(file_quorate_v1_space, 4);
 
 /**
  * @generated from message quorate.v1.StatResponse
@@ -136,7 +230,7 @@ export type StatResponse = Message<"quorate.v1.StatResponse"> & {
  * Use `create(StatResponseSchema)` to create a new message.
  */
 export const StatResponseSchema: GenMessage<StatResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_space, 2);
+  messageDesc(file_quorate_v1_space, 5);
 
 /**
  * @generated from message quorate.v1.SetQuotaRequest
@@ -176,7 +270,7 @@ export type SetQuotaRequest = Message<"quorate.v1.SetQuotaRequest"> & {
  * Use `create(SetQuotaRequestSchema)` to create a new message.
  */
 export const SetQuotaRequestSchema: GenMessage<SetQuotaRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_space, 3);
+  messageDesc(file_quorate_v1_space, 6);
 
 /**
  * @generated from message quorate.v1.SetQuotaResponse
@@ -202,7 +296,7 @@ export type SetQuotaResponse = Message<"quorate.v1.SetQuotaResponse"> & {
  * Use `create(SetQuotaResponseSchema)` to create a new message.
  */
 export const SetQuotaResponseSchema: GenMessage<SetQuotaResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_space, 4);
+  messageDesc(file_quorate_v1_space, 7);
 
 /**
  * @generated from message quorate.v1.GetQuotaRequest
@@ -221,7 +315,7 @@ export type GetQuotaRequest = Message<"quorate.v1.GetQuotaRequest"> & {
  * Use `create(GetQuotaRequestSchema)` to create a new message.
  */
 export const GetQuotaRequestSchema: GenMessage<GetQuotaRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_space, 5);
+  messageDesc(file_quorate_v1_space, 8);
 
 /**
  * @generated from message quorate.v1.GetQuotaResponse
@@ -240,7 +334,7 @@ export type GetQuotaResponse = Message<"quorate.v1.GetQuotaResponse"> & {
  * Use `create(GetQuotaResponseSchema)` to create a new message.
  */
 export const GetQuotaResponseSchema: GenMessage<GetQuotaResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_space, 6);
+  messageDesc(file_quorate_v1_space, 9);
 
 /**
  * @generated from message quorate.v1.ListQuotasRequest
@@ -253,7 +347,7 @@ export type ListQuotasRequest = Message<"quorate.v1.ListQuotasRequest"> & {
  * Use `create(ListQuotasRequestSchema)` to create a new message.
  */
 export const ListQuotasRequestSchema: GenMessage<ListQuotasRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_space, 7);
+  messageDesc(file_quorate_v1_space, 10);
 
 /**
  * @generated from message quorate.v1.ListQuotasResponse
@@ -272,7 +366,7 @@ export type ListQuotasResponse = Message<"quorate.v1.ListQuotasResponse"> & {
  * Use `create(ListQuotasResponseSchema)` to create a new message.
  */
 export const ListQuotasResponseSchema: GenMessage<ListQuotasResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_space, 8);
+  messageDesc(file_quorate_v1_space, 11);
 
 /**
  * Storage usage and quotas of subtrees. A subtree is a key and all keys below it. Every node serves every call.
@@ -289,6 +383,17 @@ export const SpaceService: GenService<{
     methodKind: "unary";
     input: typeof StatRequestSchema;
     output: typeof StatResponseSchema;
+  },
+  /**
+   * Lists the keys below a directory that the caller may list, and skips the others. If no quorum responds
+   * promptly, it reads the node's own state.
+   *
+   * @generated from rpc quorate.v1.SpaceService.ListNames
+   */
+  listNames: {
+    methodKind: "unary";
+    input: typeof ListNamesRequestSchema;
+    output: typeof ListNamesResponseSchema;
   },
   /**
    * Sets or removes the quota of a subtree. Idempotent.

@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { GetQuotaRequest, GetQuotaResponse, ListQuotasRequest, ListQuotasResponse, Quota, SetQuotaRequest, SetQuotaResponse, StatRequest, StatResponse } from "./space_pb.js";
+import type { GetQuotaRequest, GetQuotaResponse, KeyName, ListNamesRequest, ListNamesResponse, ListQuotasRequest, ListQuotasResponse, Quota, SetQuotaRequest, SetQuotaResponse, StatRequest, StatResponse } from "./space_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 import { readFence, writeFence } from "./types_wire.js";
 
@@ -52,6 +52,118 @@ export function readQuota(r: WireReader, end: number): Quota {
         break;
       case 40:
         m.bytes = r.int64();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeListNamesRequest(w: WireWriter, m: Written<ListNamesRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.limit != 0) {
+    w.int64(m.limit, 24);
+  }
+  if (m.after !== "") {
+    w.string(m.after, 18);
+  }
+  if (m.path !== "") {
+    w.string(m.path, 10);
+  }
+}
+
+export function readListNamesRequest(r: WireReader, end: number): ListNamesRequest {
+  const m: ListNamesRequest = {
+    $typeName: "quorate.v1.ListNamesRequest",
+    path: "",
+    after: "",
+    limit: 0n,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.path = r.string(end);
+        break;
+      case 18:
+        m.after = r.string(end);
+        break;
+      case 24:
+        m.limit = r.int64();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeListNamesResponse(w: WireWriter, m: Written<ListNamesResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.partial !== false) {
+    w.bool(m.partial, 24);
+  }
+  if (m.more !== false) {
+    w.bool(m.more, 16);
+  }
+  for (let i = m.names.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeKeyName(w, m.names[i]!);
+    w.lengthFrom(end, 10);
+  }
+}
+
+export function readListNamesResponse(r: WireReader, end: number): ListNamesResponse {
+  const m: ListNamesResponse = {
+    $typeName: "quorate.v1.ListNamesResponse",
+    names: [],
+    more: false,
+    partial: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.names.push(readKeyName(r, r.end(end)));
+        break;
+      case 16:
+        m.more = r.bool();
+        break;
+      case 24:
+        m.partial = r.bool();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeKeyName(w: WireWriter, m: Written<KeyName>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.leased !== false) {
+    w.bool(m.leased, 16);
+  }
+  if (m.path !== "") {
+    w.string(m.path, 10);
+  }
+}
+
+export function readKeyName(r: WireReader, end: number): KeyName {
+  const m: KeyName = {
+    $typeName: "quorate.v1.KeyName",
+    path: "",
+    leased: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.path = r.string(end);
+        break;
+      case 16:
+        m.leased = r.bool();
         break;
       default:
         r.leave();

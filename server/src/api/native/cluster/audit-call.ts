@@ -1,12 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { type ClusterService, SearchAuditResponseSchema } from "@quorate/proto";
+import { type SearchAuditRequest, type SearchAuditResponse, SearchAuditResponseSchema } from "@quorate/proto";
 import { directoryKeyOf, keyOf } from "../../../operations/path.js";
-import type { Method } from "../method.js";
 import { changeIn, linePatternOf } from "./audit-match.js";
 import { searchAuditLog } from "./audit-search.js";
 
 /** Searches the audit log in the file that `log` returns for the changes of a key or subtree. */
-export function auditCall(log: () => string): Method<typeof ClusterService.method.searchAudit> {
+export function auditCall(
+  log: () => string,
+): (call: { readonly request: SearchAuditRequest }) => Promise<SearchAuditResponse> {
   return async ({ request: { path, recursive, cursor } }) => {
     const wanted = { key: recursive ? directoryKeyOf(path) : keyOf(path), recursive };
     const page = await searchAuditLog(

@@ -1,15 +1,13 @@
-import type { Finding } from "@quorate/common/health/finding";
-import { isRange, patternProblem } from "@quorate/common/rule-patterns";
-import type { Quorate, RoleRule } from "@quorate/sdk";
-import { ruleText } from "../auth/rules.js";
+import { isRange, patternProblem } from "../rule-patterns.js";
+import { type PathRule, ruleText } from "../rule-text.js";
+import type { Finding } from "./finding.js";
+import type { StoreReader } from "./store-reader.js";
 
 /**
  * Reports deny rules that protect less than they seem to. Nodes accept no such rule, but keep those of an
- * earlier version or a backup. Returns nothing if the caller is not an administrator.
+ * earlier version or a backup.
  */
-export async function ruleFindings({ auth }: Pick<Quorate, "auth">): Promise<Finding[]> {
-  // Cluster errors are reported by the other checks.
-  const roles = await auth.listRoles().catch(() => []);
+export function ruleFindings(roles: Awaited<ReturnType<StoreReader["roles"]>>): Finding[] {
   return roles.flatMap(({ name, rules }) =>
     rules.flatMap((rule): Finding[] => {
       const doubt = doubtAbout(rule);
@@ -28,7 +26,7 @@ export async function ruleFindings({ auth }: Pick<Quorate, "auth">): Promise<Fin
   );
 }
 
-function doubtAbout({ deny, path, recursive }: Required<RoleRule>): string | undefined {
+function doubtAbout({ deny, path, recursive }: PathRule): string | undefined {
   if (!deny) return undefined;
   const problem = patternProblem(path);
   if (problem !== undefined) return `which is taken literally: ${problem}`;

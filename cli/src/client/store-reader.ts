@@ -1,0 +1,12 @@
+import type { StoreReader } from "@quorate/common/health/store-reader";
+import type { Quorate } from "@quorate/sdk";
+
+/** Reads the keys of recipes through a client. */
+export function storeReader(client: Quorate): StoreReader {
+  return {
+    names: (path, options) => client.listNames(path, options),
+    list: (path, options) => client.list(path, options),
+    text: async (path, revision) => (await client.get(path, { revision }))?.text(),
+    roles: async () => ((await client.auth.whoAmI()).administrator ? await client.auth.listRoles() : []),
+  };
+}
