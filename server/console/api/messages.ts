@@ -19,7 +19,10 @@ type Json<Field> = Field extends bigint | Uint8Array
         }
       : Field;
 
-export type Entry = Json<v1.Entry>;
+export type Entry = Json<v1.Entry> & {
+  /** For the entry of a lock: whether the user may force its release. */
+  readonly mayDelete?: boolean;
+};
 
 /** A node of the key tree: a key, a directory, or both. */
 export interface TreeNode {

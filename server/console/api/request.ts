@@ -78,7 +78,7 @@ function waitMsOf(thrown: unknown): number | undefined {
 }
 
 async function callOnce<Result>(name: string, request: object): Promise<Result> {
-  if (isSignedOut && !/^(?:me|sign-\w+)$/.test(name))
+  if (isSignedOut && !/^(?:me|secured|sign-\w+)$/.test(name))
     throw new ApiError("UNAUTHENTICATED", "your session has expired: sign in again");
   const body = JSON.stringify(request);
   let response: Response;
@@ -94,6 +94,7 @@ async function callOnce<Result>(name: string, request: object): Promise<Result> 
   }
   const result: unknown = await response.json().catch(() => ({}));
   if (name === "sign-in") isSignedOut = !response.ok;
+  if (name === "secured" && Reflect.get(Object(result), "secured") === false) isSignedOut = false;
   if (response.ok) return result as Result;
   const { error } = result as { error?: Partial<ApiError> | string };
   const {

@@ -1,4 +1,4 @@
-import { severityLabels } from "@quorate/common/health/finding";
+import { type Finding, severityLabels, worstFirst } from "@quorate/common/health/finding";
 import { useRef, useState } from "preact/hooks";
 import { type Me, type Member, numberOf, type Survey } from "../api/messages.js";
 import { call, NO_RESPONSE } from "../api/request.js";
@@ -7,7 +7,7 @@ import { Alert } from "../parts/alert.js";
 import { count, counted, moment } from "../parts/quantity.js";
 import { Sparkline } from "../parts/sparkline.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { findingsOf, leadershipIn } from "./findings.js";
+import { findingsOf, leadershipIn, withoutLostLeader } from "./findings.js";
 import { type MemberAction, MemberActionDialog } from "./member-action.js";
 import { Members } from "./members.js";
 import { type Rate, rateBetween, type Totals, totalsOf } from "./rates.js";
@@ -17,10 +17,13 @@ import { type Rate, rateBetween, type Totals, totalsOf } from "./rates.js";
  */
 const POLL_MS = 3_000;
 const RATES_KEPT = 100;
+/** The interval between checks of the store, in milliseconds. Each reads the names of many keys. */
+const STORE_POLL_MS = 30_000;
 
 /** The members, the leader, the load and the health of the cluster. */
 export function ClusterPage({ me }: { readonly me: Me }) {
   const { value: survey, problem, reload, rates } = useSurvey();
+  const store = useLoaded(() => call<{ findings: readonly Finding[] }>("findings"), [], STORE_POLL_MS);
   const [action, setAction] = useState<MemberAction | undefined>();
   const mayChange = me.administrator === true && me.readOnly !== true;
   if (survey === undefined) {
@@ -32,7 +35,10 @@ export function ClusterPage({ me }: { readonly me: Me }) {
     ? survey.nodes
     : survey.nodes.map(({ status: _, report: __, ...member }): Member => ({ ...member, isUnknown: true }));
   const leadership = leadershipIn(nodes);
-  const findings = isCurrent ? findingsOf(nodes) : [];
+  // As in `quorate doctor`, the store is checked only while the cluster serves.
+  const isStoreChecked = store.value !== undefined && store.problem === undefined;
+  const ofStore = leadership.state === "led" && isStoreChecked ? store.value.findings : [];
+  const findings = isCurrent ? worstFirst([...findingsOf(nodes), ...ofStore]) : [];
   const leader = nodes.find(({ name }) => leadership.state === "led" && name === leadership.leader);
   const latest = rates.at(-1);
   const status = leader?.status ?? nodes.find((node) => node.name === survey.own)?.status;
@@ -85,11 +91,18 @@ export function ClusterPage({ me }: { readonly me: Me }) {
       <Members members={nodes} mayChange={mayChange} act={setAction} />
       <section aria-labelledby="findings">
         <h2 id="findings">Findings</h2>
-        {findings.length === 0 ? (
-          <p class={isCurrent ? "banner fine" : "hint"}>
-            {isCurrent ? "No problems found." : "The health of the cluster is unknown."}
+        {!isCurrent && <p class="hint">The health of the cluster is unknown.</p>}
+        {isCurrent && leadership.state === "led" && !isStoreChecked && (
+          <p class="hint">
+            {store.problem === undefined
+              ? "Checking jobs, queues and partitions…"
+              : `Jobs, queues and partitions could not be checked: ${store.problem}`}
           </p>
-        ) : (
+        )}
+        {isCurrent && isStoreChecked && findings.length === 0 && (
+          <p class="banner fine">No problems found.</p>
+        )}
+        {findings.length > 0 && (
           <ul class="findings">
             {findings.map((finding) => (
               <li key={`${finding.node} ${finding.problem}`} class={finding.severity}>
@@ -153,7 +166,7 @@ function useSurvey() {
     async () => {
       let survey: Survey | undefined;
       try {
-        survey = await call<Survey>("survey");
+        survey = withoutLostLeader(await call<Survey>("survey"));
         return survey;
       } finally {
         sample(survey?.nodes ?? []);

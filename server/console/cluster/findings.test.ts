@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Member, Report, Status } from "../api/messages.js";
-import { findingsOf } from "./findings.js";
+import { findingsOf, leadershipIn, withoutLostLeader } from "./findings.js";
 
 // The health checks are tested elsewhere. These tests verify that every field of a member's report is passed
 // to them.
@@ -94,3 +94,19 @@ it("compares the zones and the timings of the nodes", () => {
 
 it("ignores planned changes of leader", () =>
   expect(found({ report: elections({ cause: "transfer", reason: "any words" }) })).toEqual([]));
+
+it("a node that reaches no majority has no leader, even while it still believes in one", () => {
+  const member = (name, role) => ({
+    name,
+    memberId: name,
+    ...(role && { status: { role, term: "2", leaderId: "n1" } }),
+  });
+  const stateOf = (own, ...roles) =>
+    leadershipIn(withoutLostLeader({ own, nodes: roles.map((role, at) => member(`n${at + 1}`, role)) }).nodes)
+      .state;
+  const [leader, follower] = ["ROLE_LEADER", "ROLE_FOLLOWER"];
+  expect(stateOf("n1", leader, follower, undefined)).toBe("led");
+  expect(stateOf("n2", leader, follower, undefined, undefined, undefined)).toBe("led");
+  expect(stateOf("n1", leader, undefined, undefined)).not.toBe("led");
+  expect(stateOf("n2", undefined, follower, undefined)).not.toBe("led");
+});

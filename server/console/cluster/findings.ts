@@ -1,5 +1,6 @@
 import { checkHealth } from "@quorate/common/health/checks";
 import type { Finding } from "@quorate/common/health/finding";
+import { majorityOf } from "@quorate/common/health/membership";
 import {
   type Leadership,
   leadershipOf,
@@ -8,7 +9,7 @@ import {
   type ReportInfo,
   type StatusInfo,
 } from "@quorate/common/health/survey";
-import { type Member, numberOf, type Report, type Status } from "../api/messages.js";
+import { type Member, numberOf, type Report, type Status, type Survey } from "../api/messages.js";
 
 /** The uncertainty of a reported clock: half of the 1.5 s that the server waits for the members' reports. */
 const CLOCK_ERROR_MS = 750;
@@ -36,6 +37,24 @@ export function findingsOf(surveyed: readonly Member[]): Finding[] {
       }),
     ),
   ];
+}
+
+/**
+ * A node that has just lost its majority believes in its leader for an election timeout longer, which may be
+ * itself. The survey already shows that it has none.
+ */
+export function withoutLostLeader({ own, nodes }: Survey): Survey {
+  const voters = nodes.filter(({ learner }) => learner !== true);
+  const reached = voters.filter(({ status, isUnknown }) => status !== undefined || isUnknown);
+  const isLed = reached.some(({ name, status }) => name !== own && status?.role === "ROLE_LEADER");
+  if (isLed || reached.length >= majorityOf(voters.length)) return { own, nodes };
+  const leaderless = (member: Member): Member => {
+    if (member.name !== own || member.status === undefined) return member;
+    const role =
+      member.status.role === "ROLE_LEADER" ? "ROLE_FOLLOWER" : (member.status.role ?? "ROLE_FOLLOWER");
+    return { ...member, status: { ...member.status, role, leaderId: "0" } };
+  };
+  return { own, nodes: nodes.map(leaderless) };
 }
 
 /** Finds the leader with the highest term, because a deposed leader may still report itself as leader. */

@@ -1,22 +1,22 @@
 import { formatClient } from "@quorate/common/client-info";
 import { span } from "@quorate/common/format";
-import {
-  durationMsOf,
-  type Job,
-  type JobProblem,
-  scheduleText,
-  toSeconds,
-} from "@quorate/common/health/jobs";
+import { durationMsOf, type Job, type JobProblem, scheduleText } from "@quorate/common/health/jobs";
+import { useState } from "preact/hooks";
 import type { Me } from "../api/messages.js";
 import { Advice } from "../parts/advice.js";
+import { ChangeButton } from "../parts/change-button.js";
 import { KeyLink } from "../parts/key-link.js";
+import { moment } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { useFilter } from "../parts/use-filter.js";
+import { RunJob } from "./run-job.js";
 import { SearchSummary } from "./search-summary.js";
 import { useFound } from "./use-found.js";
 
 interface ListedJob extends Job {
   readonly path: string;
+  /** Whether a process is there to run it, and the user may request that. */
+  readonly mayRun: boolean;
   readonly problems: readonly JobProblem[];
   readonly notes: readonly string[];
 }
@@ -26,6 +26,7 @@ export function Jobs({ me }: { readonly me: Me }) {
   const filter = useFilter("Filter jobs", "Name, or the /path to search");
   const jobs = useFound<ListedJob>("jobs", me, filter.text);
   const shown = jobs.value?.found.filter(({ key }) => filter.matches(key)) ?? [];
+  const [requested, setRequested] = useState<string | undefined>();
   return (
     <>
       {filter.field}
@@ -41,21 +42,24 @@ export function Jobs({ me }: { readonly me: Me }) {
       {shown.length > 0 && (
         <Table
           label="Jobs"
-          columns={["Job", "Schedule", "Last run", "Outcome", "#Took", "Next run", "Run by"]}
+          columns={["Job", "Schedule", "Last run", "Outcome", "#Took", "Next run", "Run by", ""]}
         >
           {shown.map((job) => (
-            <JobRow key={job.key} job={job} />
+            <JobRow key={job.key} job={job} run={() => setRequested(job.key)} />
           ))}
         </Table>
       )}
       {shown.map((job) => (
         <Remarks key={job.key} job={job} />
       ))}
+      {requested !== undefined && (
+        <RunJob job={requested} done={jobs.reload} close={() => setRequested(undefined)} />
+      )}
     </>
   );
 }
 
-function JobRow({ job }: { readonly job: ListedJob }) {
+function JobRow({ job, run }: { readonly job: ListedJob; readonly run: () => void }) {
   const { key, lastRun, unrecordedRun, next } = job;
   const tookMs = durationMsOf(lastRun);
   const hasFailed = lastRun?.outcome === "failed" || lastRun?.outcome === "interrupted";
@@ -65,15 +69,20 @@ function JobRow({ job }: { readonly job: ListedJob }) {
         <KeyLink path={key} />
       </td>
       <td>
-        <code>{scheduleText(job)}</code>
+        <code class="schedule">{scheduleText(job)}</code>
       </td>
-      <td>{toSeconds(lastRun?.startedAt ?? unrecordedRun ?? "")}</td>
+      <td class="time">{localTime(lastRun?.startedAt ?? unrecordedRun)}</td>
       <td>{lastRun && <span class={hasFailed ? "badge wrong" : "badge"}>{lastRun.outcome}</span>}</td>
       <td class="number">{tookMs !== undefined && span(tookMs)}</td>
-      <td>{toSeconds(next ?? "")}</td>
-      <td>{formatClient(lastRun?.client)}</td>
+      <td class="time">{localTime(next)}</td>
+      <td class="client">{formatClient(lastRun?.client)}</td>
+      <td class="actions">{job.mayRun && <ChangeButton onClick={run}>Run now…</ChangeButton>}</td>
     </tr>
   );
+}
+
+function localTime(time: string | undefined): string {
+  return time === undefined ? "" : moment(Date.parse(time));
 }
 
 function Remarks({ job: { key, problems, notes } }: { readonly job: ListedJob }) {

@@ -75,9 +75,11 @@ export function LockCard({ lock, me, held, acquired, clientOf, changed }: LockCa
                   Request release…
                 </ChangeButton>
               )}
-              <ChangeButton onClick={() => setReleased({ holder, isForced: true })}>
-                Force release…
-              </ChangeButton>
+              {holder.entry.mayDelete !== false && (
+                <ChangeButton onClick={() => setReleased({ holder, isForced: true })}>
+                  Force release…
+                </ChangeButton>
+              )}
             </span>
           </li>
         ))}

@@ -1,10 +1,11 @@
 import type { QueueCount } from "@quorate/common/recipes/queue-count";
+import { useState } from "preact/hooks";
 import type { Me } from "../api/messages.js";
-import { addressOf } from "../frame/route.js";
 import { KeyLink } from "../parts/key-link.js";
 import { count } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { useFilter } from "../parts/use-filter.js";
+import { DeadLetters } from "./dead-letters.js";
 import { SearchSummary } from "./search-summary.js";
 import { useFound } from "./use-found.js";
 
@@ -19,6 +20,9 @@ export function Queues({ me }: { readonly me: Me }) {
   const filter = useFilter("Filter queues", "Name, or the /path to search");
   const queues = useFound<Queue>("queues", me, filter.text);
   const shown = queues.value?.found.filter(({ path }) => filter.matches(path)) ?? [];
+  const [chosen, setChosen] = useState<string | undefined>();
+  const withLetters = shown.filter(({ dead }) => dead > 0);
+  const opened = withLetters.find(({ path }) => path === chosen) ?? withLetters[0];
   return (
     <>
       {filter.field}
@@ -34,7 +38,12 @@ export function Queues({ me }: { readonly me: Me }) {
       {shown.length > 0 && (
         <Table label="Queues" columns={["Queue", "#Ready", "#In flight", "#Delayed", "#Dead-lettered"]}>
           {shown.map((queue) => (
-            <QueueRow key={queue.path} queue={queue} />
+            <QueueRow
+              key={queue.path}
+              queue={queue}
+              isOpen={queue === opened}
+              open={() => setChosen(queue.path)}
+            />
           ))}
         </Table>
       )}
@@ -43,17 +52,21 @@ export function Queues({ me }: { readonly me: Me }) {
           Counts with a + are incomplete. <code>quorate queue count QUEUE</code> counts all messages.
         </p>
       )}
-      {shown.some(({ dead }) => dead > 0) && (
-        <p class="hint">
-          Dead-lettered messages have exceeded their delivery attempts.{" "}
-          <code>quorate queue redrive QUEUE</code> queues them again.
-        </p>
+      {opened !== undefined && (
+        <DeadLetters key={opened.path} queue={opened.path} count={opened.dead} changed={queues.reload} />
       )}
     </>
   );
 }
 
-function QueueRow({ queue: { path, ready, taken, delayed, dead, more } }: { readonly queue: Queue }) {
+interface QueueRowProps {
+  readonly queue: Queue;
+  /** Whether its dead letters are shown. */
+  readonly isOpen: boolean;
+  readonly open: () => void;
+}
+
+function QueueRow({ queue: { path, ready, taken, delayed, dead, more }, isOpen, open }: QueueRowProps) {
   const counted = (messages: number): string => `${count(messages)}${more ? "+" : ""}`;
   return (
     <tr>
@@ -67,9 +80,15 @@ function QueueRow({ queue: { path, ready, taken, delayed, dead, more } }: { read
         {dead === 0 ? (
           counted(0)
         ) : (
-          <a class="badge wrong" href={addressOf("keys", `${path}/dead`)}>
+          <button
+            type="button"
+            class="badge wrong"
+            title="Show the dead letters"
+            aria-pressed={isOpen}
+            onClick={open}
+          >
             {counted(dead)}
-          </a>
+          </button>
         )}
       </td>
     </tr>

@@ -20,7 +20,7 @@ export function useFound<Of extends { readonly path: string }>(
   const general = useLoaded(() => call<Found<Of>>(kind, {}), [kind, places], everyMs);
   // Any directory can be shown as a service, even one that the search does not recognize.
   const isNeeded = general.value?.isAll === false || kind === "services";
-  const path = isNeeded ? searchedPath(filter, places) : undefined;
+  const path = isNeeded ? searchedPath(filter) : undefined;
   const atPath = useLoaded(
     async () => (path === undefined ? undefined : await call<Found<Of>>(kind, { path })),
     [kind, path],

@@ -5,6 +5,7 @@ import { ClusterPage } from "../cluster/cluster-page.js";
 import { CoordinationPage } from "../coordination/coordination-page.js";
 import { hasDrafts } from "../keys/drafts.js";
 import { KeysPage } from "../keys/keys-page.js";
+import { MayAudit } from "../keys/use-authors.js";
 import { Alert } from "../parts/alert.js";
 import { ReadOnly } from "../parts/change-button.js";
 import { Dialog, PageHidden } from "../parts/dialog.js";
@@ -78,7 +79,9 @@ export function Frame() {
   return (
     <>
       {isOut && <SignIn done={enter} />}
-      <PageHidden.Provider value={isOut}>{page}</PageHidden.Provider>
+      <PageHidden.Provider value={isOut}>
+        <MayAudit.Provider value={me.administrator === true}>{page}</MayAudit.Provider>
+      </PageHidden.Provider>
     </>
   );
 }

@@ -30,10 +30,18 @@ export function useVisitor(): Visitor {
     setOut(false);
     setMe(next);
   };
+  const enterIfOpen = async (): Promise<void> => {
+    if (document.hidden || (await call<Pick<Me, "secured">>("secured")).secured) return;
+    const next = await call<Me>("me");
+    if (next.signedIn) enter(next);
+  };
   // A layout effect, so that the first request starts before the first paint.
   useLayoutEffect(() => {
     onSignedOut(() => setOut(true));
-    if (isOut || me?.signedIn === false) return undefined;
+    if (isOut || me?.signedIn === false) {
+      const timer = setInterval(() => void enterIfOpen().catch(() => undefined), POLL_MS);
+      return () => clearInterval(timer);
+    }
     // A response that was requested before a sign-in or a sign-out is out of date.
     let isOver = false;
     let timer: ReturnType<typeof setTimeout> | undefined;

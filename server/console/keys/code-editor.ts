@@ -111,6 +111,14 @@ export class CodeEditor {
     return syntaxProblem(language, this.#view.state.doc.toString())?.message;
   }
 
+  /** Puts the cursor at an offset of the text, and scrolls there. */
+  moveTo(anchor: number): void {
+    this.#view.dispatch({
+      selection: { anchor },
+      effects: EditorView.scrollIntoView(anchor, { y: "center" }),
+    });
+  }
+
   focus(): void {
     this.#view.focus();
   }

@@ -10,6 +10,7 @@ import { count, moment } from "../parts/quantity.js";
 import { visibleName } from "../parts/visible-name.js";
 import { Waiting } from "../parts/waiting.js";
 import { restoreVersion } from "./save.js";
+import { useAuthors } from "./use-authors.js";
 import { useLive } from "./use-live.js";
 import { ValueDifference } from "./value-difference.js";
 import { versionsUpTo } from "./versions.js";
@@ -20,10 +21,12 @@ interface HistoryProps {
   readonly revision: number;
   readonly mayWrite: boolean;
   readonly changed: () => void;
+  /** Goes to the tab with the value. */
+  readonly showValue: () => void;
 }
 
 /** A key's versions and their authors, with an action to restore one. Also works for a deleted key. */
-export function History({ path, revision, mayWrite, changed }: HistoryProps) {
+export function History({ path, revision, mayWrite, changed, showValue }: HistoryProps) {
   const pages = usePages(revision);
   const loaded = useLive(async () => {
     const [versions, { entry }] = await Promise.all([
@@ -71,7 +74,7 @@ export function History({ path, revision, mayWrite, changed }: HistoryProps) {
     <div class="history">
       <div>
         {revision !== 0 && <p class="hint">Versions up to revision {count(revision)}:</p>}
-        <Versions events={events} at={at} pick={setPicked} />
+        <Versions path={path} events={events} at={at} pick={setPicked} />
         <Pager
           titles={["Newer versions", "Older versions"]}
           pages={pages}
@@ -93,6 +96,13 @@ export function History({ path, revision, mayWrite, changed }: HistoryProps) {
           </select>
         </label>
         <Between one={shown} other={other} />
+        {shown.kind === "EVENT_KIND_PUT" && (
+          <p>
+            <a href={keyAddress(path, numberOf(shown.entry.modRevision))} onClick={showValue}>
+              Show the whole value
+            </a>
+          </p>
+        )}
         {mayWrite && !isPresent && shown.kind === "EVENT_KIND_PUT" && (
           <button type="button" onClick={() => setRestoring({ restored: shown.entry, entry: present })}>
             Restore this version…
@@ -115,32 +125,40 @@ export function History({ path, revision, mayWrite, changed }: HistoryProps) {
 }
 
 interface VersionsProps {
+  readonly path: string;
   readonly events: readonly KeyEvent[];
   /** The index of the selected version. */
   readonly at: number;
   readonly pick: (revision: string) => void;
 }
 
-function Versions({ events, at, pick }: VersionsProps) {
+function Versions({ path, events, at, pick }: VersionsProps) {
+  const authorOf = useAuthors(path, false);
+  const authors = events.map(({ entry }) => authorOf(entry.modRevision ?? "", entry.user));
   return (
-    <ol aria-label="Versions">
-      {events.map((event, place) => {
-        const { kind, entry } = event;
-        const time = timeOf(entry);
-        return (
-          <li key={revisionOf(event)}>
-            <button type="button" aria-pressed={place === at} onClick={() => pick(revisionOf(event))}>
-              <span>
-                <strong>{count(numberOf(entry.modRevision))}</strong>{" "}
-                {kind === "EVENT_KIND_DELETE" ? "deleted" : `version ${entry.version ?? "1"}`}
-                {entry.user !== undefined && ` by ${entry.user}`}
-              </span>
-              {time !== undefined && <span class="hint">{moment(time)}</span>}
-            </button>
-          </li>
-        );
-      })}
-    </ol>
+    <>
+      <ol aria-label="Versions">
+        {events.map((event, place) => {
+          const { kind, entry } = event;
+          const time = timeOf(entry);
+          return (
+            <li key={revisionOf(event)}>
+              <button type="button" aria-pressed={place === at} onClick={() => pick(revisionOf(event))}>
+                <span>
+                  <strong>{count(numberOf(entry.modRevision))}</strong>{" "}
+                  {kind === "EVENT_KIND_DELETE" ? "deleted" : `version ${entry.version ?? "1"}`}
+                  {authors[place]}
+                </span>
+                {time !== undefined && <span class="hint">{moment(time)}</span>}
+              </button>
+            </li>
+          );
+        })}
+      </ol>
+      {authors.join("") === "" && (
+        <p class="hint">Authors are recorded only for clients that authenticate.</p>
+      )}
+    </>
   );
 }
 

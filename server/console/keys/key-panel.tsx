@@ -6,6 +6,7 @@ import {
   type MaybeStale,
   numberOf,
   type Rights,
+  timeOf,
 } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { Alert } from "../parts/alert.js";
@@ -13,7 +14,7 @@ import { Choice } from "../parts/choice.js";
 import { CopyButton } from "../parts/copy-button.js";
 import { Icon } from "../parts/icon.js";
 import { KeyLink } from "../parts/key-link.js";
-import { bytes, count } from "../parts/quantity.js";
+import { bytes, count, moment } from "../parts/quantity.js";
 import { useFocusAfter } from "../parts/use-focus.js";
 import { visibleName } from "../parts/visible-name.js";
 import { CopyKeys } from "./copy-keys.js";
@@ -189,7 +190,14 @@ function About(props: AboutProps) {
       {current === "value" && entry !== undefined && <ValueView content={content} />}
       {current === "value" && entry === undefined && <KeysBelow below={below} />}
       {current === "history" && isDecided && (
-        <History key={revision} path={path} revision={revision} mayWrite={rights.write} changed={changed} />
+        <History
+          key={revision}
+          path={path}
+          revision={revision}
+          mayWrite={rights.write}
+          changed={changed}
+          showValue={() => choose("value")}
+        />
       )}
       {current === "changes" && <SubtreeChanges key={revision} path={path} revision={revision} />}
       {current === "sizes" && <Sizes path={path} />}
@@ -248,11 +256,13 @@ function Facts({
   readonly isPast: boolean;
 }) {
   const lease = entry.leaseId ?? "0";
+  const timeMs = timeOf(entry);
   const facts = [
     ["Mod revision", count(numberOf(entry.modRevision))],
     ["Version", count(numberOf(entry.version))],
     ["Create revision", count(numberOf(entry.createRevision))],
     ["Size", bytes(size)],
+    ...(timeMs === undefined ? [] : [["Modified", moment(timeMs)]]),
     ...(entry.user === undefined ? [] : [["Modified by", entry.user]]),
     ...(lease === "0" ? [] : [["Lease", lease]]),
   ];

@@ -2,6 +2,8 @@ import { type Hunk, hunksBetween } from "./changes.js";
 
 const marks = { mine: "<<<<<<< yours", between: "=======", theirs: ">>>>>>> theirs" } as const;
 
+const markPattern = new RegExp(`${marks.mine}|${marks.theirs}|^${marks.between}$`, "gm");
+
 /** The result of a merge. It has both versions of the lines that conflict, between markers. */
 export interface Merged {
   readonly text: string;
@@ -40,9 +42,17 @@ export function merge(mine: string, base: string, theirs: string): Merged {
   return { text: [...parts, lines.slice(at)].flat().join("\n"), hasConflicts };
 }
 
-/** Whether a text contains unresolved conflict markers. */
-export function hasMarks(text: string): boolean {
-  return text.includes(marks.mine) || text.includes(marks.theirs);
+/** Whether a text has conflict markers that only a merge can have added to the `original`. */
+export function isMarked(text: string, original: string): boolean {
+  return [marks.mine, marks.theirs].some((mark) => text.includes(mark) && !original.includes(mark));
+}
+
+/** Returns where a text has its first conflict marker, if it has more markers than the `original`. */
+export function firstMarkIn(text: string, original: string): number | undefined {
+  const marksIn = (each: string): RegExpExecArray[] => [...each.matchAll(markPattern)];
+  const found = marksIn(text);
+  if (found.length <= marksIn(original).length) return undefined;
+  return (found.find(([mark]) => mark === marks.mine) ?? found[0])?.index;
 }
 
 /** Groups the edits that overlap. Edits that only touch are independent unless one adds or removes lines. */

@@ -9,6 +9,7 @@ import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
 import { Waiting } from "../parts/waiting.js";
 import { timeIn } from "./time-travel.js";
+import { useAuthors } from "./use-authors.js";
 import { useLiveScan } from "./use-live.js";
 import { ValueDifference } from "./value-difference.js";
 
@@ -45,6 +46,7 @@ export function SubtreeChanges({ path, revision }: { readonly path: string; read
     [path, since, to],
   );
   const { value } = changes;
+  const authorOf = useAuthors(path, true);
   const submit = (event: SubmitEvent & { readonly currentTarget: HTMLFormElement }): void => {
     event.preventDefault();
     setSince(String(new FormData(event.currentTarget).get("since")).trim());
@@ -79,7 +81,7 @@ export function SubtreeChanges({ path, revision }: { readonly path: string; read
               <a href={keyAddress(path === "/" ? "" : path, each.revision)}>
                 revision {count(each.revision)}
               </a>
-              {each.user !== "" && `, by ${each.user}`}
+              {authorOf(each.revision, each.user).replace(/^ /, ", ")}
               {each.deletedAt !== undefined && each.revision > 1 && (
                 <>
                   {". "}

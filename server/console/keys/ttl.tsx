@@ -44,7 +44,11 @@ interface SetTtlProps {
 }
 
 /** Gives a key a TTL, or detaches it from its lease. */
-export function SetTtl({ entry: { path, value, modRevision, leaseId: before }, done, close }: SetTtlProps) {
+export function SetTtl({
+  entry: { path, value, modRevision, leaseId: before, ttlMs: ownTtl },
+  done,
+  close,
+}: SetTtlProps) {
   const run = async (fields: FormData): Promise<void> => {
     const text = String(fields.get("ttl")).trim();
     const ttlMs = text === "" ? 0 : parseDuration(text);
@@ -74,7 +78,7 @@ export function SetTtl({ entry: { path, value, modRevision, leaseId: before }, d
         Delete the key after (at most {span(KEY_TTL_MS_MAX)}; empty for never)
         <input name="ttl" placeholder="30s, 15m, 2h" spellcheck={false} />
       </label>
-      {before !== undefined && (
+      {before !== undefined && ownTtl === undefined && (
         <p class="banner risky">
           This detaches the key from lease {before}. If it belongs to a lock or a service instance, it will no
           longer be deleted when its session ends.

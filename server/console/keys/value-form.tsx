@@ -4,7 +4,7 @@ import { Select } from "../parts/select.js";
 import type { CodeEditor } from "./code-editor.js";
 import type { Draft } from "./draft.js";
 import { LineEndingField } from "./line-ending-field.js";
-import { hasMarks } from "./merge.js";
+import { firstMarkIn, isMarked } from "./merge.js";
 import type { Language } from "./value.js";
 
 const languages: readonly (readonly [Language, string])[] = [
@@ -50,6 +50,8 @@ export function ValueForm(props: ValueFormProps) {
           onProblem: setSyntaxError,
         });
         setEditor(created);
+        const conflictAt = firstMarkIn(text, original);
+        if (isMerged && conflictAt !== undefined) created.moveTo(conflictAt);
         // Take the focus only if nothing has it: selecting a key that has a draft must leave the focus in the
         // tree.
         if (document.activeElement === document.body) created.focus();
@@ -69,7 +71,9 @@ export function ValueForm(props: ValueFormProps) {
       setProblem(messageOf(thrown));
     }
   };
-  const hasConflicts = hasMarks(text) && !hasMarks(original);
+  // Only a merge leaves markers. A line like the middle one may also be typed, as under a heading.
+  const [isMerged] = useState(() => isMarked(text, original));
+  const hasConflicts = isMerged && firstMarkIn(text, original) !== undefined;
   return (
     <div class="editor">
       <div class="actions">

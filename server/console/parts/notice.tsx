@@ -1,6 +1,9 @@
 import { useLayoutEffect, useState } from "preact/hooks";
 import { Icon } from "./icon.js";
 
+/** Milliseconds for which a result is shown. It says what has happened, which may soon be untrue. */
+const SHOWN_MS = 15_000;
+
 interface Result {
   readonly text: string;
   /** The URL fragment of the place at which the action ended. */
@@ -14,7 +17,7 @@ export function announce(text: string): void {
   show({ text, hash: location.hash });
 }
 
-/** Shows the result of the last action, until the user dismisses it or goes elsewhere. */
+/** Shows the result of the last action, for a while, or until the user dismisses it or goes elsewhere. */
 export function Notice() {
   const [result, setResult] = useState<Result | undefined>();
   useLayoutEffect(() => {
@@ -23,6 +26,10 @@ export function Notice() {
     addEventListener("hashchange", leave);
     return () => removeEventListener("hashchange", leave);
   }, []);
+  useLayoutEffect(() => {
+    const timer = setTimeout(() => setResult(undefined), SHOWN_MS);
+    return () => clearTimeout(timer);
+  }, [result]);
   return (
     <div aria-live="polite">
       {result !== undefined && (

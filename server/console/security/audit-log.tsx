@@ -8,6 +8,7 @@ import { useLoaded } from "../parts/use-loaded.js";
 interface AuditRecord {
   readonly time: string;
   readonly user?: string;
+  readonly application?: string;
   readonly address?: string;
   readonly call?: string;
   readonly outcome?: string;
@@ -22,7 +23,13 @@ interface Records {
   readonly next?: { readonly cursor: string };
 }
 
-const filters = { user: "User", call: "Call", subjects: "Key or name", outcome: "Outcome" } as const;
+const filters = {
+  user: "User",
+  application: "Application",
+  call: "Call",
+  subjects: "Key or name",
+  outcome: "Outcome",
+} as const;
 
 /** This node's audit log of changes and denied requests, newest first. */
 export function AuditLog() {
@@ -64,11 +71,14 @@ export function AuditLog() {
           </label>
         ))}
       </form>
-      <Table label="Records" columns={["Time", "User", "Call", "Key or name", "Outcome"]}>
+      <Table label="Records" columns={["Time", "User", "Application", "Call", "Key or name", "Outcome"]}>
         {records.map((record, at) => (
           <tr key={at}>
-            <td title={record.address}>{moment(Date.parse(record.time))}</td>
+            <td class="time" title={record.address}>
+              {moment(Date.parse(record.time))}
+            </td>
             <td>{record.user || "anonymous"}</td>
+            <td>{record.application}</td>
             <td>
               {record.call?.split("/").at(-1) ??
                 (record.lost === undefined ? "" : `${record.lost} records lost`)}

@@ -1,3 +1,4 @@
+import { patternProblem } from "@quorate/common/rule-patterns";
 import { useState } from "preact/hooks";
 import { call } from "../api/request.js";
 import { ChangeButton } from "../parts/change-button.js";
@@ -85,11 +86,16 @@ interface SetRoleProps {
 }
 
 function SetRole({ role, done, close }: SetRoleProps) {
-  const [name, setName] = useState(role?.name ?? "");
+  const [typed, setName] = useState("");
+  const name = role?.name ?? typed.trim();
   const [administrator, setAdministrator] = useState(role?.administrator ?? false);
   const [rules, setRules] = useState<readonly Rule[]>(role?.rules ?? []);
   const [seen, setSeen] = useState(role);
   const run = async (): Promise<void> => {
+    for (const { path } of rules) {
+      const problem = role?.rules?.some((rule) => rule.path === path) ? undefined : patternProblem(path);
+      if (problem !== undefined) throw new Error(`${path}: ${problem}`);
+    }
     const { outdated = false } = await call<{ outdated?: boolean }>("Auth/setRole", {
       role: { name, administrator, rules: rules.map(asSaved) },
       ifModRevision: seen?.modRevision ?? "0",
@@ -110,7 +116,7 @@ function SetRole({ role, done, close }: SetRoleProps) {
       run={run}
       close={close}
     >
-      {role === undefined && <TextField label="Name" value={name} spellcheck={false} change={setName} />}
+      {role === undefined && <TextField label="Name" value={typed} spellcheck={false} change={setName} />}
       <label class="check">
         <input type="checkbox" checked={administrator} onChange={() => setAdministrator(!administrator)} />
         Administrator (all permissions)

@@ -6,7 +6,7 @@ export interface Rule {
   readonly recursive?: boolean;
 }
 
-export const rights = ["list", "read", "watch", "write", "delete", "quota"] as const;
+export { rightNames as rights } from "@quorate/common/rule-text";
 
 /** Describes a rule, such as "read, watch on /app and below". */
 export function textOfRule({ deny = false, rights: about = [], path, recursive = false }: Rule): string {
@@ -33,6 +33,7 @@ export function wireRight(right: string): string {
  */
 export function placeOf(path: string, recursive = false): { path: string; recursive: boolean } {
   if (textOfRange(path) !== undefined) return { path, recursive: false };
-  const isSubtree = path.length > 1 && path.endsWith("/");
+  if (path === "/") return { path, recursive: true };
+  const isSubtree = path.endsWith("/");
   return isSubtree ? { path: path.slice(0, -1), recursive: true } : { path, recursive };
 }

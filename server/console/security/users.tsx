@@ -93,7 +93,8 @@ interface SetUserProps {
 }
 
 function SetUser({ user, roles, done, close }: SetUserProps) {
-  const [name, setName] = useState(user?.name ?? "");
+  const [typed, setName] = useState("");
+  const name = user?.name ?? typed.trim();
   const [chosen, setChosen] = useState<readonly string[]>(user?.roles ?? []);
   const [seen, setSeen] = useState(user && (user.roles ?? []));
   const run = async (): Promise<void> => {
@@ -124,7 +125,7 @@ function SetUser({ user, roles, done, close }: SetUserProps) {
       run={run}
       close={close}
     >
-      {user === undefined && <TextField label="Name" value={name} spellcheck={false} change={setName} />}
+      {user === undefined && <TextField label="Name" value={typed} spellcheck={false} change={setName} />}
       <fieldset>
         <legend>Roles</legend>
         {roles.length === 0 && <p class="hint">There are no roles yet.</p>}

@@ -56,6 +56,8 @@ export function createHttpServer({ readiness, metrics, console }: HttpSources, s
     if (others !== undefined) others(request, response);
     else if (!isTrusted && console !== undefined && (path === "/" || path.startsWith("/console/"))) {
       respond(403, { error: `the console requires ${certificate}` });
+    } else if (console !== undefined && path.startsWith("/console/api/")) {
+      respond(503, { error: { code: "UNAVAILABLE", message: "it is starting" } });
     } else if (request.method !== "GET" && request.method !== "HEAD") respond(405, { error: "only GET" });
     else if (path === "/livez") respond(200, { status: "ok" });
     else if (path === "/readyz") {

@@ -40,3 +40,29 @@ it("reports the entry's creation as the acquisition of a free lock or a permit",
     timesMs: [70, 80, 0],
   });
 });
+
+it("the holder of a read-write lock acquires it when the last earlier rival leaves", async () => {
+  const entries = [
+    ["read", 100, 700],
+    ["read", 150, 500],
+    ["write", 200, 900],
+    ["read", 300, 2_000],
+    ["read", 1_000, 2_000],
+  ].map(([kind, from, until]) => ({ path: place(from).replace("/lock", `/lock/${kind}`), from, until }));
+  const list = (queue, { revision }) => ({
+    nodes: entries.filter(
+      ({ path, from, until }) => path.startsWith(queue) && from <= revision && revision < until,
+    ),
+  });
+  const timesAt = async (revision, ...chosen) =>
+    (
+      await acquisitions(
+        { paths: chosen.map((at) => entries[at].path) },
+        fakeReader({ list }),
+        stateAt(revision, 0),
+      )
+    ).timesMs;
+  expect(await timesAt(400, 0, 1, 2, 3)).toEqual([1_000, 1_500, 0, 0]);
+  expect(await timesAt(800, 2, 3)).toEqual([7_000, 0]);
+  expect(await timesAt(1_500, 3, 4)).toEqual([9_000, 10_000]);
+});

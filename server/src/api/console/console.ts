@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { JsonObject } from "@bufbuild/protobuf";
+import { checkStore } from "@quorate/common/health/store-checks";
 import { AuthService } from "@quorate/proto";
 import { type Caller, nobody } from "../../operations/auth/callers.js";
 import type { Logins } from "../../operations/auth/logins.js";
@@ -10,6 +11,7 @@ import type { NodeInfo } from "../../operations/node-info.js";
 import { revisionAtTime } from "../../operations/revision-times.js";
 import type { MemberQuery } from "../native/cluster/member-query.js";
 import { acquisitions } from "./acquisitions.js";
+import { applications } from "./applications.js";
 import { auditRecords } from "./audit-records.js";
 import { children } from "./children.js";
 import { publishConfig } from "./config-publishing.js";
@@ -35,6 +37,7 @@ import { services } from "./services.js";
 import { sessionClients } from "./session-clients.js";
 import { signIn } from "./sign-in.js";
 import { sizes } from "./sizes.js";
+import { storeReader } from "./store-reader.js";
 import { subtreeChanges } from "./subtree-changes.js";
 import { sessionAddresses, survey } from "./survey.js";
 import { workGroups } from "./work-groups.js";
@@ -115,7 +118,7 @@ export class Console {
     jobs: this.#finding(jobs),
     configurations: this.#finding(configurations),
     "work-groups": this.#finding(workGroups),
-    sizes: (given, { reader }) => sizes(given, reader),
+    sizes: (given, { reader }) => sizes(given, reader, this.#settings.operations.state),
     quotas: (_, { caller }) => readableQuotas(caller.user, this.#settings.operations.state),
     deletion: (given, { reader }) => deletionBelow(given, reader, this.#settings.operations),
     rights: async ({ path }, { caller }) => {
@@ -138,7 +141,11 @@ export class Console {
         times: await state.afterApply((view) => wanted.map((revision) => view.timeOf(revision) ?? 0)),
       };
     },
+    findings: async (_, { reader }) => ({
+      findings: (await checkStore(storeReader(reader))).map((each) => ({ ...each })),
+    }),
     survey: (_, { reader }) => survey(this.#settings.node.name, reader),
+    applications: (given, { reader }) => applications(given, reader, this.#settings.query),
     audit: async (given, { reader }) => {
       const { administrator } = await reader.call(whoAmI, {});
       if (administrator) return auditRecords(this.#settings.auditLog(), given);
@@ -148,6 +155,8 @@ export class Console {
 
   readonly #openRoutes: Readonly<Record<string, Route>> = {
     me: (_, { visitor }) => this.#me(visitor),
+    // The sign-in form polls this. Unlike a rejected `me`, it is not audited.
+    secured: async () => ({ secured: this.#settings.operations.state.auth.isOn }),
     "sign-in": async (given, { request, response, visitor, reader }) => {
       const token = await signIn(given, reader, (shown) => this.#who({ ...visitor, token: shown }));
       response.setHeader("set-cookie", this.#cookie.write(token, request));
@@ -269,7 +278,7 @@ export class Console {
 
   /** Identifies the caller from this node's state. A rejection is audited under the name of the request. */
   async #admitted(name: string, visitor: ConsoleCaller): Promise<Caller> {
-    const policy = name === "audit" ? "administrator" : "user";
+    const policy = name === "audit" || name === "applications" ? "administrator" : "user";
     // The calls that the route makes are limited and audited individually.
     const call = local<Call>({ method: `${api.slice(1)}${name}`, policy, changes: false, isLimited: false });
     return await outcomeOf<Caller>((done) =>

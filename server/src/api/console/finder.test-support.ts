@@ -12,6 +12,14 @@ export function finderOf(
   let lists = 0;
   const reader = fakeReader({
     get: (key) => sorted.find((entry) => entry.key === key),
+    call(_listNames, { path, after, limit }) {
+      if (++lists > listsMax) throw new RequestError("OVERLOADED", "over the rate", 0, 100);
+      const prefix = path === "etcd:" ? "" : `${path}/`;
+      const names = sorted
+        .filter(({ key }) => key.startsWith(prefix) && key > after && may?.("list", { key }) !== false)
+        .map(({ key, lease }) => ({ path: key, leased: lease !== 0 }));
+      return { names: names.slice(0, Number(limit)), more: names.length > limit };
+    },
     list(directory, { recursive, after = "", limit }) {
       if (++lists > listsMax) throw new RequestError("OVERLOADED", "over the rate", 0, 100);
       const prefix = directory === "/" ? "/" : `${directory}/`;
@@ -34,7 +42,7 @@ export function finderOf(
   const view = { leasesAfter: (after, max) => leases.filter(({ id }) => id > after).slice(0, max) };
   const auth = {
     isOn: may !== undefined,
-    person: () => ({ may, listed: { subtrees: ["/shop"], keys: [] } }),
+    person: () => ({ may }),
   };
   return new Finder({ reader, path, user: "ann", state: { auth, afterApply: async (read) => read(view) } });
 }

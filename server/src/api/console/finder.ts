@@ -1,19 +1,19 @@
+import type { StoreReader } from "@quorate/common/health/store-reader";
 import { directoryOf, isInside } from "@quorate/common/key-paths";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
-import { type ListPaths, type Match, searchPaths } from "@quorate/common/recipes/path-search";
+import { wholeStore } from "@quorate/common/pathless-keys";
+import { eachPermitted } from "@quorate/common/recipes/each-limited";
+import { type ListNames, type Match, searchPaths } from "@quorate/common/recipes/path-search";
 import { directoryKeyOf, pathOf } from "../../operations/path.js";
 import type { StateReader } from "../../operations/state-reader.js";
-import type { Key } from "../../state-machine/index.js";
+import { type LeaseId, type Right, scopeBelow } from "../../state-machine/index.js";
 import type { Reader } from "./console-client.js";
 import { visitLeasedKeys } from "./leased-keys.js";
 import { isOverRate } from "./pacing.js";
-import { placesOf } from "./places.js";
+import { storeReader } from "./store-reader.js";
 
 /** The limits of one search. The page repeats it every few seconds. */
 const PAGES_MAX = 100;
 const FOUND_MAX = 1_000;
-
-type Right = "list" | "read";
 
 /** The dependencies of `Finder`. */
 export interface FinderParts {
@@ -31,6 +31,7 @@ export interface FinderParts {
  */
 export class Finder {
   readonly reader: Reader;
+  readonly store: StoreReader;
   readonly path: string;
   readonly #state: FinderParts["state"];
   readonly #user: string;
@@ -39,6 +40,7 @@ export class Finder {
 
   constructor({ reader, state, user, path }: FinderParts) {
     this.reader = reader;
+    this.store = storeReader(reader);
     this.path = path;
     this.#state = state;
     this.#user = user;
@@ -53,53 +55,45 @@ export class Finder {
     this.#isAll = false;
   }
 
-  readonly list: (...args: Parameters<ListPaths>) => ReturnType<Reader["list"]> = (path, options) =>
-    this.reader.list(path, { ...options, uncounted: true });
-
-  /** Searches the keys at and below `within`, and returns the matches on which the user has `right`. */
-  async find(match: Match, right: Right = "read", within = "/"): Promise<string[]> {
-    const roots = this.#places.flatMap((place) => {
-      if (isInside(place, within)) return place;
-      return isInside(within, place) ? within : [];
-    });
-    const list: ListPaths = async (...args) =>
-      (await this.#withinRate(() => this.list(...args))) ?? { nodes: [], more: false };
-    // The error of a path that the user has typed is shown.
-    const listed = this.path === "" ? this.#allowed("list", roots) : roots;
-    const { found, isAll } = await searchPaths(list, listed, match, {
-      pagesMax: PAGES_MAX,
-      foundMax: FOUND_MAX,
-    });
+  /** Searches the keys below `within`, and returns the matches on which the user has `right`. */
+  async find(match: Match, right: Right = "read", within: string = wholeStore): Promise<string[]> {
+    const isInPath = this.path !== "" && (within === wholeStore || isInside(this.path, within));
+    if (this.path !== "" && !isInPath && !isInside(within, this.path)) return [];
+    const names: ListNames = async (...args) =>
+      (await this.#withinRate(() => this.store.names(...args))) ?? { names: [], more: false, partial: false };
+    const limits = { pagesMax: PAGES_MAX, foundMax: FOUND_MAX };
+    const { found, isAll } = await searchPaths(names, isInPath ? this.path : within, match, limits);
     if (!isAll) this.omit();
     return this.#allowed(right, found);
   }
 
-  /** Finds the directories that the user may read, and that contain a leased key which `isWanted` accepts. */
-  async findLeased(isWanted: (...key: Parameters<Match>) => boolean): Promise<string[]> {
-    const match: Match = (path, lease) =>
-      lease !== 0 && isWanted(path, lease) ? directoryOf(path) : undefined;
+  /** Finds the directories that the user may read, and that contain a leased key which `isWanted` accepts. A search by name does not know its lease. */
+  async findLeased(isWanted: (path: string, lease: LeaseId | undefined) => boolean): Promise<string[]> {
+    const match = (path: string, isLeased: boolean, lease?: LeaseId) =>
+      isLeased && isWanted(path, lease) ? directoryOf(path) : undefined;
     if (this.path !== "") return await this.find(match);
     // Locks and registrations are usually on sessions, so expiring data must not push those off the list.
     const [ofSessions, ofLeases] = [new Set<string>(), new Set<string>()];
     const isWhole = await visitLeasedKeys(this.#state, (key, { id, isSession }) => {
       const found = isSession ? ofSessions : ofLeases;
-      const directory = found.size > FOUND_MAX ? undefined : match(pathOf(key), id);
+      const directory = found.size > FOUND_MAX ? undefined : match(pathOf(key), true, id);
       if (directory !== undefined && this.#may("read", { key, recursive: false })) found.add(directory);
     });
     // The leases of others must not hide those in the user's own subtrees.
-    if (!isWhole && !this.#places.includes("/")) return await this.find(match);
+    if (!isWhole && !this.#may("list", scopeBelow(""))) return await this.find(match);
     const found = [...new Set([...ofSessions, ...ofLeases])];
     if (!isWhole || found.length > FOUND_MAX) this.omit();
     return this.#allowed("read", found.slice(0, FOUND_MAX));
   }
 
-  /** Reads the things that were found. Leaves out those that the user's rate limit has no room for. */
+  /** Reads the things that were found. Leaves out those that are denied, or beyond the user's rate limit. */
   async each<Item, Result>(
     items: readonly Item[],
     read: (item: Item) => Promise<Result | undefined>,
   ): Promise<Result[]> {
-    const results = await eachLimited(items, (item) => this.#withinRate(() => read(item)));
-    return results.filter((result) => result !== undefined);
+    const { found, isAll } = await eachPermitted(items, (item) => this.#withinRate(() => read(item)));
+    if (!isAll) this.omit();
+    return found;
   }
 
   async #withinRate<Result>(read: () => Promise<Result>): Promise<Result | undefined> {
@@ -113,22 +107,19 @@ export class Finder {
     }
   }
 
-  get #places(): readonly string[] {
-    if (this.path !== "") return [this.path];
-    const { auth } = this.#state;
-    return auth.isOn ? placesOf(auth.person(this.#user)).places : ["/"];
-  }
-
   /** Leaves out the directories of which a part is denied. Each attempt to read one would be audited. */
   #allowed(right: Right, directories: readonly string[]): string[] {
-    const allowed = directories.filter((path) =>
-      this.#may(right, { key: directoryKeyOf(path), recursive: true }),
-    );
+    const allowed = directories.filter((path) => this.#may(right, scopeBelow(directoryKeyOf(path))));
     if (allowed.length < directories.length) this.omit();
     return allowed;
   }
 
-  #may(right: Right, scope: { readonly key: Key; readonly recursive: boolean }): boolean {
+  /** Whether the user has a right to a key and all below it. */
+  mayUse(right: Right, path: string): boolean {
+    return this.#may(right, { key: directoryKeyOf(path), recursive: true });
+  }
+
+  #may(right: Right, scope: ReturnType<typeof scopeBelow>): boolean {
     const { auth } = this.#state;
     return !auth.isOn || auth.person(this.#user)?.may(right, scope) === true;
   }

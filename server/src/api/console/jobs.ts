@@ -1,25 +1,18 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { type JobReader, jobNotes, jobProblems, readJob } from "@quorate/common/health/jobs";
-import { jobOfRecord } from "@quorate/common/recipes/job-record";
-import { valueText } from "./console-client.js";
+import { jobNotes, jobProblems, readJob } from "@quorate/common/health/jobs";
+import { jobOfRecord, jobRequestPath } from "@quorate/common/recipes/job-record";
 import type { Finder } from "./finder.js";
 import { objectIn } from "./json-request.js";
 
 /** Finds the scheduled jobs, each with what needs attention by this node's clock. */
 export async function jobs(finder: Finder): Promise<JsonObject[]> {
-  const reader: JobReader = {
-    list: finder.list,
-    async text(path, revision) {
-      const entry = await finder.reader.get(path, { revision });
-      return entry && valueText(entry);
-    },
-  };
   return await finder.each(await finder.find(jobOfRecord), async (path) => {
-    const job = await readJob(reader, path);
+    const job = await readJob(finder.store, path);
     if (job === undefined) return undefined;
     const described = {
       ...job,
       path,
+      mayRun: job.processes > 0 && finder.mayUse("write", jobRequestPath(path)),
       problems: jobProblems(job, Date.now()),
       notes: jobNotes(job, Date.now()),
     };

@@ -2,6 +2,7 @@ import type { JsonObject } from "@bufbuild/protobuf";
 import { directoryOf } from "@quorate/common/key-paths";
 import {
   etcdStart,
+  hasEntryName,
   isEtcdContender,
   parseSequentialPath,
   type QueuedEntry,
@@ -45,13 +46,16 @@ export async function locks(finder: Finder): Promise<JsonObject[]> {
       return whole;
     },
   );
-  return found.flat().map(entryJson);
+  return found
+    .flat()
+    .map((entry) => ({ ...entryJson(entry), mayDelete: finder.mayUse("delete", pathOf(entry.key)) }));
 }
 
-function mayBelongToLock(path: string, lease: QueuedEntry["lease"]): boolean {
+function mayBelongToLock(path: string, lease: QueuedEntry["lease"] | undefined): boolean {
   const directory = directoryOf(path);
   if (parseSequentialPath(path) !== undefined) return !isClaim(directory);
-  return releaseRequestTarget(path) !== undefined || isEtcdContender(directory, { path, lease });
+  if (releaseRequestTarget(path) !== undefined) return true;
+  return lease === undefined ? hasEntryName(path) : isEtcdContender(directory, { path, lease });
 }
 
 /** A search that stopped early may have found only one of the two queues of a read-write lock. */

@@ -15,7 +15,7 @@ export async function queues(finder: Finder): Promise<JsonObject[]> {
   const mayContinue = (): boolean => ++furtherPages <= FURTHER_PAGES_MAX;
   return await finder.each(found, async (path) => {
     const list: ListQueuePage = (page) =>
-      finder.list(path, { ...page, keysOnly: true, recursive: true, limit: PAGE_KEYS });
+      finder.store.list(path, { ...page, keysOnly: true, recursive: true, limit: PAGE_KEYS });
     const messages = await countMessages(new QueuePaths(path), list, Date.now, mayContinue);
     return { path, ...messages.count, more: !messages.isAll };
   });

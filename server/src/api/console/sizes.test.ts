@@ -1,52 +1,47 @@
 import { expect, it } from "vitest";
-import { RequestError } from "../../operations/errors.js";
-import type { Reader } from "./console-client.js";
-import { fakeReader } from "./reader.test-support.js";
+import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { sizes } from "./sizes.js";
 
-/** A fake node where "/" has `children` children of 10 bytes each. A response holds at most 200. */
-const nodeWith = (children: number, beforeStat = (): void => undefined): Reader =>
-  fakeReader({
-    stat: (path) => {
-      beforeStat();
-      return path === "/" ? { keys: children, bytes: 10 * children } : { keys: 1, bytes: 10 };
-    },
-    list: () => ({
-      nodes: Array.from({ length: Math.min(children, 200) }, (_, at) => ({ path: `/${at}` })),
-      more: children > 200,
-    }),
-  });
+function sizesOf(values) {
+  const t = new TestMachine();
+  for (const [key, value] of values) t.run(put(key, value));
+  const bytes = values.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
+  const stat = async () => ({ keys: values.length, bytes });
+  return sizes({ path: "/" }, { stat }, { afterApply: async (read) => read(t.machine) });
+}
 
 it("reports the size of each child of a directory", async () => {
-  const { others, ...whole } = await sizes({ path: "/" }, nodeWith(2));
-  expect(others).toBeUndefined();
-  const part = { isDirectory: false, keys: 1, bytes: 10 };
-  expect(whole).toEqual({
+  expect(
+    await sizesOf([
+      ["/a", "1"],
+      ["/a!", "22"],
+      ["/a/b", "333"],
+    ]),
+  ).toEqual({
     path: "/",
-    keys: 2,
-    bytes: 20,
+    keys: 3,
+    bytes: 15,
     parts: [
-      { path: "/0", ...part },
-      { path: "/1", ...part },
+      { path: "/a!", isDirectory: false, keys: 1, bytes: 5 },
+      { path: "/a", isDirectory: true, keys: 2, bytes: 10 },
     ],
   });
 });
 
-it("reports the children beyond the limit as one combined size", async () =>
-  expect(await sizes({}, nodeWith(1_000))).toMatchObject({
-    keys: 1_000,
-    others: { keys: 800, bytes: 8_000 },
-  }));
-
-it("stops measuring at the rate limit, and reports the remaining children as one combined size", async () => {
-  let calls = 0;
-  const reader = nodeWith(100, () => {
-    if (++calls > 4) throw new RequestError("OVERLOADED", "too fast", 0, 500);
-  });
-  expect(await sizes({}, reader)).toMatchObject({
-    keys: 100,
-    parts: [{ path: "/0" }, { path: "/1" }, { path: "/2" }],
-    others: { keys: 97, bytes: 970 },
-  });
-  expect(calls).toBeLessThan(20);
+it("finds the largest children wherever they are, and combines the others", async () => {
+  const many = (prefix, length) =>
+    Array.from({ length }, (_, at) => [`${prefix}${10_000 + at}`, "x".repeat(20)]);
+  // The directory begins with the last key of a step, when it is still the smallest child.
+  const { parts, others } = await sizesOf([
+    ...many("/a", 1_999),
+    ["/b/0", ""],
+    ...many("/b/", 3_000),
+    ...many("/c", 3_000),
+    ["/d", "x".repeat(900)],
+  ]);
+  expect(parts.filter(({ bytes }) => bytes > 100)).toMatchObject([
+    { path: "/b", keys: 3_001 },
+    { path: "/d", bytes: 902 },
+  ]);
+  expect([parts.length, others.keys]).toEqual([200, 4_999 - 198]);
 });

@@ -1,36 +1,50 @@
+import { setImmediate } from "node:timers/promises";
 import { create, type JsonObject } from "@bufbuild/protobuf";
-import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { QuotaSchema } from "@quorate/proto";
+import { errorOf } from "../../operations/errors.js";
+import { directoryKeyOf, pathOf } from "../../operations/path.js";
+import { listRange } from "../../operations/ranges.js";
+import type { StateReader, StateView } from "../../operations/state-reader.js";
+import { type Key, valueLength } from "../../state-machine/index.js";
 import { toQuota } from "../native/space-service.js";
 import { messageJson, type Reader } from "./console-client.js";
 import { textIn } from "./json-request.js";
-import { isOverRate } from "./pacing.js";
 
-/** Maximum children to measure individually. The rest are combined. */
+/** Maximum children to report individually. The rest are combined. */
 const PARTS_MAX = 200;
+/** The keys that are measured in one iteration of the event loop. */
+const STEP_KEYS = 2_000;
 
-/**
- * The size of a subtree and of each of its first children. `others` combines the remaining children,
- * including those skipped because of the user's rate limit.
- */
-export async function sizes(request: JsonObject, reader: Reader): Promise<JsonObject> {
+interface Part {
+  isDirectory: boolean;
+  keys: number;
+  bytes: number;
+}
+
+/** The size of a subtree and of each of its largest children. `others` combines the remaining children. */
+export async function sizes(
+  request: JsonObject,
+  reader: Pick<Reader, "stat">,
+  state: Pick<StateReader, "afterApply">,
+): Promise<JsonObject> {
   const path = textIn(request.path, "path") || "/";
-  const { nodes, more } = await reader.list(path, { keysOnly: true, uncounted: true, limit: PARTS_MAX });
-  const all = await reader.stat(path);
-  let isCut = false;
-  const measured = await eachLimited(nodes, async ({ path: child, childCount }) => {
-    if (isCut) return [];
-    try {
-      const { keys, bytes } = await reader.stat(child);
-      return { path: child, isDirectory: childCount > 0, keys, bytes };
-    } catch (thrown) {
-      if (!isOverRate(thrown)) throw thrown;
-      isCut = true;
-      return [];
+  // This also checks that the user may list the whole subtree.
+  const { keys, bytes, quota } = await reader.stat(path);
+  const directory = directoryKeyOf(path);
+  const measured = new Map<Key, Part>();
+  let hasOthers = false;
+  for (let after: Key | undefined = ""; after !== undefined;) {
+    const from: Key = after;
+    await setImmediate();
+    after = await state.afterApply((view) => measureStep(view, directory, from, measured));
+    // The last child may continue in the next step.
+    const finished = [...measured].slice(0, after === undefined ? undefined : -1);
+    for (const [child] of finished.sort(([, a], [, b]) => b.bytes - a.bytes).slice(PARTS_MAX)) {
+      measured.delete(child);
+      hasOthers = true;
     }
-  });
-  const parts = measured.flat();
-  const { keys, bytes } = all;
+  }
+  const parts = Array.from(measured, ([child, part]) => ({ path: pathOf(child), ...part }));
   const sum = (of: "keys" | "bytes"): number => parts.reduce((total, part) => total + part[of], 0);
   const others = { keys: Math.max(0, keys - sum("keys")), bytes: Math.max(0, bytes - sum("bytes")) };
   return {
@@ -38,9 +52,26 @@ export async function sizes(request: JsonObject, reader: Reader): Promise<JsonOb
     keys,
     bytes,
     parts,
-    ...(more || isCut ? { others } : {}),
-    ...(all.quota === undefined
-      ? {}
-      : { quota: messageJson(QuotaSchema, create(QuotaSchema, toQuota(all.quota))) }),
+    ...(hasOthers && { others }),
+    ...(quota && { quota: messageJson(QuotaSchema, create(QuotaSchema, toQuota(quota))) }),
   };
+}
+
+/** Adds the next keys to their parts, of which the latest comes last. Returns where to continue, if anywhere. */
+function measureStep(view: StateView, directory: Key, after: Key, parts: Map<Key, Part>): Key | undefined {
+  const range = listRange({ directory, after, limit: STEP_KEYS, recursive: true });
+  const page = view.read({ ...range, uncounted: true, defersValues: true });
+  if (page.kind === "error") throw errorOf(page);
+  for (const { key, entry } of page.entries) {
+    const slash = key.indexOf("/", directory.length + 1);
+    const child = slash < 0 ? key : key.slice(0, slash);
+    const { keys = 0, bytes = 0 } = parts.get(child) ?? {};
+    parts.delete(child);
+    parts.set(child, {
+      isDirectory: slash >= 0,
+      keys: keys + 1,
+      bytes: bytes + key.length + valueLength(entry),
+    });
+  }
+  return page.more ? page.entries.at(-1)?.key : undefined;
 }
