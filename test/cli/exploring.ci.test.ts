@@ -95,7 +95,7 @@ it("lists all locks and sessions with their client processes", async () => {
       name: "",
       token: expect.any(Number),
       queuedAt: time,
-      acquiredAt: null,
+      acquiredAt: time,
     },
   ]);
   expect(await output("who", "/locks/a")).toContain(ownProcess);

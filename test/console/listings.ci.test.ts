@@ -60,7 +60,7 @@ describe.runIf(program !== undefined).each([1, 2])("the lists of generated store
       return page.locator(items);
     };
     const counts = await Promise.all(queues.toSorted().map((path) => printed("queue", "count", path)));
-    expect(await (await show("queues", "tbody td")).allTextContents()).toEqual(
+    expect(await (await show("queues", "[aria-label=Queues] tbody td")).allTextContents()).toEqual(
       counts.flatMap(({ key, ready, taken, delayed, dead }) =>
         [key, ready, taken, delayed, dead].map(String),
       ),
