@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { TwoMachines } from "../access/two-machines.js";
+import { canDropKill } from "../cli/other-user.js";
 import { hasLess, hasShell, hasTmux } from "../cli/screen.js";
 import { pythonWithGrpc } from "../cluster/python-grpc.js";
 import { SmallDisk } from "../cluster/small-disk.js";
@@ -131,10 +132,17 @@ export const optionalTools: readonly OptionalTool[] = [
     { path: "test/cluster/temporary-files.nightly.test.ts" },
     { path: "test/cluster/disk-faults.ci.test.ts" },
   ),
+  program("script", { path: "test/cli/job-environment.ci.test.ts", title: "on a terminal" }),
+  tool("setpriv", canDropKill, { path: "test/cli/job-environment.ci.test.ts", title: "another user" }),
   tool("network-namespaces", () => TwoMachines.isPossible, { path: "test/access/shipped-setups.ci.test.ts" }),
-  tool("/proc", () => existsSync("/proc/self/fd"), {
-    path: "server/src/storage/background-freeing.ci.test.ts",
-  }),
+  tool(
+    "/proc",
+    () => existsSync("/proc/self/fd"),
+    {
+      path: "server/src/storage/background-freeing.ci.test.ts",
+    },
+    { path: "test/cli/job-environment.ci.test.ts", title: "on Linux" },
+  ),
   tool(
     "/dev/full",
     () => existsSync("/dev/full"),

@@ -101,7 +101,7 @@ describe("lock --detach", () => {
       (await quorate("lock", "/deploy", "--detach", "--ttl", "10m", "-o", "json")).stdout,
     );
     const token = String(lock.token);
-    expect((await quorate("lock", "/deploy", "--detach", "--wait", "0")).code).toBe(1);
+    expect((await quorate("lock", "/deploy", "--detach", "--ttl", "10m", "--wait", "0")).code).toBe(1);
     expect(await client.renewLock(lock)).toBe(600_000);
     expect((await quorate("lock", "/deploy", "--renew", token)).code).toBe(0);
     expect(
@@ -148,6 +148,14 @@ describe("lock --detach", () => {
       code: 2,
       stderr: expect.stringContaining("omit --ttl"),
     });
+  });
+
+  it("requires --ttl, and takes no lock without it", async () => {
+    expect(await quorate("lock", "/unlimited", "--detach")).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("--detach needs --ttl"),
+    });
+    expect(await client.tryLock("/unlimited")).toBeDefined();
   });
 
   it("expires without a renewal", async () => {

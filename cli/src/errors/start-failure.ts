@@ -7,8 +7,8 @@ const NOT_EXECUTABLE_EXIT_CODE = 126;
 /**
  * Builds the error for a child command that failed to start. `code` and `reason` come from the system error.
  */
-export function startFailure(program: string, code: string, reason: string, cause?: unknown): CommandFailure {
+export function startFailure(program: string, code: string, reason: string): CommandFailure {
   return code === "ENOENT"
-    ? new CommandFailure(NOT_FOUND_EXIT_CODE, `${program}: no such command`, { cause })
-    : new CommandFailure(NOT_EXECUTABLE_EXIT_CODE, `${program}: ${reason}`, { cause });
+    ? new CommandFailure(NOT_FOUND_EXIT_CODE, `${program}: no such command`)
+    : new CommandFailure(NOT_EXECUTABLE_EXIT_CODE, `${program}: ${reason}`);
 }

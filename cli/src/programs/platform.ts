@@ -1,3 +1,4 @@
+import { closeSync, openSync } from "node:fs";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 
@@ -16,4 +17,14 @@ export function requireProcessGroups(): void {
     exitCode.usage,
     "on Windows, the command and its children cannot be stopped reliably when another client takes over: run this in WSL, or use the SDK",
   );
+}
+
+/** Whether this process has a controlling terminal, where programs prompt whatever their stdin is. */
+export function hasTerminal(): boolean {
+  try {
+    closeSync(openSync("/dev/tty", "r"));
+    return true;
+  } catch {
+    return false;
+  }
 }

@@ -1,8 +1,9 @@
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, spawnSync } from "node:child_process";
 import { type ExitCode, exitCode, signalExitCode } from "../errors/exit-code.js";
 import { startFailure } from "../errors/start-failure.js";
 import { endingSignalOf } from "../signals/signals.js";
 import { isWindows } from "./platform.js";
+import { startProgram } from "./start-program.js";
 
 /** The grace period between the termination signal and SIGKILL, in milliseconds. */
 const KILL_GRACE_MS = 5_000;
@@ -34,18 +35,17 @@ export async function runProgram(
   // An empty line succeeds in a shell, but Node.js rejects it.
   if (command === "") return exitCode.ok;
   const shell = typeof command === "string";
-  const [program, ...args]: ProgramLine = shell ? [command] : command;
-  const child = spawn(program, args, {
-    shell,
-    stdio: ["pipe", "inherit", "inherit"],
-    env: { ...process.env, ...environment },
-    // Use a new process group so that signals also reach the program's children. A shell would not forward
-    // them.
-    detached: !isWindows,
-  });
-  // A program need not read its stdin.
-  child.stdin.on("error", () => undefined);
-  child.stdin.end(input);
+  const line: ProgramLine = shell ? [command] : command;
+  const { promise: ended, resolve, reject } = Promise.withResolvers<ExitCode>();
+  const env = { ...process.env, ...environment };
+  // Use a new process group so that signals also reach the program's children. A shell would not forward them.
+  const options = { shell, env, input: input ?? "", descriptors: [], detached: !isWindows };
+  // A shell's line may contain a secret.
+  const child = startProgram(line, options, ({ code, reason }) =>
+    reject(startFailure(shell ? "the shell" : line[0], code, reason)),
+  );
+  if (child === undefined) return ended;
+  child.once("close", (code, by) => resolve(by === null ? (code ?? exitCode.failed) : signalExitCode(by)));
   let killing: NodeJS.Timeout | undefined;
   const stop = (): void => {
     signalAll(child, endingSignalOf(signal.reason));
@@ -54,15 +54,7 @@ export async function runProgram(
   signal.addEventListener("abort", stop, { once: true });
   if (signal.aborted) stop();
   try {
-    return await new Promise<ExitCode>((resolve, reject) => {
-      child.once("error", (error: NodeJS.ErrnoException) => {
-        // A shell's line may contain a secret.
-        reject(startFailure(shell ? "the shell" : program, error.code ?? "", error.message, error));
-      });
-      child.once("close", (code, by) =>
-        resolve(by === null ? (code ?? exitCode.failed) : signalExitCode(by)),
-      );
-    });
+    return await ended;
   } finally {
     signal.removeEventListener("abort", stop);
     clearTimeout(killing);

@@ -1,5 +1,5 @@
 import { nodeFlags } from "@quorate/common/node-flags";
-import { mayLoseInheritedFiles } from "./inherited-files.js";
+import { inheritedFiles } from "../files/inherited-files.js";
 import { isSameFile } from "./same-file.js";
 
 /**
@@ -15,6 +15,6 @@ export function replaceProcessWithFlags(mainFile: string): void {
   // A script that imports the command line would run twice.
   if (!isSameFile(argv[1], mainFile)) return;
   const missing = nodeFlags(env, execArgv);
-  if (missing.length === 0 || mayLoseInheritedFiles()) return;
+  if (missing.length === 0 || inheritedFiles()?.length !== 0) return;
   process.execve?.(execPath, [argv0, ...missing, ...execArgv, ...argv.slice(1)], env);
 }

@@ -6,6 +6,9 @@ export const endingSignals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const
 /** An OS signal that terminates a command. */
 export type EndingSignal = (typeof endingSignals)[number];
 
+/** Signals that a terminal sends to its whole foreground process group on Ctrl-C, Ctrl-\ and resize. */
+export const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(["SIGINT", "SIGQUIT", "SIGWINCH"]);
+
 /** Signals that are only forwarded to the child command. Without a listener they would kill this process. */
 const otherSignals = [
   ...(["SIGUSR1", "SIGUSR2", "SIGALRM", "SIGVTALRM", "SIGWINCH"] as const),

@@ -1,8 +1,14 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { terminalSignals } from "../../signals/signals.js";
 
 /** How often a kill searches for processes that were forked meanwhile. */
 const KILL_PASSES_MAX = 10;
+
+/** The first and the longest pause between two searches for the remaining processes, in milliseconds. */
+const POLL_MS = 20;
+const POLL_MAX_MS = 250;
 
 interface ProcessRow {
   readonly pid: number;
@@ -12,6 +18,8 @@ interface ProcessRow {
   /** Undefined where there is no /proc. */
   readonly session: string | undefined;
   readonly group: number;
+  /** In clock ticks since the machine started; NaN where there is no /proc. */
+  readonly startTicks: number;
   /** Whether it has exited, and only waits for its parent to notice. */
   readonly isZombie: boolean;
 }
@@ -28,6 +36,8 @@ export class CommandProcesses {
   readonly #target: number;
   /** The identities found so far. A child stays known after its parent has exited. */
   readonly #known = new Set<string>();
+  /** The identities of those that were reported because they cannot be signalled. */
+  readonly #reported = new Set<string>();
 
   /** `marker` is the name of that variable, or undefined if the command leads a session. */
   constructor(pid: number, marker: string | undefined) {
@@ -36,16 +46,18 @@ export class CommandProcesses {
     this.#target = marker === undefined ? -pid : pid;
   }
 
-  /** Signals the command. SIGTERM and SIGKILL always reach its descendants too. */
+  /** Signals the command. SIGTERM and SIGKILL reach its descendants too, as do a terminal's own signals there. */
   signal(signal: NodeJS.Signals): void {
-    if (signal === "SIGTERM") this.#signalAll(signal);
+    const isTerminalSignal = this.#marker !== undefined && terminalSignals.has(signal);
+    if (signal === "SIGTERM" || isTerminalSignal) this.#signalAll(signal);
     else if (signal === "SIGKILL") this.#kill();
     else send(this.#target, signal);
   }
 
-  /** Whether the command or one of its descendants still runs. */
-  isAnyRunning(): boolean {
-    return this.#find().some(({ isZombie }) => !isZombie);
+  /** Resolves once the command and its descendants have ended, including those that cannot be signalled. */
+  async untilGone(): Promise<void> {
+    for (let ms = POLL_MS; this.#find().some(({ isZombie }) => !isZombie); ms += POLL_MS)
+      await sleep(Math.min(ms, POLL_MAX_MS));
   }
 
   #kill(): void {
@@ -62,20 +74,50 @@ export class CommandProcesses {
     // A signal to a group also reaches a process that was forked after the search.
     send(this.#target, signal);
     for (const { pid, group } of rows) if (pid !== this.#pid && -group !== this.#target) send(pid, signal);
+    for (const row of rows) if (!row.isZombie && isForbidden(row.pid)) this.#report(row);
+  }
+
+  #report({ pid, identity }: ProcessRow): void {
+    if (this.#reported.has(identity)) return;
+    this.#reported.add(identity);
+    console.error(
+      `quorate: not permitted to signal process ${pid} of the command: waiting until it ends, or its user stops it`,
+    );
   }
 
   #find(): ProcessRow[] {
     const rows = processTable();
-    const own = rows.find(({ pid }) => pid === process.pid)?.session;
-    const isMember = ({ pid, session, group }: ProcessRow): boolean =>
-      this.#marker === undefined
-        ? Number(session ?? group) === this.#pid
-        : own !== undefined && session === own && procFile(pid, "environ").includes(`${this.#marker}=`);
+    const own = rows.find(({ pid }) => pid === process.pid);
+    const isMember = (row: ProcessRow): boolean => {
+      if (this.#marker === undefined) return Number(row.session ?? row.group) === this.#pid;
+      if (own?.session === undefined || row.session !== own.session) return false;
+      return procFile(row.pid, "environ").includes(`${this.#marker}=`) || isForeignOrphan(row, own, rows);
+    };
     const others = rows.filter((row) => this.#known.has(row.identity) || isMember(row));
-    const found = new Set([this.#pid, ...others.map(({ pid }) => pid)]);
+    const found = new Set(others.map(({ pid }) => pid));
+    // During a long wait, an unrelated process may get the command's PID.
+    if (this.#known.size === 0) found.add(this.#pid);
     for (const each of found) for (const { pid, parent } of rows) if (parent === each) found.add(pid);
     for (const { pid, identity } of rows) if (found.has(pid)) this.#known.add(identity);
     return rows.filter(({ pid }) => found.has(pid));
+  }
+}
+
+/**
+ * Whether another user's process, whose variables cannot be read, appears to be left over from the command: it
+ * is in this process's group, is younger, and has no parent in the session.
+ */
+function isForeignOrphan(row: ProcessRow, own: ProcessRow, rows: readonly ProcessRow[]): boolean {
+  if (row.group !== own.group || row.startTicks <= own.startTicks || !isForbidden(row.pid)) return false;
+  return row.parent === 1 || !rows.some(({ pid, session }) => pid === row.parent && session === own.session);
+}
+
+function isForbidden(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return false;
+  } catch (error) {
+    return error instanceof Error && "code" in error && error.code === "EPERM";
   }
 }
 
@@ -83,7 +125,7 @@ function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // The process has already exited.
+    // The process has already exited, or belongs to another user.
   }
 }
 
@@ -98,6 +140,7 @@ function processTable(): ProcessRow[] {
         identity: `${pid} ${start}`,
         session: undefined,
         group: Number(group),
+        startTicks: Number.NaN,
         isZombie: state === "Z",
       }),
     );
@@ -115,6 +158,7 @@ function processTable(): ProcessRow[] {
       identity: `${pid} ${fields[19]}`,
       session,
       group: Number(group),
+      startTicks: Number(fields[19]),
       isZombie: state === "Z",
     };
   });

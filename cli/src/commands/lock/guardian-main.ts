@@ -4,13 +4,12 @@
 // session. It exits once the channel is closed and the command has ended.
 import { CommandProcesses } from "./command-processes.js";
 import "@quorate/common/debugger-signal";
-import { spawn } from "node:child_process";
-import { setTimeout as sleep } from "node:timers/promises";
-import { forwardedSignals, isEndingSignal } from "../../signals/signals.js";
+import { startProgram } from "../../programs/start-program.js";
+import { forwardedSignals, isEndingSignal, terminalSignals } from "../../signals/signals.js";
 import { type GuardianMessage, type GuardianOrder, type Job, machineTimeMs } from "./guardian-message.js";
 
-/** How often to look for the processes that a command has left behind, in milliseconds. */
-const POLL_MS = 20;
+/** The descriptors above stderr that each command inherits. */
+const descriptors = process.argv.slice(2).map(Number);
 
 /** The command that is running. */
 let current: Supervision | undefined;
@@ -27,7 +26,8 @@ class Supervision {
   #deadlineTimer: NodeJS.Timeout | undefined;
   #processes: CommandProcesses | undefined;
   #killTimer: NodeJS.Timeout | undefined;
-  #isKilled = false;
+  /** The terminal's signals that this process has received, and that `quorate` has yet to forward. */
+  readonly #received: NodeJS.Signals[] = [];
   /** Whether the command was asked to end. Otherwise, it may leave a daemon behind on purpose. */
   #isEnding = false;
 
@@ -42,23 +42,19 @@ class Supervision {
       this.#finish({ kind: "ended", code: null, signal: "SIGTERM" });
       return;
     }
-    const [program, ...args] = command;
     const marker = onTerminal ? `QUORATE_GUARDIAN_${process.pid}_${Date.now()}` : undefined;
-    const child = spawn(program, args, {
-      stdio: [input === undefined ? "inherit" : "pipe", "inherit", "inherit"],
+    const options = {
+      input,
+      descriptors,
       detached: !onTerminal,
       env: { ...process.env, ...env, ...(marker === undefined ? {} : { [marker]: "1" }) },
-    });
-    child.once("error", (error: NodeJS.ErrnoException) => {
-      this.#finish({ kind: "failed", code: error.code ?? "", reason: error.message });
-    });
-    if (child.pid === undefined) return;
+    };
+    const child = startProgram(command, options, (problem) => this.#finish({ kind: "failed", ...problem }));
+    if (child?.pid === undefined) return;
     this.#processes = new CommandProcesses(child.pid, marker);
     // Send the PID immediately: `quorate` needs it to kill the command if this process is killed.
     sendToParent({ kind: "started", pid: child.pid, marker });
     this.setDeadline(deadlineMs);
-    // A command need not read its stdin.
-    child.stdin?.on("error", () => undefined).end(input);
     child.once("exit", async (code, signal) => {
       if (this.#isEnding) await this.#endDescendants();
       this.#finish({ kind: "ended", code, signal });
@@ -67,17 +63,23 @@ class Supervision {
 
   noteSignal(signal: NodeJS.Signals): void {
     this.#isEnding ||= isEndingSignal(signal);
+    if (this.#job.onTerminal && terminalSignals.has(signal)) this.#received.push(signal);
   }
 
+  /** Signals the command, unless it shares a process group with this process, and that has got the signal. */
   forward(signal: NodeJS.Signals): void {
-    this.noteSignal(signal);
-    this.#processes?.signal(signal);
+    this.#isEnding ||= isEndingSignal(signal);
+    // The event loop delivers this process's own signals after the messages of the same iteration.
+    setImmediate(() => {
+      const index = this.#received.indexOf(signal);
+      if (index >= 0) this.#received.splice(index, 1);
+      else this.#processes?.signal(signal);
+    });
   }
 
   stop(signal: NodeJS.Signals): void {
     this.#isEnding = true;
-    if (signal === "SIGKILL") this.#kill();
-    else if (this.#killTimer === undefined) this.#processes?.signal(signal);
+    if (signal === "SIGKILL" || this.#killTimer === undefined) this.#processes?.signal(signal);
     this.#killAfterGrace();
   }
 
@@ -90,20 +92,15 @@ class Supervision {
     }, atMs - machineTimeMs());
   }
 
-  #kill(): void {
-    this.#isKilled = true;
-    this.#processes?.signal("SIGKILL");
-  }
-
   #killAfterGrace(): void {
     const leftMs = Math.min(0, this.#deadlineMs - machineTimeMs()) + this.#job.graceMs;
-    this.#killTimer ??= setTimeout(() => this.#kill(), leftMs);
+    this.#killTimer ??= setTimeout(() => this.#processes?.signal("SIGKILL"), leftMs);
   }
 
   /** A script usually ends at a signal before its children do, and they must not run without the lock. */
   async #endDescendants(): Promise<void> {
     this.#killAfterGrace();
-    while (!this.#isKilled && this.#processes?.isAnyRunning()) await sleep(POLL_MS);
+    await this.#processes?.untilGone();
   }
 
   #finish(message: GuardianMessage): void {

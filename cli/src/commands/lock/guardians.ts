@@ -1,8 +1,13 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { descriptorsForChildren } from "../../files/inherited-files.js";
+import { furtherStdio } from "../../programs/start-program.js";
 
 /** How long a guardian waits for another command, in milliseconds. */
 const IDLE_MS = 10_000;
+
+/** Read before a command opens files of its own. */
+const descriptors = descriptorsForChildren();
 
 /** The guardians that wait for a command, each with the timer that dismisses it. */
 const idle = new Map<ChildProcess, NodeJS.Timeout>();
@@ -12,8 +17,8 @@ const idle = new Map<ChildProcess, NodeJS.Timeout>();
  * survives a signal to this process's group and can stop the command.
  */
 export function startGuardian(program: URL, stdin: "inherit" | "ignore", onTerminal: boolean): ChildProcess {
-  return fork(fileURLToPath(program), {
-    stdio: [stdin, "inherit", "inherit", "ipc"],
+  return fork(fileURLToPath(program), descriptors.map(String), {
+    stdio: [stdin, "inherit", "inherit", ...furtherStdio(descriptors), "ipc"],
     execArgv: [],
     detached: !onTerminal,
     serialization: "advanced",

@@ -42,8 +42,6 @@ export interface HeldOutcome {
  * messages change, so that such a process fails, instead of holding the lock without a job.
  */
 const guardianUrl = new URL("./guardian-main.js", import.meta.url);
-/** Signals that a terminal sends to its whole foreground process group on Ctrl-C, Ctrl-\\ and resize. */
-const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(["SIGINT", "SIGQUIT", "SIGWINCH"]);
 
 /**
  * Runs a command under an ownership. Resolves only after the command exits, so that the caller never releases
@@ -76,9 +74,7 @@ export async function runHeldCommand(held: HeldCommand, guardian = guardianUrl):
     }
   };
   const onTerminal = attachment.kind === "foreground" && attachment.onTerminal;
-  const forward = (signal: NodeJS.Signals): void => {
-    if (!(guarded !== undefined && onTerminal && terminalSignals.has(signal))) order("forward", signal);
-  };
+  const forward = (signal: NodeJS.Signals): void => order("forward", signal);
   try {
     if (attachment.kind === "foreground") for (const signal of forwardedSignals) process.on(signal, forward);
     else onAbort(attachment.stop, () => order("stop", endingSignalOf(attachment.stop.reason)));
@@ -142,8 +138,9 @@ class GuardedCommand {
       };
       const onError = (error: Error): void => reject(startFailure(program, "", error.message));
       // Emitted after the last message. The command may still run, so this process must kill it.
-      const onClose = (code: number | null): void => {
+      const onClose = async (code: number | null): Promise<void> => {
         this.#processes?.signal("SIGKILL");
+        await this.#processes?.untilGone();
         const words =
           code !== null && this.#processes === undefined
             ? "its supervisor process could not start; if quorate was upgraded or moved, restart it"

@@ -5,7 +5,7 @@ import type { CommandContext } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { type ExitCode, exitCode } from "../../errors/exit-code.js";
 import { valueLine } from "../../output/entry.js";
-import { requireProcessGroups } from "../../programs/platform.js";
+import { hasTerminal, requireProcessGroups } from "../../programs/platform.js";
 import {
   type Interruption,
   interruptedBefore,
@@ -191,7 +191,7 @@ async function whileHeld(
     client,
     ownership: held.signal,
     times: request,
-    attachment: { kind: "foreground", onTerminal: process.stdin.isTTY === true },
+    attachment: { kind: "foreground", onTerminal: hasTerminal() },
   });
 }
 

@@ -24,7 +24,8 @@ export const lock = defineCommand({
     ...holdOptions,
     detach: {
       type: "boolean",
-      describe: "Print the token and exit; the lock stays held for --ttl, or until `quorate unlock`",
+      describe:
+        "Print the token and exit; the lock stays held for --ttl, which is required, or until `quorate unlock`",
     },
     renew: {
       type: "string",
@@ -54,6 +55,12 @@ export const lock = defineCommand({
       throw new CommandFailure(
         exitCode.usage,
         "lock: --renew restarts the TTL that was set with --detach, and cannot change it: omit --ttl",
+      );
+    }
+    if (argv.detach && argv.ttl === undefined) {
+      throw new CommandFailure(
+        exitCode.usage,
+        "lock: --detach needs --ttl, since nothing renews the lock: give more time than the work takes, such as --ttl 30m",
       );
     }
     const path = await lockKeyOf(argv.key, context);

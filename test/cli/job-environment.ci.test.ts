@@ -1,0 +1,160 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Quorate } from "@quorate/sdk";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { isInstalled } from "../etcd/ecosystem/programs.js";
+import { eventually, sleep } from "../eventually.js";
+import { CLI, isAlive } from "./cli-run.js";
+import { AS_NOBODY, canDropKill, WITHOUT_KILL } from "./other-user.js";
+
+// A job gets what a shell would give it.
+
+const QUORATE = `'${process.execPath}' '${CLI}'`;
+
+let cluster: LocalCluster;
+let client: Quorate;
+let folder: string;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1 });
+  client = await cluster.connect();
+  folder = mkdtempSync(join(tmpdir(), "quorate-job-"));
+  chmodSync(folder, 0o777);
+});
+
+afterAll(async () => {
+  await client.close();
+  await cluster[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** Starts a line of the shell in a session of its own, with or without a terminal. */
+function start(line: string, { onTerminal = false, variables = {} } = {}) {
+  const env = { ...process.env, SHELL: "/bin/sh", QUORATE_ENDPOINTS: cluster.endpoints.join(), ...variables };
+  const [program, ...args] = onTerminal ? ["script", "-qec", line, "/dev/null"] : ["sh", "-c", line];
+  const child = spawn(program, args, { cwd: folder, env, detached: true });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
+  return {
+    type: (text: string) => child.stdin.write(text),
+    async prints(pattern: RegExp) {
+      await eventually(() => pattern.test(output), `the output ${pattern}`);
+      return pattern.exec(output);
+    },
+    ended: once(child, "close").then(([code]) => ({ code, output: output.replaceAll("\r", "") })),
+  };
+}
+
+const jobs = {
+  lock: "lock /job",
+  semaphore: "semaphore /permits",
+  elect: "elect /election a",
+  "queue consume": "queue consume /queue --count 1",
+};
+
+describe.runIf(process.platform === "linux")("on Linux", () => {
+  it.each(Object.entries(jobs))("the job of %s gets the caller's open files", async (_, command) => {
+    await client.queue("/queue").send("task");
+    const job = "sh -c 'echo three >&3; echo four >&4; echo none >&5; echo nine >&9'";
+    const { ended } = start(`${QUORATE} ${command} -- ${job} 3>&1 4>&1 5>/dev/null 9>file && cat file`);
+    expect(await ended).toEqual({ code: 0, output: "three\nfour\nnine\n" });
+  });
+
+  it("a job gets none of the files and connections of quorate", async () => {
+    const list = "sh -c 'ls /proc/$$/fd; true'";
+    expect(await start(`${QUORATE} lock /job -- ${list}`).ended).toEqual(await start(list).ended);
+  });
+
+  it("a consumer opens its message as /dev/stdin, also without a temporary directory", async () => {
+    await client.queue("/mail").send("to Ann");
+    const variables = { TMPDIR: "/nonexistent" };
+    const consumer = start(`${QUORATE} queue consume /mail --count 1 -- cat /dev/stdin`, { variables });
+    expect(await consumer.prints(/to Ann|exited with/)).toContain("to Ann");
+    expect(await consumer.ended).toEqual({ code: 0, output: "to Ann" });
+  });
+
+  it.each([
+    ["cp /bin/true busy; exec 7>>busy", "./busy", "text file is busy"],
+    ["touch plain", "./plain/job", "not a directory"],
+    ["ln -s loop loop", "./loop", "too many symbolic links encountered"],
+    ["touch text", "./text", "permission denied"],
+  ])("after `%s`, the job %s fails with a plain error", async (before, program, reason) => {
+    expect(await start(`${before}; ${QUORATE} lock /job -- ${program}`).ended).toEqual({
+      code: 126,
+      output: `quorate: ${program}: ${reason}\n`,
+    });
+  });
+});
+
+it("a job that runs under nohup keeps its lock after SIGHUP", async () => {
+  const job = `nohup sh -c 'echo ready; read line; echo $line'`;
+  const holder = start(`echo pid $$; exec ${QUORATE} lock /hangup -- ${job}`);
+  process.kill(Number((await holder.prints(/pid (\d+)\s+ready/))[1]), "SIGHUP");
+  await sleep(500);
+  expect(await client.tryLock("/hangup")).toBeUndefined();
+  holder.type("survived\n");
+  expect(await holder.ended).toMatchObject({ code: 0, output: expect.stringContaining("survived") });
+});
+
+describe.runIf(isInstalled("script"))("on a terminal, a job with redirected input", () => {
+  it("prompts on /dev/tty", async () => {
+    const job = `sh -c 'echo Password: >/dev/tty; read word </dev/tty; echo "$word, $(cat)"'`;
+    const holder = start(`echo rows | ${QUORATE} lock /job -- ${job}`, { onTerminal: true });
+    await holder.prints(/Password:/);
+    holder.type("sesame\n");
+    expect(await holder.ended).toMatchObject({ code: 0, output: expect.stringContaining("sesame, rows") });
+  });
+
+  it("gets Ctrl-C once, and a SIGINT that is sent to quorate alone", async () => {
+    writeFileSync(
+      join(folder, "signals.cjs"),
+      `let count = 0;
+      process.on("SIGINT", () => console.log("interrupted " + ++count));
+      process.on("SIGUSR2", () => process.exit(count));
+      setInterval(() => {}, 1000);
+      console.log("ready");`,
+    );
+    const line = `echo pid $$; exec ${QUORATE} lock /job -- '${process.execPath}' signals.cjs </dev/null`;
+    const holder = start(line, { onTerminal: true });
+    const pid = Number((await holder.prints(/pid (\d+)\s+ready/))[1]);
+    holder.type("\x03");
+    await holder.prints(/interrupted 1/);
+    // Two signals that are pending together count as one.
+    await sleep(500);
+    process.kill(pid, "SIGINT");
+    await holder.prints(/interrupted 2/);
+    await sleep(500);
+    process.kill(pid, "SIGUSR2");
+    expect((await holder.ended).code).toBe(2);
+  });
+});
+
+describe.runIf(canDropKill())("a step of another user", () => {
+  it.for([
+    ["quorate gets SIGTERM", false, ({ quorate }) => process.kill(quorate, "SIGTERM")],
+    ["the guardian is killed", false, ({ guardian }) => process.kill(guardian, "SIGKILL")],
+    ...(isInstalled("script") ? [["Ctrl-C ends its script", true, ({ holder }) => holder.type("\x03")]] : []),
+  ])("keeps the lock until it ends, when %s", async ([, onTerminal, stop]) => {
+    writeFileSync(
+      join(folder, "job.sh"),
+      `${AS_NOBODY} sh -c 'trap "" INT; echo "guardian $0 step $$ "; exec sleep 600' $PPID & wait`,
+    );
+    const line = `echo pid $$; exec ${WITHOUT_KILL} ${QUORATE} lock /migrate --kill-grace 100ms -- sh job.sh`;
+    const holder = start(line, { onTerminal });
+    const pids = await holder.prints(/pid (\d+)\s+guardian (\d+) step (\d+) /);
+    const [quorate, guardian, step] = pids.slice(1).map(Number);
+    onTestFinished(() => void (isAlive(step) && process.kill(step, "SIGKILL")));
+    stop({ holder, quorate, guardian });
+    await holder.prints(new RegExp(`not permitted to signal process ${step} `));
+    await sleep(1_000);
+    expect(await client.tryLock("/migrate")).toBeUndefined();
+    process.kill(step, "SIGKILL");
+    expect((await holder.ended).output.match(/not permitted/g)).toHaveLength(1);
+    await client.withLock("/migrate", () => undefined);
+  });
+});
