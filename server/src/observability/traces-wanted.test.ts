@@ -10,6 +10,7 @@ it.each([
     "yes",
   ],
   ["an exporter, whose endpoint has a default", { OTEL_TRACES_EXPORTER: "otlp" }, "yes"],
+  ["them in capitals", { OTEL_TRACES_EXPORTER: "OTLP", OTEL_EXPORTER_OTLP_PROTOCOL: "HTTP/Protobuf" }, "yes"],
   ["an endpoint for metrics alone", { OTEL_EXPORTER_OTLP_METRICS_ENDPOINT: "http://collector:4318" }, "no"],
   [
     "an endpoint, but no traces",

@@ -10,10 +10,10 @@ export type TracesWanted = "yes" | "no" | { readonly problem: string };
  * are read once the libraries are loaded.
  */
 export function tracesWanted(environment: NodeJS.ProcessEnv): TracesWanted {
-  const read = (name: string): string => environment[name]?.trim() ?? "";
+  const read = (name: string): string => environment[name]?.trim().toLowerCase() ?? "";
   const either = (name: string): string =>
     read(`OTEL_EXPORTER_OTLP_TRACES_${name}`) || read(`OTEL_EXPORTER_OTLP_${name}`);
-  if (read("OTEL_SDK_DISABLED").toLowerCase() === "true") return "no";
+  if (read("OTEL_SDK_DISABLED") === "true") return "no";
   const exporter = read("OTEL_TRACES_EXPORTER") || (either("ENDPOINT") === "" ? "none" : "otlp");
   if (exporter === "none") return "no";
   if (exporter !== "otlp") {
