@@ -16,11 +16,17 @@ export type SchemaValidator = (documents: Readonly<Record<string, unknown>>) => 
  */
 export async function compileSchema(schema: Readonly<Record<string, unknown>>): Promise<SchemaValidator> {
   const options = { allErrors: true, strict: false, validateFormats: false } as const;
+  // Ajv knows only one spelling of each draft's address, so it does not get the address.
+  const { $schema = "draft/2020-12", ...rules } = schema;
+  const [draft] = /draft-07|draft\/2020-12/.exec(String($schema)) ?? [];
+  if (draft === undefined)
+    throw new Error(`$schema is ${$schema}, but only drafts 7 and 2020-12 are supported`);
   // Ajv is slow to load, and most applications have no schema.
-  const ajv = /draft-07/.test(String(schema.$schema))
-    ? new (await import("ajv")).Ajv(options)
-    : new (await import("ajv/dist/2020.js")).Ajv2020(options);
-  const validate = ajv.compile(schema);
+  const ajv =
+    draft === "draft-07"
+      ? new (await import("ajv")).Ajv(options)
+      : new (await import("ajv/dist/2020.js")).Ajv2020(options);
+  const validate = ajv.compile(rules);
   return (documents) => {
     if (validate(documents)) return [];
     return (validate.errors ?? []).map(({ instancePath, message = "is not valid" }) => {
