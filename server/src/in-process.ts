@@ -4,6 +4,7 @@ import { checkTogether } from "./options/server-options.js";
 import { type RunningServer, startServer } from "./server.js";
 import { memoryStorage } from "./storage/memory-storage.js";
 
+export { jobRecordPath, jobRequestPath, parseJobRecord } from "@quorate/common/recipes/job-record";
 export { advanceReportedTime } from "./node/advanced-time.js";
 
 /**

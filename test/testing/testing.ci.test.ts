@@ -2,7 +2,7 @@ import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect, fenceGate, type Quorate } from "@quorate/sdk";
+import { connect, fenceGate, JobFailed, type Quorate } from "@quorate/sdk";
 import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { root } from "../cli/cli-run.js";
@@ -134,6 +134,32 @@ describe("a cluster in the process of a test", () => {
     const lock = await quorate.lock("/lock");
     await cluster.expireSession(quorate.sessionId);
     await eventually(() => lock.signal.aborted, "the owner to be told");
+  });
+
+  it("runJob runs a job that was just started, waits for each run, and reports its failure", async () => {
+    const [cluster, quorate] = await start();
+    let runs = 0;
+    const work = async (): Promise<void> => {
+      await quorate.put("/report", "1");
+      runs += 1;
+      if (runs === 2) throw new JobFailed("no data");
+    };
+    const job = quorate.everyCron("/nightly", "0 0 3 1 1 * 2099", work, { onFailure() {} });
+    await cluster.runJob("/nightly");
+    expect(runs).toBe(1);
+    await expect(cluster.runJob("/nightly")).rejects.toMatchObject({
+      code: "JOB_FAILED",
+      message: expect.stringContaining("no data"),
+    });
+    await cluster.runJob("/nightly");
+    expect(runs).toBe(3);
+    await quorate.close();
+    await job;
+  });
+
+  it("runJob rejects a key that is not a job", async () => {
+    const [cluster] = await start();
+    await expect(cluster.runJob("/mistyped")).rejects.toThrow("/mistyped is not a job");
   });
 
   it("only advanceMessages makes a delayed message due, also for a receiver that already waits", async () => {

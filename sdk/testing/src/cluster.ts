@@ -7,6 +7,7 @@ import {
   SpaceExceeded,
 } from "@quorate/sdk";
 import { makeFolder } from "./folder.js";
+import { runJob } from "./job-run.js";
 import { Parts, readyPath } from "./parts.js";
 import { renewedLeases } from "./renewed-leases.js";
 import { loadServer, type ServerBundle } from "./server-bundle.js";
@@ -163,6 +164,16 @@ export class TestCluster implements AsyncDisposable {
     this.#bundle.advanceReportedTime(ms);
     // Clients keep an estimate of the servers' time; see `cluster-clock.ts` in the SDK.
     Reflect.get(globalThis, Symbol.for("quorate.clock-jumps"))?.announce();
+  }
+
+  /**
+   * Makes the job of `everyCron` with this key due at once, and resolves when that run has succeeded. Its `at`
+   * is the current time, and the schedule does not change. If the job is stopped, this waits until it is
+   * started again. Throws JobFailed if the run fails or is interrupted, and InvalidArgument if the job has
+   * never been started, after waiting 10 s for that.
+   */
+  runJob(key: string): Promise<void> {
+    return runJob(this.#operator, this.#bundle, key);
   }
 
   /**

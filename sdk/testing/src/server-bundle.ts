@@ -15,6 +15,9 @@ export interface ServerBundle {
     onFatal: (error: unknown) => void,
   ): Promise<InProcessServer>;
   advanceReportedTime(ms: number): void;
+  jobRecordPath(key: string): string;
+  jobRequestPath(key: string): string;
+  parseJobRecord(text: string): { lastRun?: { outcome: string; reason?: string } } | undefined;
 }
 
 /** Loads the server, which `scripts/bundle.mjs` has put beside the compiled files. */

@@ -70,6 +70,11 @@ export async function testCluster({ sdk, load }: Context): Promise<void> {
   await mail.send("", { delayMs: 3_600_000 });
   cluster.advanceMessages(7_200_000);
   equal((await mail.count()).ready, 1);
+  const stop = new AbortController();
+  const job = quorate.everyCron("/nightly", "0 3 1 1 *", () => undefined, { signal: stop.signal });
+  await cluster.runJob("/nightly");
+  stop.abort();
+  await job;
   ok(await cluster.loseAnswers(() => quorate.put("/a", "")));
 
   await cluster.fillSpace();
