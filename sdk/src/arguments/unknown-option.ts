@@ -11,6 +11,8 @@ export function unknownOption(name: string, known: readonly string[], advice?: s
 }
 
 function suggestion(name: string, known: readonly string[]): string {
+  if (name === "timeoutMs" && known.includes("signal"))
+    return "this call runs until it is stopped; to limit its time, pass `signal: AbortSignal.timeout(ms)`";
   const meant = nearest(name, known);
   return meant === undefined ? `the options are ${known.join(", ")}` : `did you mean \`${meant}\`?`;
 }

@@ -30,6 +30,8 @@ const toWire: Readonly<Record<Right, WireRight>> = {
 
 /** Implements {@link Auth} with unary requests to any available node. */
 export class AuthClient implements Auth {
+  /** @internal */
+  static readonly tracedAs = "auth";
   readonly #unary: UnaryRunner;
 
   constructor(unary: UnaryRunner) {

@@ -81,6 +81,8 @@ import type { Quorate } from "./quorate.js";
  * less exact type.
  */
 export class QuorateClient extends Handle implements Quorate {
+  /** @internal */
+  static readonly tracedAs = "";
   readonly quota: SpaceClient;
   readonly auth: AuthClient;
   readonly #parts: ClientParts;

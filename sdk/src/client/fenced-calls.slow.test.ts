@@ -38,7 +38,7 @@ const unfenced = {
     tryLockDetached campaign runWhileLeading barrier partitions everyCron lockManager.request
     queue.receive queue.consume`,
   "gives something up, which must work after a loss": `
-    close releaseLock revokeLease lock.release lock.giveUp leadership.resign leadership.giveUp lease.revoke
+    close releaseLock revokeLease lock.release leadership.resign leadership.release lease.revoke
     lease.end registration.leave worker.leave barrier.leave`,
   "is fenced by its own lock": `
     leadership.proclaim message.done message.retry fenced.put fenced.delete fenced.txn`,

@@ -56,8 +56,8 @@ interface PublicCall {
 /** An internal method, which takes an error that the client created. */
 const innerOfLease = ["end"];
 
-/** Internal methods, used by the code that commits the transaction. */
-const innerOfTransaction = ["end", "spec"];
+/** An internal method, used by the code that commits the transaction. */
+const innerOfTransaction = ["end"];
 
 let node: ScriptedNode;
 const changes: StateChange[] = [];
@@ -332,8 +332,8 @@ describe("argument validation of public calls", () => {
     expect(methodsOf(message)).toEqual([...Object.keys(messageCalls), "json", "text"].sort());
     expect(methodsOf(barrier)).toEqual(Object.keys(barrierCalls));
     expect(methodsOf(ids)).toEqual(Object.keys(idAllocatorCalls));
-    expect(methodsOf(lock)).toEqual(["giveUp", "release"]);
-    expect(methodsOf(leadership)).toEqual([...Object.keys(leadershipCalls), "giveUp"].sort());
+    expect(methodsOf(lock)).toEqual(["release"]);
+    expect(methodsOf(leadership)).toEqual([...Object.keys(leadershipCalls), "release"].sort());
     expect(methodsOf(compare)).toEqual(Object.keys(compareCalls).sort());
     expect(methodsOf(op)).toEqual(Object.keys(opCalls).sort());
     for (const each of [compare.value("/a"), compare.version("/a")]) {

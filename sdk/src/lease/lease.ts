@@ -24,6 +24,8 @@ import type { Renewer } from "./renewer.js";
  * await quorate.put("/services/web/a", "10.0.0.1:80", { lease });
  */
 export class Lease extends Handle implements AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs = "lease";
   readonly id: number;
   /**
    * The granted TTL in milliseconds. A requested TTL below the server's minimum is raised to that minimum.

@@ -10,6 +10,8 @@ const service = grpcServiceDefinition(SpaceService);
 
 /** Implements {@link Quotas} with unary requests to any available node. */
 export class SpaceClient implements Quotas {
+  /** @internal */
+  static readonly tracedAs = "quota";
   readonly #unary: UnaryRunner;
 
   constructor(unary: UnaryRunner) {

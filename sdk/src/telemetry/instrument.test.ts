@@ -52,6 +52,7 @@ it("records a span for each call with its path and outcome, but never its value"
   expect(told.map(({ name, status }) => [name, status.code])).toEqual([
     ["put", SpanStatusCode.UNSET],
     ["put", SpanStatusCode.ERROR],
+    ["tx.get", SpanStatusCode.UNSET],
     ["transact", SpanStatusCode.UNSET],
   ]);
   expect(told[1]?.attributes).toEqual({
@@ -71,6 +72,7 @@ it("records a span for each call with its path and outcome, but never its value"
   expect(metric?.dataPoints.map(({ attributes }) => attributes["error.type"])).toEqual([
     undefined,
     "COMPARE_FAILED",
+    undefined,
     undefined,
   ]);
 });
@@ -131,4 +133,47 @@ it("tells a lock from a leadership and an idle job, and reports the job's last s
   });
   stop.abort();
   await job;
+});
+
+const finished = () => spans.getFinishedSpans();
+
+it("traces the objects that it returns, with their own paths, and no other client", async () => {
+  await using other = await connect(node.endpoint);
+  await other.queue("/mail").send("first");
+  expect(finished()).toEqual([]);
+  await client.queue("/mail").send("/secret");
+  expect(finished().at(-1)).toMatchObject({ name: "queue.send", attributes: { "quorate.path": "/mail" } });
+  expect(JSON.stringify(finished().map(({ attributes }) => attributes))).not.toContain("secret");
+});
+
+it("gives each delivery of a consumer a trace, which includes its writes", async () => {
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
+  const mail = client.queue("/mail");
+  await mail.send("a");
+  await mail.send("b");
+  spans.reset();
+  await mail.consume(() => client.put("/sent", "1"), { countMax: 2 });
+  const named = (wanted: string) => finished().filter(({ name }) => name === wanted);
+  const runs = named("queue.consume").map((span) => span.spanContext());
+  expect(new Set(runs.map(({ traceId }) => traceId)).size).toBe(2);
+  expect(named("put").map((span) => span.parentSpanContext)).toEqual(runs);
+  expect(named("message.done")).toHaveLength(2);
+});
+
+it("makes a call the parent of its function's spans, but not of what it leaves running", async () => {
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
+  const ended = Promise.withResolvers<void>();
+  const { later } = await client.withLock("/lock", async () => {
+    await client.put("/inside", "1");
+    return { later: ended.promise.then(() => client.put("/later", "1")) };
+  });
+  ended.resolve();
+  await later;
+  const at = (path: string) => finished().findLast(({ attributes }) => attributes["quorate.path"] === path);
+  expect(at("/inside")?.parentSpanContext).toEqual(at("/lock")?.spanContext());
+  expect(at("/later")?.parentSpanContext).toBeUndefined();
+});
+
+it("still tells an async function from a synchronous one", async () => {
+  await expect(client.until("/a", async () => true)).rejects.toThrow("expected a synchronous function");
 });

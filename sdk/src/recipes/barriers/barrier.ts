@@ -35,6 +35,8 @@ import { arrive, withdraw } from "./arrival.js";
  * await round.leave(); // resolves when all three are done
  */
 export class Barrier extends Handle implements AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs = "barrier";
   readonly key: string;
   /** Number of the round: strictly increasing. */
   readonly round: number;

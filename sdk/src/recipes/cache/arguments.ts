@@ -3,7 +3,6 @@ import { argument, call, options } from "../../arguments/call.js";
 import { optionsOf } from "../../arguments/option-reader.js";
 import { callOptions, path } from "../../arguments/parameters.js";
 import {
-  abortSignal,
   durationOrInfinity,
   listener,
   positiveNumber,
@@ -17,7 +16,7 @@ export const cacheOptions = optionsOf<CacheOptions>({
   entriesMax: positiveNumber,
   bytesMax: positiveNumber,
   unservedTimeoutMs: durationOrInfinity,
-  signal: abortSignal,
+  ...callOptions.readers,
 });
 
 /** Validates the option `fallback`, which can be longer than any value. */

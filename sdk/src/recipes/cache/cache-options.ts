@@ -5,10 +5,15 @@ export interface CacheOptions {
   /** Approximate limit on the bytes of its paths and values. Default 64 MiB. */
   readonly bytesMax?: number | undefined;
   /**
-   * Milliseconds after which opening the cache fails if no node serves it. Default 30,000. An open cache
-   * waits indefinitely; see `silentMs`.
+   * Milliseconds after which opening the cache fails if no node serves it. Default 30,000, or a longer
+   * `timeoutMs`. An open cache waits indefinitely; see `silentMs`.
    */
   readonly unservedTimeoutMs?: number | undefined;
+  /**
+   * Milliseconds after which opening the cache fails or uses its `fallback`, even if a node is serving it. It
+   * has no effect on an open cache. Default: no limit.
+   */
+  readonly timeoutMs?: number | undefined;
   /** Aborting this signal cancels opening the cache or, once it is open, closes it with Cancelled. */
   readonly signal?: AbortSignal | undefined;
 }

@@ -8,7 +8,7 @@ import type { CallOptions } from "../../process/call-options.js";
 import { Deadline } from "../../process/deadline.js";
 import { Handle } from "../../process/handle.js";
 import { notifyAll } from "../../process/notify-all.js";
-import { untilDeadline } from "../../process/timeout.js";
+import { untilDeadline, within } from "../../process/timeout.js";
 import { cacheCalls } from "./arguments.js";
 import { CacheIndex, type KeysOf } from "./cache-index.js";
 import type { CacheOptions } from "./cache-options.js";
@@ -39,6 +39,8 @@ interface Waiter {
  * console.log(services.get("/services/api")?.text());
  */
 export class Cache extends Handle implements AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs = "cache";
   readonly #client: CacheSource;
   readonly #path: string;
   /** Aborted with the reason when the cache ends, which also ends its watch. */
@@ -67,10 +69,17 @@ export class Cache extends Handle implements AsyncDisposable {
     hasFallback = false,
   ): Promise<Cache> {
     const cache = new Cache(client, path);
-    await new Promise<void>((resolve, reject) => {
+    const opened = new Promise<void>((resolve, reject) => {
       onAbort(cache.signal, () => reject(cache.signal.reason));
       void cache.#keep(options, hasFallback, resolve);
     });
+    const timeoutMs = hasFallback ? undefined : options.timeoutMs;
+    try {
+      await within(opened, `cache ${path}: not loaded`, { timeoutMs }, Number.POSITIVE_INFINITY);
+    } catch (error) {
+      cache.#end(error);
+      throw error;
+    }
     return cache;
   }
 
@@ -205,13 +214,16 @@ export class Cache extends Handle implements AsyncDisposable {
     if (signal?.aborted) abort();
     const forget = signal === undefined ? undefined : onAbort(signal, abort);
     const limits = { entriesMax, bytesMax };
+    const { timeoutMs } = options;
+    const fallbackMs = options.unservedTimeoutMs ?? FALLBACK_AFTER_MS;
     const unserved = hasFallback
-      ? new Deadline(options.unservedTimeoutMs ?? FALLBACK_AFTER_MS, () => {
+      ? new Deadline(Math.min(fallbackMs, timeoutMs ?? fallbackMs), () => {
           this.#entries ??= new CachedEntries(this.#path, limits);
           opened();
         })
       : undefined;
-    const unservedTimeoutMs = hasFallback ? Number.POSITIVE_INFINITY : options.unservedTimeoutMs;
+    const patientMs = options.unservedTimeoutMs ?? Math.max(timeoutMs ?? 0, bounds.watchUnservedMs);
+    const unservedTimeoutMs = hasFallback ? Number.POSITIVE_INFINITY : patientMs;
     const fed = { limits, unservedTimeoutMs, signal: this.signal, isOpen: () => this.#entries !== undefined };
     try {
       for await (const step of feedSubtree(this.#client, this.#path, fed)) {

@@ -1,13 +1,7 @@
 import { argument, call, options } from "../../arguments/call.js";
 import { optionsOf } from "../../arguments/option-reader.js";
-import {
-  abortSignal,
-  durationOrInfinity,
-  listener,
-  optional,
-  textValue,
-  wholeNumber,
-} from "../../arguments/readers.js";
+import { callOptions } from "../../arguments/parameters.js";
+import { durationOrInfinity, listener, optional, textValue, wholeNumber } from "../../arguments/readers.js";
 import { mutationOptions } from "../../kv/option-readers.js";
 import { fallback } from "../cache/arguments.js";
 import type { ConfigOptions, PublishOptions } from "./config-options.js";
@@ -15,7 +9,7 @@ import { documentValues, jsonSchema } from "./schema-reader.js";
 
 export const configOptions = optionsOf<ConfigOptions>({
   unservedTimeoutMs: durationOrInfinity,
-  signal: abortSignal,
+  ...callOptions.readers,
   fallback,
 });
 const publishOptions = optionsOf<PublishOptions>({

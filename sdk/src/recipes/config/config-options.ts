@@ -2,7 +2,8 @@ import type { MutationOptions } from "../../kv/options.js";
 import type { CacheOptions, FallbackOptions } from "../cache/cache-options.js";
 
 /** Options of `config`. */
-export type ConfigOptions = Pick<CacheOptions, "unservedTimeoutMs" | "signal"> & FallbackOptions;
+export type ConfigOptions = Pick<CacheOptions, "timeoutMs" | "unservedTimeoutMs" | "signal"> &
+  FallbackOptions;
 
 /** Options of `publish` and `rollback`. */
 export interface PublishOptions extends MutationOptions {

@@ -72,6 +72,8 @@ export interface ConfigDifference {
  * console.log(config.documents.limits.requests);
  */
 export class Config<Of extends Schemas> extends Handle implements AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs = "config";
   readonly #client: ConfigClient;
   readonly #cache: Cache;
   readonly #path: string;

@@ -1,5 +1,6 @@
 import { argument, call, options } from "../../arguments/call.js";
 import { fieldsOf, optionsOf } from "../../arguments/option-reader.js";
+import { callOptions } from "../../arguments/parameters.js";
 import {
   callable,
   duration,
@@ -57,6 +58,6 @@ export const discoveredServiceCalls = {
 
 /** Argument validators for the methods of `Registration`. */
 export const registrationCalls = {
-  update: call("update", argument("update", instanceUpdate)),
+  update: call("update", argument("update", instanceUpdate), options(callOptions)),
   leave: call("leave", options(leaveOptions)),
 };

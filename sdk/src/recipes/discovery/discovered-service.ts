@@ -33,6 +33,8 @@ const RETURN_MS = 10_000;
  * if (instance !== undefined) await send(instance.address).catch(() => orders.reportFailure(instance));
  */
 export class DiscoveredService extends Handle implements AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs = "service";
   readonly #service: string;
   readonly #cache: Cache;
   readonly #picker = new Picker(Math.random);

@@ -22,6 +22,8 @@ import { PersistentKey } from "./persistent-key.js";
  * await using registration = await quorate.register("/services/orders", "10.0.0.7:8080");
  */
 export class Registration extends Handle implements AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs = "registration";
   readonly id: string;
   readonly #key: PersistentKey;
   readonly #health: HealthCheck | undefined;
@@ -123,14 +125,18 @@ export class Registration extends Handle implements AsyncDisposable {
 
   /**
    * Updates the instance's details; omitted fields are unchanged. Resolves once the change is written, which
-   * may have to wait for a new session. Rejects with the server's error, or with the reason of `signal`.
+   * may have to wait for a new session, without a limit by default. Rejects with the server's error, or with the
+   * reason of the registration's `signal`. An update that fails, times out or is cancelled is undone.
    */
-  async update(...args: [update: InstanceUpdate]): Promise<void> {
-    const [update] = registrationCalls.update(...args);
+  async update(...args: [update: InstanceUpdate, options?: CallOptions]): Promise<void> {
+    const [update, options] = registrationCalls.update(...args);
+    const action = `update ${this.path}: not written`;
+    throwIfAborted(action, options.signal);
     this.#publish(update);
     const published = this.#details;
     try {
-      await inCall("update", this.#key.written());
+      const written = inCall("update", this.#key.written());
+      await within(written, action, options, Number.POSITIVE_INFINITY, () => this.#key.lastError);
       this.#accepted = published;
     } catch (error) {
       // Revert a rejected update, so that later updates do not include its fields. An update made in the

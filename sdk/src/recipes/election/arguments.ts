@@ -1,5 +1,6 @@
-import { argument, call } from "../../arguments/call.js";
+import { argument, call, options } from "../../arguments/call.js";
 import { optionsOf } from "../../arguments/option-reader.js";
+import { callOptions } from "../../arguments/parameters.js";
 import { abortSignal, durationOrInfinity, textValue } from "../../arguments/readers.js";
 import type { ObserveOptions } from "./observe.js";
 
@@ -10,6 +11,6 @@ export const observeOptions = optionsOf<ObserveOptions>({
 
 /** Argument validators for the methods of `Leadership`. */
 export const leadershipCalls = {
-  proclaim: call("proclaim", argument("value", textValue)),
+  proclaim: call("proclaim", argument("value", textValue), options(callOptions)),
   resign: call("resign"),
 };

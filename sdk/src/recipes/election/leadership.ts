@@ -1,4 +1,5 @@
 import { inCall } from "../../errors/in-call.js";
+import type { CallOptions } from "../../process/call-options.js";
 import { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
 import type { AcquireOptions, WaitListener } from "../ownership/options.js";
@@ -16,6 +17,8 @@ export interface CampaignOptions extends AcquireOptions, WaitListener {}
  * await quorate.put("/schedule", "…", { fence: leadership });
  */
 export class Leadership extends Held {
+  /** @internal */
+  static override readonly tracedAs = "leadership";
   readonly #client: QueueClient;
 
   private constructor(client: QueueClient, contender: Contender) {
@@ -37,13 +40,16 @@ export class Leadership extends Held {
   }
 
   /** Announces a new value to observers. Throws Fenced when the leadership was lost. */
-  async proclaim(...args: [value: string]): Promise<void> {
-    const [announced] = leadershipCalls.proclaim(...args);
-    await inCall("proclaim", this.#client.put(this.path, announced, { lease: "session", fence: this }));
+  async proclaim(...args: [value: string, options?: CallOptions]): Promise<void> {
+    const [announced, options] = leadershipCalls.proclaim(...args);
+    await inCall(
+      "proclaim",
+      this.#client.put(this.path, announced, { ...options, lease: "session", fence: this }),
+    );
   }
 
   /** Gives up the leadership. Resolves when the next candidate can take over. */
   resign(): Promise<void> {
-    return this.giveUp();
+    return super.release();
   }
 }

@@ -34,7 +34,7 @@ export class Lock extends Held {
   }
 
   /** Releases the lock. Resolves when the next waiter can acquire it. */
-  release(): Promise<void> {
-    return this.giveUp();
+  override release(): Promise<void> {
+    return super.release();
   }
 }

@@ -20,6 +20,8 @@ import { acquireInOrder } from "./ordered-acquisition.js";
  * await quorate.put("/transfers/7", "done", { fence: locks });
  */
 export class MultiLock extends Handle implements JointOwnership, AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs = "locks";
   /** The locks, in key order. */
   readonly locks: readonly Lock[];
   /** Reading the locks' signals checks the session's clock. */

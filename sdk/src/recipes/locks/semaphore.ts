@@ -11,6 +11,8 @@ import type { QueueClient } from "../ownership/queue-client.js";
  * await using permit = await quorate.semaphore("/semaphores/db", 5);
  */
 export class Permit extends Held {
+  /** @internal */
+  static override readonly tracedAs = "permit";
   /** Waits for a permit; see `Quorate.semaphore`. With `onlyIfFree`, rejects with Taken instead. */
   static async acquire(
     client: QueueClient,
@@ -26,7 +28,7 @@ export class Permit extends Held {
   }
 
   /** Releases the permit. Resolves when the next waiter can acquire it. */
-  release(): Promise<void> {
-    return this.giveUp();
+  override release(): Promise<void> {
+    return super.release();
   }
 }

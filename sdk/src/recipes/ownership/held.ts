@@ -5,6 +5,8 @@ import { noteRelease } from "./run.js";
 
 /** The base class of locks and leaderships: an ownership that has been acquired and can be released. */
 export abstract class Held extends Handle implements Ownership, AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs: string = "lock";
   readonly #contender: Contender;
 
   protected constructor(contender: Contender) {
@@ -69,13 +71,13 @@ export abstract class Held extends Handle implements Ownership, AsyncDisposable 
   }
 
   /** Releases the ownership. Resolves when the next waiter can acquire it. */
-  protected giveUp(): Promise<void> {
+  protected release(): Promise<void> {
     noteRelease(this);
     return this.#contender.release();
   }
 
   /** Releases the ownership at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.giveUp();
+    return this.release();
   }
 }

@@ -47,6 +47,8 @@ interface WorkerParts {
  * });
  */
 export class PartitionWorker extends Handle implements AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs = "partitions";
   readonly id: string;
   readonly #parts: WorkerParts;
   readonly #runs: PartitionRuns;

@@ -49,6 +49,8 @@ const COUNT_PAGE_NODES = 10_000;
  * await mail.consume(async (signal, message) => deliver(message.text(), { signal }));
  */
 export class MessageQueue extends Handle {
+  /** @internal */
+  static readonly tracedAs = "queue";
   readonly #client: MessageClient;
   readonly #sessions: SessionSource;
   /** Due times use the servers' clocks, so that a wrong clock on the sender does not affect delivery. */

@@ -50,6 +50,8 @@ export function isRetryRequested(message: Message): boolean {
  * await message.done();
  */
 export class Message extends Handle implements Ownership, AsyncDisposable {
+  /** @internal */
+  static readonly tracedAs = "message";
   readonly #client: QueueClient;
   readonly #paths: QueuePaths;
   readonly #claim: Claim;

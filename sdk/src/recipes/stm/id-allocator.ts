@@ -27,6 +27,8 @@ type IdClient = TransactionClient & { readonly historyId: string | undefined };
  * const id = await orderIds.next();
  */
 export class IdAllocator extends Handle {
+  /** @internal */
+  static readonly tracedAs = "ids";
   readonly key: string;
   readonly #client: IdClient;
   readonly #block: number;

@@ -37,6 +37,8 @@ interface Write {
  * commit.
  */
 export class Transaction extends Handle {
+  /** @internal */
+  static readonly tracedAs = "tx";
   readonly #client: TransactionClient;
   readonly #options: () => ReadOptions;
   /** The snapshot that all reads use. Undefined before the first read. */
@@ -124,11 +126,9 @@ export class Transaction extends Handle {
    * those keys again. Returns undefined if there are no writes, since reads from one snapshot need no
    * validation. Rejects with the error of the first failed read, even if the application caught it.
    */
-  async spec(): Promise<TxnSpec | undefined> {
-    const read = await Promise.all(
-      [...this.#reads].map(async ([path, entry]) => [path, await entry] as const),
-    );
-    const then = [...[...this.#writes.values()].map(({ operation }) => operation), ...this.#added];
+  static async spec(tx: Transaction): Promise<TxnSpec | undefined> {
+    const read = await Promise.all([...tx.#reads].map(async ([path, entry]) => [path, await entry] as const));
+    const then = [...[...tx.#writes.values()].map(({ operation }) => operation), ...tx.#added];
     if (then.length === 0) return undefined;
     return {
       compares: read.map(([path, entry]) => compare.modRevision(path).equals(entry?.modRevision ?? 0)),

@@ -78,6 +78,8 @@ interface ManagerClient {
  * await locks.request("catalogue", (lock) => quorate.put("/catalogue", "new", { fence: lock }));
  */
 export class LockManager {
+  /** @internal */
+  static readonly tracedAs = "lockManager";
   readonly #client: ManagerClient;
   readonly #directory: string;
   /** The changes of queues that are not confirmed yet. Reads do not wait for them, but `query` must. */
