@@ -160,8 +160,6 @@ it.each(Object.entries(samples))(
     );
     for (const method of methods) {
       const name = `${type}.${method}`;
-      // Only the client calls this one.
-      if (name === "Lease.end") continue;
       const object = await create(client, `/${method}`);
       spans.reset();
       const isCall = await tryCall(object, method, name);

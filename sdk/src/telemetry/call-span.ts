@@ -41,9 +41,10 @@ export class CallSpan implements Context {
     this.#about = { "db.system.name": "quorate", "db.operation.name": name };
     this.#name = name;
     this.#path = path;
-    // Refer to no other call, or calls that each start the next would form an endless chain.
-    const active = context.active();
-    this.#outer = active instanceof CallSpan ? active.start() : active;
+    // Look through other calls, or calls that each start the next would form an endless chain.
+    let active = context.active();
+    while (active instanceof CallSpan && active.#current !== undefined) active = active.#current;
+    this.#outer = active;
   }
 
   getValue(key: symbol): unknown {
