@@ -89,6 +89,28 @@ it("a recovered node does not serve beside another one, except as a drill in a s
   expect(await succeeds(cluster.admin("get", "/a", ...at("n2")))).toContain("saved");
 });
 
+it("a node warns when it discards a newer snapshot than the one that started the cluster", async () => {
+  await using mixed = await InitCluster.serving(3);
+  for (const name of ["n1", "n2"]) {
+    await succeeds(mixed.admin("put", "/a", name));
+    await succeeds(mixed.admin("snapshot", "save", mixed.path(`${name}.snapshot`)));
+  }
+  await Promise.all(mixed.names.map((name) => mixed.stop(name)));
+  for (const name of ["n1", "n2"]) {
+    const place = [
+      "--to",
+      mixed.path(name, "data"),
+      "--name",
+      name,
+      "--peer-address",
+      mixed.address(name, "peer"),
+    ];
+    await succeeds(cli(["snapshot", "restore", mixed.path(`${name}.snapshot`), "--in-place", ...place]));
+  }
+  mixed.start("n1");
+  await mixed.start("n2").says(/discarding this node's snapshot of revision \d+: .* of revision \d+/);
+});
+
 it("nodes that were left with the old data exit, instead of serving beside the restored one", async () => {
   await using left = await InitCluster.serving(3);
   const snapshot = left.path("saved.snapshot");

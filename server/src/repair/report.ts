@@ -86,6 +86,8 @@ export interface RecoveryRecord {
   readonly history: string | null;
   /** The last log entry in the recovered data. */
   readonly last: { readonly term: number; readonly index: number };
+  /** The revision of the snapshot file, if the data came from one. */
+  readonly revision?: number;
   /** The names of the abandoned members. */
   readonly members: readonly string[];
 }

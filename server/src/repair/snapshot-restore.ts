@@ -42,13 +42,15 @@ export async function restoreSnapshot(
         const { appliedTerm: term, appliedIndex: index, configuration } = image.meta;
         const members = configuration.length === 0 ? [] : decodeConfiguration(configuration).members;
         const machine = withDamageDetection(options.from, () => StateMachine.restore(image, store));
-        const revision = machine.revision + (options.raisedBy ?? RAISED_BY);
+        const saved = machine.revision;
+        const revision = saved + (options.raisedBy ?? RAISED_BY);
         const begin = renew(machine, { lastTerm: term, revision });
         store.write(machine.takeDelta());
         store.sync();
         const record = {
           ...{ time: new Date().toISOString(), from: options.from, member, memberId: "", clusterId: "" },
           ...{ history, last: { term, index }, members: members.map(({ name }) => name) },
+          revision: saved,
         };
         return {
           begin,

@@ -31,6 +31,9 @@ export function readDiscoverRequest(r: WireReader, end: number): DiscoverRequest
 
 export function writeDiscoverResponse(w: WireWriter, m: Written<DiscoverResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.snapshotRevision != 0) {
+    w.uint64(m.snapshotRevision, 96);
+  }
   for (let i = m.continues.length - 1; i >= 0; i--) {
     w.string(m.continues[i]!, 90);
   }
@@ -82,6 +85,7 @@ export function readDiscoverResponse(r: WireReader, end: number): DiscoverRespon
     start: "",
     restored: false,
     continues: [],
+    snapshotRevision: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -117,6 +121,9 @@ export function readDiscoverResponse(r: WireReader, end: number): DiscoverRespon
         break;
       case 90:
         m.continues.push(r.string(end));
+        break;
+      case 96:
+        m.snapshotRevision = r.uint64();
         break;
       default:
         r.leave();
