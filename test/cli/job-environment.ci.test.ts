@@ -135,26 +135,34 @@ describe.runIf(isInstalled("script"))("on a terminal, a job with redirected inpu
 });
 
 describe.runIf(canDropKill())("a step of another user", () => {
+  const stops = {
+    "gets SIGTERM": ({ quorate }) => process.kill(quorate, "SIGTERM"),
+    "loses its guardian": ({ guardian }) => process.kill(guardian, "SIGKILL"),
+    "gets Ctrl-C": ({ holder }) => holder.type("\x03"),
+  };
+
   it.for([
-    ["quorate gets SIGTERM", false, ({ quorate }) => process.kill(quorate, "SIGTERM")],
-    ["the guardian is killed", false, ({ guardian }) => process.kill(guardian, "SIGKILL")],
-    ...(isInstalled("script") ? [["Ctrl-C ends its script", true, ({ holder }) => holder.type("\x03")]] : []),
-  ])("keeps the lock until it ends, when %s", async ([, onTerminal, stop]) => {
-    writeFileSync(
-      join(folder, "job.sh"),
-      `${AS_NOBODY} sh -c 'trap "" INT; echo "guardian $0 step $$ "; exec sleep 600' $PPID & wait`,
-    );
-    const line = `echo pid $$; exec ${WITHOUT_KILL} ${QUORATE} lock /migrate --kill-grace 100ms -- sh job.sh`;
-    const holder = start(line, { onTerminal });
-    const pids = await holder.prints(/pid (\d+)\s+guardian (\d+) step (\d+) /);
-    const [quorate, guardian, step] = pids.slice(1).map(Number);
-    onTestFinished(() => void (isAlive(step) && process.kill(step, "SIGKILL")));
-    stop({ holder, quorate, guardian });
-    await holder.prints(new RegExp(`not permitted to signal process ${step} `));
+    ["lock /migrate", "gets SIGTERM"],
+    ["cron /nightly '* * * * * *'", "gets SIGTERM"],
+    ["queue consume /steps", "gets SIGTERM"],
+    ["lock /migrate", "loses its guardian"],
+    ...(isInstalled("script") ? [["lock /migrate", "gets Ctrl-C"]] : []),
+  ])("keeps the lock until it ends, when %s %s", async ([command, stop]) => {
+    await client.queue("/steps").send("task");
+    const step = `sh -c 'trap "" INT; echo "guardian $0 step $$ of $1 "; exec sleep 600' $PPID $QUORATE_LOCK_KEY`;
+    writeFileSync(join(folder, "job.sh"), `${AS_NOBODY} ${step} & wait`);
+    const line = `echo pid $$; exec ${WITHOUT_KILL} ${QUORATE} ${command} --kill-grace 100ms -- sh job.sh`;
+    const holder = start(line, { onTerminal: stop === "gets Ctrl-C" });
+    const printed = await holder.prints(/pid (\d+)\s+guardian (\d+) step (\d+) of (\S+) /);
+    const [quorate, guardian, pid] = printed.slice(1, 4).map(Number);
+    onTestFinished(() => void (isAlive(pid) && process.kill(pid, "SIGKILL")));
+    const isHeld = async () => (await client.list(printed[4])).nodes.some(({ entry }) => entry?.lease > 0);
+    stops[stop]({ holder, quorate, guardian });
+    await holder.prints(new RegExp(`not permitted to signal process ${pid} `));
     await sleep(1_000);
-    expect(await client.tryLock("/migrate")).toBeUndefined();
-    process.kill(step, "SIGKILL");
+    expect(await isHeld()).toBe(true);
+    process.kill(pid, "SIGKILL");
     expect((await holder.ended).output.match(/not permitted/g)).toHaveLength(1);
-    await client.withLock("/migrate", () => undefined);
+    await eventually(async () => !(await isHeld()));
   });
 });

@@ -56,8 +56,8 @@ interface PublicCall {
 /** An internal method, which takes an error that the client created. */
 const innerOfLease = ["end"];
 
-/** An internal method, used by the code that commits the transaction. */
-const innerOfTransaction = ["end"];
+/** Internal methods, used by the code that commits the transaction. */
+const innerOfTransaction = ["end", "spec"];
 
 let node: ScriptedNode;
 const changes: StateChange[] = [];

@@ -89,7 +89,7 @@ const endless = ["watch", "observe", "runWhileLocked", "runWhileLeading", "every
 const withoutOptions = {
   "gives something up, which must not be cancelled":
     /\.(close|release|resign)$|^(Registration|PartitionWorker)\.leave$/,
-  "has those of its transaction": /^Transaction\.get$/,
+  "has those of its transaction": /^Transaction\./,
   "follows the Web Locks standard": /^LockManager\./,
 };
 

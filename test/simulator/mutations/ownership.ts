@@ -70,8 +70,8 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/election/leadership.ts",
-        find: '{ lease: "session", fence: this }',
-        replace: '{ lease: "session" }',
+        find: 'lease: "session", fence: this }',
+        replace: 'lease: "session" }',
       },
     ],
   },

@@ -76,7 +76,8 @@ export async function transact<Result>(
         const running = place.isQueueHead ? runMarked(QUEUE_HEAD, () => work(tx)) : resultOf(work, tx);
         const result = await untilDeadline(running, txnDeadline.leftMs + READ_GRACE_MS, late, stop);
         tx.end();
-        const spec = await Transaction.spec(tx);
+        // Through the class, because the object's own methods may be traced as calls of the application.
+        const spec = await Transaction.prototype.spec.call(tx);
         if (spec === undefined) return result;
         // Nothing has been written yet, so it is safe to abort.
         stop.throwIfAborted();

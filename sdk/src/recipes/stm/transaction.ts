@@ -126,9 +126,11 @@ export class Transaction extends Handle {
    * those keys again. Returns undefined if there are no writes, since reads from one snapshot need no
    * validation. Rejects with the error of the first failed read, even if the application caught it.
    */
-  static async spec(tx: Transaction): Promise<TxnSpec | undefined> {
-    const read = await Promise.all([...tx.#reads].map(async ([path, entry]) => [path, await entry] as const));
-    const then = [...[...tx.#writes.values()].map(({ operation }) => operation), ...tx.#added];
+  async spec(): Promise<TxnSpec | undefined> {
+    const read = await Promise.all(
+      [...this.#reads].map(async ([path, entry]) => [path, await entry] as const),
+    );
+    const then = [...[...this.#writes.values()].map(({ operation }) => operation), ...this.#added];
     if (then.length === 0) return undefined;
     return {
       compares: read.map(([path, entry]) => compare.modRevision(path).equals(entry?.modRevision ?? 0)),
