@@ -61,10 +61,13 @@ export class EarlyStop {
   #postpone(renewedMs: number): void {
     this.deadlineMs = renewedMs + this.#silenceMs;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
-      this.end();
-      this.#overdue.abort(this.reason);
-    }, this.deadlineMs - machineTimeMs());
+    this.#timer = setTimeout(
+      () => {
+        this.end();
+        this.#overdue.abort(this.reason);
+      },
+      Math.max(0, this.deadlineMs - machineTimeMs()),
+    );
     this.onPostponed?.();
   }
 }

@@ -4,6 +4,7 @@
 // session. It exits once the channel is closed and the command has ended.
 import { CommandProcesses } from "./command-processes.js";
 import "@quorate/common/debugger-signal";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { startProgram } from "../../programs/start-program.js";
 import { forwardedSignals, isEndingSignal, terminalSignals } from "../../signals/signals.js";
 import { type GuardianMessage, type GuardianOrder, type Job, machineTimeMs } from "./guardian-message.js";
@@ -56,7 +57,9 @@ class Supervision {
     sendToParent({ kind: "started", pid: child.pid, marker });
     this.setDeadline(deadlineMs);
     child.once("exit", async (code, signal) => {
-      if (this.#isEnding) await this.#endDescendants();
+      // Ctrl-C may end the command before this process has noticed that signal.
+      await nextIteration();
+      if (this.#isEnding || (onTerminal && signal === "SIGINT")) await this.#endDescendants();
       this.#finish({ kind: "ended", code, signal });
     });
   }
@@ -86,15 +89,18 @@ class Supervision {
   setDeadline(atMs: number): void {
     this.#deadlineMs = atMs;
     clearTimeout(this.#deadlineTimer);
-    this.#deadlineTimer = setTimeout(() => {
-      sendToParent({ kind: "overdue" });
-      this.stop("SIGTERM");
-    }, atMs - machineTimeMs());
+    this.#deadlineTimer = setTimeout(
+      () => {
+        sendToParent({ kind: "overdue" });
+        this.stop("SIGTERM");
+      },
+      Math.max(0, atMs - machineTimeMs()),
+    );
   }
 
   #killAfterGrace(): void {
     const leftMs = Math.min(0, this.#deadlineMs - machineTimeMs()) + this.#job.graceMs;
-    this.#killTimer ??= setTimeout(() => this.#processes?.signal("SIGKILL"), leftMs);
+    this.#killTimer ??= setTimeout(() => this.#processes?.signal("SIGKILL"), Math.max(0, leftMs));
   }
 
   /** A script usually ends at a signal before its children do, and they must not run without the lock. */
