@@ -31,7 +31,7 @@ function operation(f: string, key: string, value: unknown): object[] {
   ];
 }
 const register = (text: string, more: Partial<CheckRequest> = {}, options: FileCheckOptions = {}) =>
-  checkFile({ file: file(text), model: { name: "register" }, ...more }, { threads: 2, ...options });
+  checkFile({ file: file(text), model: { name: "register" }, ...more }, options);
 
 /** A history too hard to search: many concurrent swaps on few values, followed by an impossible read. */
 function hardHistory(): string {
@@ -52,8 +52,8 @@ function hardHistory(): string {
   );
 }
 
-describe("a file checked in threads", () => {
-  test("a history checked on several threads is ok if all keys are, and each key is counted once", async () => {
+describe("a file", () => {
+  test("a history is ok if all keys are, and each key is counted once", async () => {
     const keys = Array.from({ length: 9 }, (_, key) => `k${key}`);
     const events = keys.flatMap((key) => [...operation("write", key, 1), ...operation("read", key, 1)]);
     expect(await register(lines(...events))).toMatchObject({
@@ -92,7 +92,7 @@ describe("a file checked in threads", () => {
     }
   });
 
-  test("a read in one thread's keys is evidence for the whole history", async () => {
+  test("a read of one key is evidence for the whole history", async () => {
     const writes = [..."ab"].flatMap((key) => operation("write", key, 1));
     expect((await register(lines(...writes))).verdict).toBe("unknown");
     for (const key of "ab")

@@ -1,8 +1,8 @@
 import { getHeapStatistics } from "node:v8";
 import { parentPort, workerData } from "node:worker_threads";
-import type { CheckRequest, Progress } from "./reading.js";
+import { checkTexts, isInputProblem } from "./history-check.js";
+import { type CheckRequest, type Progress, textsOf } from "./reading.js";
 import type { CheckReport } from "./report.js";
-import { checkShare, isInputProblem, type Share } from "./share.js";
 import { importModel } from "./user-module.js";
 
 /** Interval between progress messages, in milliseconds. */
@@ -17,7 +17,6 @@ const HEAP_SHARE_MAX = 0.6;
 /** The data passed to a worker thread at startup. */
 export interface WorkerTask {
   readonly request: CheckRequest;
-  readonly share: Share;
   /** The time limit of the check in milliseconds; unlimited by default. */
   readonly timeLimitMs?: number | undefined;
   /** Memory for its searches, in 32-bit words. */
@@ -33,12 +32,12 @@ export type WorkerMessage =
   /** The input cannot be used. */
   | { readonly kind: "refused"; readonly message: string };
 
-async function perform({ request, share, timeLimitMs, cacheWordsMax }: WorkerTask): Promise<WorkerMessage> {
+async function perform({ request, timeLimitMs, cacheWordsMax }: WorkerTask): Promise<WorkerMessage> {
   const startedAt = performance.now();
   let reportedAt = startedAt;
   try {
     const { name, module } = request.model;
-    const report = checkShare(request, share, {
+    const report = checkTexts(textsOf(request), request, {
       custom: name === "custom" && module !== undefined ? await importModel(module) : undefined,
       cacheWordsMax,
       isMemoryFull,

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type CustomModel, check, type HistoryEvent, type ModelChoice, type ModelName } from "../index.js";
-import { mergeReports } from "./report.js";
-import { ALL_KEYS, checkTexts } from "./share.js";
+import { checkTexts } from "./history-check.js";
 
 /** Sequential calls, each with its function, its argument and the fields of its completion. */
 function calls(...all: [f: string, value: unknown, completion?: object][]): HistoryEvent[] {
@@ -65,17 +64,14 @@ describe("the evidence for ok", () => {
     expect(verdictOf(threw, { output: 2 })).toBe("illegal");
   });
 
-  test.each([1, 2, 3])("ok names the keys that nothing observed, in %i threads", (count) => {
+  test("ok names the keys that nothing observed", () => {
     const lines = [
       ...["a", "b", "c"].map((key) => ({ f: "write", key, input: 1, call: 1, return: 2 })),
       { f: "read", key: "/a", output: null, call: 3, return: 4 },
       { f: "read", key: "b", call: 3 },
       { f: "read", key: "c", output: 1, call: 3, return: 4 },
     ].map((record) => JSON.stringify(record));
-    const shares = Array.from({ length: count }, (_, index) =>
-      checkTexts([{ lines }], { model: { name: "register" } }, { index, count }, {}),
-    );
-    expect(mergeReports(shares, 0)).toMatchObject({
+    expect(checkTexts([{ lines }], { model: { name: "register" } })).toMatchObject({
       verdict: "ok",
       explanation: expect.stringMatching(/^hint: nothing observed 2 keys, such as key "[ab]"/m),
     });
@@ -141,12 +137,7 @@ describe("a lock", () => {
 
 describe("the fields of a history", () => {
   const records = (...rows: object[]) =>
-    checkTexts(
-      [{ lines: rows.map((row) => JSON.stringify(row)) }],
-      { model: { name: "register" } },
-      ALL_KEYS,
-      {},
-    );
+    checkTexts([{ lines: rows.map((row) => JSON.stringify(row)) }], { model: { name: "register" } });
 
   test("output is the result if value repeats the argument", () => {
     const read = (output: number) => calls(["write", 1], ["read", null, { value: null, output }]);
@@ -157,9 +148,7 @@ describe("the fields of a history", () => {
   test("output needs no key of its own beside an independent value", () => {
     const history = calls(["write", ["k", 1]], ["read", ["k", null], { value: ["k", null], output: 1 }]);
     const texts = [{ lines: history.map((event) => JSON.stringify(event)) }];
-    expect(checkTexts(texts, { model: { name: "register" }, independent: true }, ALL_KEYS, {}).verdict).toBe(
-      "ok",
-    );
+    expect(checkTexts(texts, { model: { name: "register" }, independent: true }).verdict).toBe("ok");
   });
 
   test.each<[ModelName, HistoryEvent[], string]>([
@@ -207,7 +196,7 @@ describe("the fields of a history", () => {
   });
 
   test.each([[[]], [["[]"]], [["[ ]"]]])("the lines %j are reported as an empty history", (lines) => {
-    expect(() => checkTexts([{ lines }], { model: { name: "register" } }, ALL_KEYS, {})).toThrow(
+    expect(() => checkTexts([{ lines }], { model: { name: "register" } })).toThrow(
       "line 1: expected a history, found no operation",
     );
   });

@@ -1,11 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { NOT_TEXT } from "#common/line-decoder";
+import { checkTexts } from "./history-check.js";
 import type { CheckSettings } from "./reading.js";
-import { ALL_KEYS, checkTexts } from "./share.js";
 
 const register: CheckSettings = { model: { name: "register" } };
-const check = (text: string, settings = register) =>
-  checkTexts([{ lines: text.split("\n") }], settings, ALL_KEYS, {});
+const check = (text: string, settings = register) => checkTexts([{ lines: text.split("\n") }], settings);
 const json = (...objects: object[]): string[] => objects.map((object) => JSON.stringify(object));
 const call = (f: string, value: unknown, completion: object = {}, process: unknown = 0): object[] => [
   { process, type: "invoke", f, value },
@@ -91,8 +90,6 @@ describe("operations with call and return times", () => {
     checkTexts(
       files.map((record, at) => ({ name: `client-${at}`, lines: json(record) })),
       register,
-      ALL_KEYS,
-      {},
     );
 
   it.each([

@@ -4,7 +4,7 @@ import type { HistoryText } from "../history/event-reader.js";
 import type { HistoryReader } from "../history/operations.js";
 import { readLines } from "./lines.js";
 import type { ModelChoice } from "./model-choice.js";
-import type { CheckReport } from "./report.js";
+import type { Findings } from "./report.js";
 
 /** What to check, as plain data. */
 export interface CheckRequest {
@@ -59,8 +59,7 @@ export function readInto<Call>(
   texts: readonly HistoryText[],
   { model }: CheckSettings,
   { shouldStop, progress }: ReadingOptions,
-): CheckReport | undefined {
-  const startedAt = performance.now();
+): Findings | undefined {
   const isComplete = events.read(texts, () => {
     progress?.({ lines: events.lines, decided: 0, partitions: 0 });
     return shouldStop?.() === true;
@@ -74,6 +73,5 @@ export function readInto<Call>(
     indeterminate: 0,
     partitions: 0,
     undecided: [],
-    durationMs: Math.round(performance.now() - startedAt),
   };
 }

@@ -42,23 +42,19 @@ export interface CheckReport {
   readonly undecided?: readonly string[];
 }
 
-/**
- * Merges the reports of several threads, each about its own partitions. The verdict is `ok` only with
- * evidence, and the explanation states the outcomes.
- */
-export function mergeReports(reports: readonly CheckReport[], durationMs: number): CheckReport {
-  const report = { ...mergeVerdicts(reports), ...totalsOf(reports), durationMs };
-  const { outcomes, verdict, model, operations, partitions } = report;
+/** A report before its evidence is weighed. */
+export type Findings = Omit<CheckReport, "durationMs">;
+
+/** Adds the outcomes to the explanation. The verdict stays `ok` only with evidence. */
+export function withEvidence(report: Findings): Findings {
+  const { outcomes, verdict, model } = report;
   if (outcomes === undefined) return report;
   const lack = verdict === "ok" ? lackOfEvidence(outcomes, model === "custom") : undefined;
   if (lack !== undefined) {
     const lines = [`unknown: ${lack}, so the history proves nothing`, ...describeOutcomes(outcomes)];
     return { ...report, verdict: "unknown", explanation: lines.join("\n"), undecided: [] };
   }
-  const lines =
-    verdict === "ok" && reports.length > 1
-      ? [`ok: linearizable (${count(operations, "operation")}, ${count(partitions, "partition")})`]
-      : report.explanation.split("\n");
+  const lines = report.explanation.split("\n");
   const isHint = (line: string): boolean => line.startsWith("hint: ");
   const hints = new Set(lines.filter(isHint));
   if (verdict === "ok" && outcomes.unobserved !== undefined) {
@@ -70,33 +66,6 @@ export function mergeReports(reports: readonly CheckReport[], durationMs: number
   }
   const explanation = [...lines.filter((line) => !isHint(line)), ...describeOutcomes(outcomes), ...hints];
   return { ...report, explanation: explanation.join("\n") };
-}
-
-function mergeVerdicts(reports: readonly CheckReport[]): CheckReport {
-  const first = reports.find(({ notes }) => notes !== undefined) ?? reports[0];
-  if (first === undefined) throw new Error("no report to merge");
-  const illegal = reports.find(({ verdict }) => verdict === "illegal");
-  const unknown = reports.filter(({ verdict }) => verdict === "unknown");
-  if (illegal !== undefined || unknown.length === 0) return illegal ?? first;
-  const explanation = unknown.map((report) => report.explanation).join("\n");
-  const undecided = unknown.flatMap((report) => report.undecided ?? []);
-  return { ...first, verdict: "unknown", explanation, undecided };
-}
-
-/** Each thread reads and counts all operations, but judges only its own partitions. */
-function totalsOf(
-  reports: readonly CheckReport[],
-): Pick<CheckReport, "operations" | "indeterminate" | "partitions" | "outcomes"> {
-  const outcomes = reports.find((report) => report.outcomes !== undefined)?.outcomes;
-  const observations = reports.reduce((sum, report) => sum + (report.outcomes?.observations ?? 0), 0);
-  const parts = reports.flatMap((report) => report.outcomes?.unobserved ?? []);
-  const unobserved = parts[0] && { ...parts[0], count: parts.reduce((sum, part) => sum + part.count, 0) };
-  return {
-    operations: Math.max(...reports.map(({ operations }) => operations)),
-    indeterminate: Math.max(...reports.map(({ indeterminate }) => indeterminate)),
-    partitions: reports.reduce((sum, { partitions }) => sum + partitions, 0),
-    ...(outcomes && { outcomes: { ...outcomes, observations, ...(unobserved && { unobserved }) } }),
-  };
 }
 
 /** Builds the `notes` field of a report. */

@@ -10,7 +10,7 @@ import { outcomesOf } from "./evidence.js";
 import { InputError, invalidArgument } from "./input-error.js";
 import { type ModelChoice, signatureOf } from "./model-choice.js";
 import { type CheckSettings, type ReadingOptions, readInto } from "./reading.js";
-import { type CheckReport, count, notesOf } from "./report.js";
+import { count, type Findings, notesOf } from "./report.js";
 import { explainAnomalies, reportAnomalies } from "./transaction-report.js";
 
 /** What a history is called that satisfies a level. */
@@ -21,13 +21,12 @@ const TITLES: Readonly<Record<Isolation, string>> = {
   "strict-serializable": "strictly serializable",
 };
 
-/** Reads a history of transactions on lists and looks for anomalies. Throws as `checkShare` does. */
+/** Reads a history of transactions on lists and looks for anomalies. Throws as `checkTexts` does. */
 export function checkTransactions(
   texts: readonly HistoryText[],
   request: CheckSettings,
   options: ReadingOptions,
-): CheckReport {
-  const startedAt = performance.now();
+): Findings {
   const { dialect, independent, model } = request;
   const isolation = isolationOf(model);
   const logs = new ListLogs();
@@ -43,7 +42,7 @@ export function checkTransactions(
   const anomalies = reportAnomalies(findAnomalies(operations, logs, isolation), history);
   const isOk = anomalies.length === 0;
   const lines = isOk
-    ? [`ok: ${TITLES[isolation]} (${count(history.count, "transaction")})`]
+    ? [`ok: ${TITLES[isolation]} (${count(operations.length, "transaction")})`]
     : [explainAnomalies(anomalies)];
   if (!isOk) {
     const weaker = ISOLATION_LEVELS.findLast(
@@ -70,13 +69,12 @@ export function checkTransactions(
     verdict: isOk ? "ok" : "illegal",
     explanation: lines.join("\n"),
     model: model.name,
-    operations: history.count,
+    operations: operations.length,
     indeterminate: history.indeterminate,
     outcomes: outcomesOf(history.functions, operations.filter(({ call }) => call.steps.some(isRead)).length),
     partitions: 1,
     ...notesOf(history.notes),
     ...(isOk ? {} : { anomalies }),
-    durationMs: Math.round(performance.now() - startedAt),
   };
 }
 

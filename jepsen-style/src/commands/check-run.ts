@@ -123,7 +123,7 @@ function modelOf(name: string): ModelChoice {
 }
 
 /**
- * Copies the input to a file, since each thread reads it separately. Rejects with InputError if the input
+ * Copies the input to a file, since the check and the report each read it. Rejects with InputError if the input
  * does not end in time.
  */
 async function withCopy<Result>(

@@ -90,10 +90,10 @@ describe("histories from other tools", () => {
   });
 
   test("skips discarded EDN forms and nemesis events", () => {
-    expect(read([...stale.slice(0, 2), `#_ ${stale[3]}`].join("\n")).count).toBe(1);
+    expect(read([...stale.slice(0, 2), `#_ ${stale[3]}`].join("\n")).operations.length).toBe(1);
     const nemesis = '{"process":"nemesis","type":"info","f":"start","value":null}';
     const write = ["invoke", "ok"].map((type) => `{"process":0,"type":"${type}","f":"write","value":1}`);
-    expect(read([nemesis, ...write].join("\n")).count).toBe(1);
+    expect(read([nemesis, ...write].join("\n")).operations.length).toBe(1);
   });
 
   test("distinguishes integers beyond double precision from strings that look like them", () => {
@@ -123,7 +123,7 @@ describe("porcupine's log format", () => {
       log("2 :invoke :read nil", "2 :ok :read 2 :hint 7"),
     ].join("\n");
     expect(verdict(text)).toBe("ok");
-    expect(read(text)).toMatchObject({ count: 3, indeterminate: 1 });
+    expect(read(text)).toMatchObject({ operations: { length: 3 }, indeterminate: 1 });
   });
 
   test("reads Jepsen's log format since 2018, Windows line endings, and history.txt", () => {

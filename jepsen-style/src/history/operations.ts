@@ -39,15 +39,10 @@ export interface History<Call> {
   readonly operations: readonly Operation<Call>[];
   /** Returns the location of an operation in the history file. */
   originOf(operation: Operation<Call>): Origin;
-  /**
-   * The number of operations that did or may have taken effect, including those on keys that `wants`
-   * excludes.
-   */
-  readonly count: number;
   /** The number of operations with an unknown outcome. */
   readonly indeterminate: number;
   readonly notes: Notes;
-  /** The outcomes of all operations, including failed ones and those that `wants` excludes. */
+  /** The outcomes of all operations, including failed ones. */
   readonly functions: readonly FunctionOutcomes[];
   /** Whether no invocation has a key, and every argument could be a pair of a key and a value. */
   readonly looksIndependent: boolean;
@@ -62,11 +57,6 @@ export interface ReadOptions {
    * the file marks them.
    */
   readonly independent?: boolean | undefined;
-  /**
-   * Selects the keys whose operations are kept; by default all. Other operations are still parsed and
-   * validated.
-   */
-  readonly wants?: (key: number | string | undefined) => boolean;
   /** Returns what a function takes and returns. By default, all of that is left to the decoder. */
   readonly signatureOf?: (f: string) => Signature;
 }
@@ -84,7 +74,6 @@ export class HistoryReader<Call> {
   readonly #origins: Origin[] = [];
   #looksIndependent = true;
   #events = 0;
-  #count = 0;
   #indeterminate = 0;
 
   constructor(decode: DecodeCall<Call>, options: ReadOptions = {}) {
@@ -105,7 +94,6 @@ export class HistoryReader<Call> {
       notes: this.events.notes,
       functions: this.#outcomes.functions,
       looksIndependent: this.#looksIndependent,
-      count: this.#count,
       indeterminate: this.#indeterminate,
     };
   }
@@ -147,9 +135,7 @@ export class HistoryReader<Call> {
       this.events.notes.add("failed", completion?.line ?? line);
       return;
     }
-    this.#count += 1;
     if (type === "info") this.#indeterminate += 1;
-    if (this.#options.wants?.(invoke.key) === false) return;
     const known = type !== "info";
     const completedAt = known ? this.#events : undefined;
     this.#operations.push({ id: this.#operations.length, call, invokedAt: invocation.position, completedAt });

@@ -1,8 +1,8 @@
+import { checkTexts, isInputProblem } from "../checks/history-check.js";
 import { InputError, invalidArgument } from "../checks/input-error.js";
 import { choiceOf, type ModelChoice, type ModelName } from "../checks/model-choice.js";
 import type { Progress } from "../checks/reading.js";
-import { type CheckReport, mergeReports } from "../checks/report.js";
-import { ALL_KEYS, checkTexts, isInputProblem } from "../checks/share.js";
+import type { CheckReport } from "../checks/report.js";
 import type { HistoryEvent } from "../history/event.js";
 import type { HistoryText } from "../history/event-reader.js";
 import { isCustomModel, type NondeterministicModel } from "../models/custom-model.js";
@@ -30,17 +30,13 @@ export function check<State, Input>(
 ): CheckReport {
   if (!(timeLimitMs >= 0)) throw invalidArgument("timeLimitMs", "a number of milliseconds", timeLimitMs);
   const startMs = performance.now();
-  const elapsedMs = (): number => Math.round(performance.now() - startMs);
   const options = {
     custom: isCustomModel(model) ? model : undefined,
-    shouldStop: () => elapsedMs() > timeLimitMs,
+    shouldStop: () => performance.now() - startMs > timeLimitMs,
     ...(progress && { progress }),
   };
   try {
-    return mergeReports(
-      [checkTexts(textsOf(history), { model: choiceOf(model) }, ALL_KEYS, options)],
-      elapsedMs(),
-    );
+    return checkTexts(textsOf(history), { model: choiceOf(model) }, options);
   } catch (cause) {
     throw isInputProblem(cause) ? new InputError(cause.message, { cause }) : cause;
   }

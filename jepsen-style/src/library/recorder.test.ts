@@ -1,12 +1,10 @@
 import { expect, it } from "vitest";
-import { mergeReports } from "../checks/report.js";
-import { ALL_KEYS, checkTexts } from "../checks/share.js";
+import { checkTexts } from "../checks/history-check.js";
 import { recordOfTexts } from "../reports/run-record.js";
 import { Recorder } from "./recorder.js";
 
 const textsOf = (files) => files.map((lines, at) => ({ name: `${"abc"[at]}.jsonl`, lines }));
-const checked = (...files) =>
-  mergeReports([checkTexts(textsOf(files), { model: { name: "register" } }, ALL_KEYS, {})], 0);
+const checked = (...files) => checkTexts(textsOf(files), { model: { name: "register" } });
 const write = (recorder, input) => recorder.record({ f: "write", key: "x", input }, () => null);
 const read = (recorder, output) => recorder.record({ f: "read", key: "x" }, () => output);
 
@@ -73,7 +71,7 @@ it("rejects files whose order of calls is unknown", async () => {
 it("rejects a recording that is given twice, or appended to another", async () => {
   const [a, b] = await inTurns(2);
   expect(() => checked(a.lines, b.lines, a.lines)).toThrow("the same recording as a.jsonl");
-  expect(() =>
-    checkTexts([{ lines: [...a.lines, ...b.lines] }], { model: { name: "register" } }, ALL_KEYS, {}),
-  ).toThrow("pass each Recorder's file separately");
+  expect(() => checkTexts([{ lines: [...a.lines, ...b.lines] }], { model: { name: "register" } })).toThrow(
+    "pass each Recorder's file separately",
+  );
 });

@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { checkShare } from "../checks/share.js";
+import { checkTexts } from "../checks/history-check.js";
+import { textsOf } from "../checks/reading.js";
 import { drawCharts } from "./charts.js";
 import { renderReport } from "./page.js";
 import { readRecord } from "./run-record.js";
@@ -40,7 +41,7 @@ describe("the report of a run", () => {
       { time: 45_000_000, action: "heal", ...fault },
     ];
     writeFileSync(nemesis, strikes.map((line) => `${JSON.stringify(line)}\n`).join(""));
-    const check = checkShare({ file: history, model: { name: "register" } }, { index: 0, count: 1 }, {});
+    const check = checkTexts(textsOf({ file: history }), { model: { name: "register" } });
     const record = readRecord(history, nemesis);
     return renderReport({
       title: "a run",

@@ -3,13 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readRecord } from "../reports/run-record.js";
+import { checkTexts } from "./history-check.js";
 import type { ModelChoice } from "./model-choice.js";
+import { textsOf } from "./reading.js";
 import type { CheckReport } from "./report.js";
-import { checkShare } from "./share.js";
 
 let directory = "";
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), "quorate-share-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-check-"));
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
@@ -31,9 +32,8 @@ function txn(key: number, value: unknown, returned: unknown): object[] {
   ];
 }
 
-const whole = { index: 0, count: 1 };
 const check = (model: ModelChoice, ...lines: (string | object)[]): CheckReport =>
-  checkShare({ file: file(lines), model }, whole, {});
+  checkTexts(textsOf({ file: file(lines) }), { model });
 
 test("registers and lists with the same name in different objects are independent", () => {
   const write = [["w", "x", 5]];
@@ -50,7 +50,7 @@ test("Knossos's register ignores reads of null, unless registers start as null",
   const read = ["invoke", "ok"].map((type) => ({ process: 0, type, f: "read", value: null }));
   const write = ["invoke", "ok"].map((type) => ({ process: 0, type, f: "write", value: 3 }));
   const verdict = (model: ModelChoice): string => check(model, ...write, ...read).verdict;
-  expect(verdict({ name: "cas-register", initial: 0 })).toBe("ok");
+  expect(verdict({ name: "cas-register", initial: 0 })).toBe("unknown");
   expect(verdict({ name: "register", initial: 0 })).toBe("illegal");
   expect(verdict({ name: "cas-register" })).toBe("illegal");
 });
@@ -95,7 +95,7 @@ test("an illegal verdict is reported before the counterexample is minimised", ()
     file: file([read, { ...read, type: "ok", value: 1 }]),
     model: { name: "register" },
   } as const;
-  const report = checkShare(request, whole, { refuted: (early) => told.push(early) });
+  const report = checkTexts(textsOf(request), request, { refuted: (early) => told.push(early) });
   expect(told).toEqual([expect.objectContaining({ verdict: "illegal", operations: 1 })]);
   expect(told[0]?.explanation).toContain("cannot be ordered after that: read -> 1 (process 0, line 1)");
   expect(report).toMatchObject({ verdict: "illegal", illegal: { operations: 1 } });

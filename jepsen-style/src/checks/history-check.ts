@@ -17,23 +17,12 @@ import { outcomesOf, unobservedOf } from "./evidence.js";
 import { adviceFor, hintsFor } from "./hints.js";
 import { InputError } from "./input-error.js";
 import { signatureOf, withModel } from "./model-choice.js";
-import { type CheckRequest, type CheckSettings, type ReadingOptions, readInto, textsOf } from "./reading.js";
-import { type CheckReport, notesOf } from "./report.js";
+import { type CheckSettings, type ReadingOptions, readInto } from "./reading.js";
+import { type CheckReport, type Findings, notesOf, withEvidence } from "./report.js";
 import { checkTransactions } from "./transaction-check.js";
 
-/** The subset of the keys that one thread checks. */
-export interface Share {
-  /** The zero-based index of this share of the keys. */
-  readonly index: number;
-  /** The number of shares. */
-  readonly count: number;
-}
-
-/** The share that contains all keys, for a check in a single thread. */
-export const ALL_KEYS: Share = { index: 0, count: 1 };
-
-/** Options for checking one thread's subset of the keys. */
-export type ShareOptions = Omit<CheckOptions, "progress"> &
+/** Limits and callbacks for the check of a history. */
+export type HistoryCheckOptions = Omit<CheckOptions, "progress"> &
   ReadingOptions & {
     /**
      * Called for an illegal history before the search for a small counterexample, which may run out of time
@@ -44,30 +33,37 @@ export type ShareOptions = Omit<CheckOptions, "progress"> &
     readonly custom?: NondeterministicModel | undefined;
   };
 
-/**
- * Reads a history and checks the keys of one share. Throws a HistoryError when it cannot be read, an
- * InputError for an unsuitable initial value, and the file system's errors.
- */
-export function checkShare(request: CheckRequest, share: Share, options: ShareOptions): CheckReport {
-  return checkTexts(textsOf(request), request, share, options);
-}
-
 /** Whether a check failed because of its files, its options or its model. */
 export function isInputProblem(error: unknown): error is Error {
   const isSystemError = error instanceof Error && "syscall" in error;
   return isSystemError || [HistoryError, InputError, ModelError].some((kind) => error instanceof kind);
 }
 
-/** Like {@link checkShare}, for a history from any source. */
+/**
+ * Reads a history and checks it. Throws a HistoryError when it cannot be read, an InputError for an
+ * unsuitable initial value, and the file system's errors.
+ */
 export function checkTexts(
   texts: readonly HistoryText[],
   request: CheckSettings,
-  { index, count }: Share,
-  options: ShareOptions,
+  options: HistoryCheckOptions = {},
 ): CheckReport {
+  const startedAt = performance.now();
+  const complete = (findings: Findings): CheckReport => ({
+    ...withEvidence(findings),
+    durationMs: Math.round(performance.now() - startedAt),
+  });
+  return complete(examine(texts, request, options, (findings) => options.refuted?.(complete(findings))));
+}
+
+function examine(
+  texts: readonly HistoryText[],
+  request: CheckSettings,
+  options: HistoryCheckOptions,
+  refuted: (findings: Findings) => void,
+): Findings {
   const { dialect, independent } = request;
   const { name, initial } = request.model;
-  // Transactions span keys, so the check cannot be partitioned by key.
   if (name === "list-append") {
     if (initial !== undefined) throw new InputError("--initial: lists always start empty");
     return checkTransactions(texts, request, options);
@@ -75,12 +71,9 @@ export function checkTexts(
   if (request.model.isolation !== undefined)
     throw new InputError("--isolation: applies only to transactional models, such as list-append");
   return withModel({ name, initial, custom: options.custom }, (model, decode) => {
-    const startedAt = performance.now();
-    const wants = (key: number | string | undefined): boolean => count === 1 || hash(key) % count === index;
     const reader = new HistoryReader(decode, {
       dialect,
       independent,
-      wants,
       signatureOf: (f) => signatureOf(name, f),
     });
     const interrupted = readInto(reader, texts, request, options);
@@ -95,7 +88,7 @@ export function checkTexts(
         options.progress?.({ lines, decided, partitions, ...(search && { search }) });
       },
     });
-    const report = reportOf(request, model, history, verdict, startedAt, options.refuted);
+    const report = reportOf(request, model, history, verdict, refuted);
     const stuck = report.undecided?.map((key) => searches.get(key)).find((search) => search !== undefined);
     if (stuck === undefined) return report;
     const own = model.prune(
@@ -105,23 +98,15 @@ export function checkTexts(
   });
 }
 
-/** Hashes a key to assign it deterministically to a share of the work. */
-function hash(key: number | string | undefined): number {
-  let value = 0;
-  for (const character of String(key)) value = (Math.imul(value, 31) + (character.codePointAt(0) ?? 0)) >>> 0;
-  return value;
-}
-
 /** Turns a verdict into a report. */
 function reportOf<Call>(
   request: CheckSettings,
   model: Model<Call>,
   history: History<Call>,
   verdict: Verdict<Call>,
-  startedAt: number,
-  refuted: ShareOptions["refuted"],
-): CheckReport {
-  const { operations, originOf, count, indeterminate } = history;
+  refuted: (findings: Findings) => void,
+): Findings {
+  const { operations, originOf, indeterminate } = history;
   const observations = operations.filter(
     ({ call, completedAt }) => completedAt !== undefined && model.observes?.(call) !== false,
   );
@@ -133,7 +118,7 @@ function reportOf<Call>(
     verdict: verdict.kind,
     model: request.model.name,
     ...notesOf(history.notes),
-    operations: count,
+    operations: operations.length,
     indeterminate,
     partitions: verdict.kind === "illegal" ? 1 : verdict.partitions,
   };
@@ -142,7 +127,7 @@ function reportOf<Call>(
     case "unknown": {
       const explanation = explain(model, verdict, operations.length, ({ id }) => `operation ${id}`);
       const undecided = verdict.kind === "unknown" ? { undecided: verdict.undecided } : {};
-      return { ...report, explanation, ...undecided, durationMs: since(startedAt) };
+      return { ...report, explanation, ...undecided };
     }
     case "illegal": {
       const { partition, operations: own, mismatch } = verdict.refutation;
@@ -151,10 +136,9 @@ function reportOf<Call>(
         return `process ${process}, line ${invokeLine}`;
       };
       const found = explain(model, verdict, operations.length, locate);
-      refuted?.({
+      refuted({
         ...report,
         explanation: [found, ...hintsFor(request, history, mismatch, undefined)].join("\n"),
-        durationMs: since(startedAt),
       });
       const counterexample = counterexampleOf(model, verdict.refutation, originOf);
       const drawing = drawCounterexample(counterexample, own.length);
@@ -164,11 +148,7 @@ function reportOf<Call>(
         ...hintsFor(request, history, mismatch, counterexample),
       ].join("\n");
       const illegal = { partition, operations: own.length, counterexample };
-      return { ...report, explanation, illegal, durationMs: since(startedAt) };
+      return { ...report, explanation, illegal };
     }
   }
-}
-
-function since(startedAt: number): number {
-  return Math.round((performance.now() - startedAt) * 100) / 100;
 }
