@@ -17,11 +17,12 @@ export type { CheckReport, IllegalPartition } from "./checks/report.js";
 export type { ReportedAnomaly } from "./checks/transaction-report.js";
 export type { DialectName } from "./history/dialect.js";
 export type { HistoryEvent } from "./history/event.js";
-export type { FunctionOutcomes, OutcomeTotals } from "./history/outcomes.js";
+export type { Origin } from "./history/origin.js";
+export type { Changes, FunctionOutcomes, OutcomeTotals } from "./history/outcomes.js";
 export type { AttemptOptions, Invocation } from "./library/attempt.js";
 export { check, type RecordedHistory, report } from "./library/check.js";
 export type { CustomWorkload } from "./library/custom-workload.js";
-export { Recorder } from "./library/recorder.js";
+export { Recorder, type RecorderOptions } from "./library/recorder.js";
 export { type AppendCall, appendModel } from "./models/append.js";
 export { type Balances, type BankCall, bankModel } from "./models/bank.js";
 export { type CounterCall, counterModel } from "./models/counter.js";
@@ -33,7 +34,7 @@ export type {
   Transition,
 } from "./models/custom-model.js";
 export { type LockCall, lockModel } from "./models/lock.js";
-export type { Machine, Model, Operation } from "./models/model.js";
+export type { Machine, Model, Operation, StateGroups } from "./models/model.js";
 export { type Access, type MultiRegisterCall, multiRegisterModel } from "./models/multi-register.js";
 export { type MutexCall, mutexModel } from "./models/mutex.js";
 export { QUEUE_EMPTY, type QueueCall, queueModel } from "./models/queue.js";

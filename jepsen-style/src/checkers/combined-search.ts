@@ -30,7 +30,10 @@ const ADVANCING_WORDS_MAX = 2 ** 26;
 export class CombinedSearch {
   readonly #machine: Machine;
   readonly #spans: readonly Span[];
-  readonly #search: Search;
+  #search: Search;
+  #inOrder: Search | undefined;
+  /** The search that found no order, while the groups of states that it relied on are tested. */
+  #failed: Search | Sweeps | undefined;
   readonly #hasUnknown: boolean;
   #sweeps: Sweeps | undefined;
   #lastProgress = { explained: 0, work: 0 };
@@ -44,36 +47,61 @@ export class CombinedSearch {
 
   /** The memory in use, in 32-bit words. */
   get memoryWords(): number {
-    return this.#search.memoryWords + (this.#sweeps?.memoryWords ?? 0);
+    const others = (this.#inOrder?.memoryWords ?? 0) + (this.#sweeps?.memoryWords ?? 0);
+    return this.#machine.memoryWords() + this.#search.memoryWords + others;
   }
 
   /** The number of operations with a known outcome in the longest valid order so far. */
   get explained(): number {
-    return Math.max(this.#search.explained, this.#sweeps?.explained ?? 0);
+    return Math.max(this.#search.explained, this.#inOrder?.explained ?? 0, this.#sweeps?.explained ?? 0);
   }
 
   /** The longest partial linearization of an illegal partition. */
   get longest(): LongestPrefix | undefined {
-    return this.#sweeps?.status === "illegal" ? this.#sweeps.longest : this.#search.longest;
+    return this.#failed?.longest;
   }
 
-  /** Like {@link Search.advance}. The work of the sweeps comes on top of `steps`. */
+  /** Like {@link Search.advance}. The work of the other searches comes on top of `steps`. */
   advance(steps: number, wordsMax: number): SearchStatus {
+    const decider = this.#failed ?? this.#race(steps, wordsMax);
+    if (decider?.status !== "illegal") return decider === undefined ? "open" : "linearizable";
+    this.#failed = decider;
+    const outcome = this.#machine.groups?.test(steps) ?? "held";
+    if (outcome === "dissolved") this.#restart();
+    return outcome === "held" ? "illegal" : "open";
+  }
+
+  /** Returns the search that reached a verdict, if any did. */
+  #race(steps: number, wordsMax: number): Search | Sweeps | undefined {
     const search = this.#search;
-    if (!this.#hasUnknown) return search.advance(steps, wordsMax);
+    if (!this.#hasUnknown) return search.advance(steps, wordsMax) === "open" ? undefined : search;
     for (let left = steps; left > 0 && this.memoryWords <= wordsMax; left -= SLICE_STEPS) {
       const slice = Math.min(left, SLICE_STEPS);
       const before = search.work;
-      const isLarge = search.memoryWords > (this.#isAdvancing() ? ADVANCING_WORDS_MAX : SEARCH_WORDS_MAX);
+      const words = search.memoryWords + this.#machine.memoryWords();
+      const isLarge = words > (this.#isAdvancing() ? ADVANCING_WORDS_MAX : SEARCH_WORDS_MAX);
       const waits = isLarge && this.#sweeps?.status === "open";
       if (!waits && search.advance(slice, wordsMax) !== "open") break;
       if (!isLarge && search.work < HEAD_START_WORK * this.#spans.length) continue;
+      const share = Math.max(slice, search.work - before);
+      this.#inOrder ??= new Search(this.#machine, this.#spans, "invocation");
+      const goal = this.#inOrder.work + share;
+      while (!waits && this.#inOrder.work < goal && this.memoryWords <= wordsMax)
+        if (this.#inOrder.advance(16, wordsMax) !== "open") return this.#inOrder;
       this.#sweeps ??= new Sweeps(this.#machine, this.#spans);
-      this.#sweeps.advanceTo(this.#sweeps.work + Math.max(slice, search.work - before));
+      this.#sweeps.advanceTo(this.#sweeps.work + share);
       const { status } = this.#sweeps;
-      if (status === "linearizable" || status === "illegal") return status;
+      if (status === "linearizable" || status === "illegal") return this.#sweeps;
     }
-    return search.status;
+    return search.status === "open" ? undefined : search;
+  }
+
+  #restart(): void {
+    this.#search = new Search(this.#machine, this.#spans);
+    this.#inOrder = undefined;
+    this.#sweeps = undefined;
+    this.#failed = undefined;
+    this.#lastProgress = { explained: 0, work: 0 };
   }
 
   #isAdvancing(): boolean {

@@ -1,3 +1,5 @@
+import type { StateGroups } from "../models/model.js";
+
 /** An order of operations as a linked list, last operation first. Orders share their beginnings. */
 export interface Trail {
   readonly op: number;
@@ -46,9 +48,11 @@ export class Frontier {
   work = 0;
   readonly #precision: Precision;
   readonly #masks: number;
+  readonly #states: StateGroups | undefined;
   #groups = new Map<number, Reached[]>();
 
-  constructor(precision: Precision, slots: number) {
+  constructor(precision: Precision, slots: number, states: StateGroups | undefined) {
+    this.#states = states;
     this.#precision = precision;
     this.#masks = 1 << slots;
   }
@@ -57,13 +61,13 @@ export class Frontier {
   wouldDrop(state: number, done: number, cost: number): boolean {
     const { width, overflow } = this.#precision;
     if (this.isExact || overflow === "merge") return false;
-    const group = this.#groups.get(state * this.#masks + done);
+    const group = this.#groups.get(this.#keyOf(state, done));
     return group !== undefined && group.length === width && cost >= (group[width - 1]?.cost ?? 0);
   }
 
   /** Adds an order. Returns the order that stands for it, or undefined if the set did not change. */
   add(order: Reached): Reached | undefined {
-    const key = order.state * this.#masks + order.done;
+    const key = this.#keyOf(order.state, order.done);
     const group = this.#groups.get(key);
     if (group === undefined) {
       this.#groups.set(key, [order]);
@@ -94,6 +98,10 @@ export class Frontier {
   /** Removes all orders. */
   clear(): void {
     this.#groups = new Map();
+  }
+
+  #keyOf(state: number, done: number): number {
+    return (this.#states?.of(state) ?? state) * this.#masks + done;
   }
 }
 

@@ -18,6 +18,9 @@ export interface LongestPrefix {
   readonly blocked: number;
 }
 
+/** When a search tries the operations with an unknown outcome: after the others, or among them by invocation. */
+export type SearchOrder = "unknown-last" | "invocation";
+
 const NONE = -1;
 
 /**
@@ -46,6 +49,7 @@ const NONE = -1;
  */
 export class Search {
   readonly #machine: Machine;
+  readonly #order: SearchOrder;
   readonly #events: EventList;
   readonly #cache = new ConfigurationCache();
   /**
@@ -55,6 +59,8 @@ export class Search {
   readonly #stackOps: Int32Array;
   /** The state before each operation in `#stackOps`. */
   readonly #stackStates: Int32Array;
+  /** For each operation in `#stackOps`, the cursor of the other kind of operation when it was taken. */
+  readonly #stackCursors: Int32Array;
   #depth = 0;
   #state: number;
   #definiteDone = 0;
@@ -63,8 +69,10 @@ export class Search {
   readonly #indeterminateBits: Uint32Array;
   /** For each indeterminate operation, the previously invoked one with the same effect, or NONE. */
   readonly #classPredecessor: Int32Array;
-  /** The candidate to try next: an event of the list, or indeterminate operation n as `end + 1 + n`. */
+  /** The event of the list to try next. */
   #cursor: number;
+  /** The indeterminate operation to try next. */
+  #indeterminateCursor = 0;
   #status: SearchStatus = "open";
   #longest: LongestPrefix | undefined;
   readonly #longestOrder: number[] = [];
@@ -72,12 +80,14 @@ export class Search {
   #recordedDepth = 0;
   #work = 0;
 
-  constructor(machine: Machine, spans: readonly Span[]) {
+  constructor(machine: Machine, spans: readonly Span[], order: SearchOrder = "unknown-last") {
+    this.#order = order;
     this.#machine = machine;
     this.#events = new EventList(spans);
     const { definite, indeterminate } = this.#events;
     this.#stackOps = new Int32Array(definite + indeterminate);
     this.#stackStates = new Int32Array(definite + indeterminate);
+    this.#stackCursors = new Int32Array(definite + indeterminate);
     this.#definiteBits = new Uint32Array(Math.ceil(definite / 32));
     this.#indeterminateBits = new Uint32Array(Math.ceil(indeterminate / 32));
     this.#state = machine.initial;
@@ -98,9 +108,9 @@ export class Search {
     return this.#status;
   }
 
-  /** How much memory the cache and the model's states take, in 32-bit words. */
+  /** How much memory the cache takes, in 32-bit words. */
   get memoryWords(): number {
-    return this.#cache.words + this.#machine.memoryWords();
+    return this.#cache.words;
   }
 
   /** The number of candidates tried so far, including those that rule 3 looked at. */
@@ -119,11 +129,12 @@ export class Search {
   }
 
   /**
-   * Tries up to `steps` more candidates, but stops once it takes more memory than `wordsMax`, in 32-bit
+   * Tries up to `steps` more candidates, but stops once it and the model's states take more memory than `wordsMax`, in 32-bit
    * words.
    */
   advance(steps: number, wordsMax = Number.POSITIVE_INFINITY): SearchStatus {
-    for (let left = steps; left > 0 && this.#status === "open" && this.memoryWords <= wordsMax; left--) {
+    for (let left = steps; left > 0 && this.#status === "open"; left--) {
+      if (this.#cache.words + this.#machine.memoryWords() > wordsMax) break;
       this.#lookAtCandidate();
       this.#work += 1;
     }
@@ -131,36 +142,34 @@ export class Search {
   }
 
   #lookAtCandidate(): void {
-    const { definite, end, next } = this.#events;
+    const { definite, indeterminate, end, next } = this.#events;
     const cursor = this.#cursor;
-    if (cursor < definite) {
+    const n = this.#indeterminateCursor;
+    const isDue = cursor >= definite || this.#order === "invocation";
+    if (isDue && n < indeterminate && this.#events.invokedBeforeEvent(n, cursor)) {
+      this.#lookAtIndeterminate(n);
+    } else if (cursor < definite) {
       const after = this.#machine.step(this.#state, this.#opOf(cursor));
       if (after === ILLEGAL) this.#cursor = next[cursor] ?? end;
       else this.#take(cursor, after);
-    } else if (cursor <= end) {
-      this.#cursor = end + 1;
     } else {
-      this.#lookAtIndeterminate(cursor - end - 1);
+      this.#backtrack(cursor - definite);
     }
   }
 
   #lookAtIndeterminate(n: number): void {
-    const { definite, end, indeterminate } = this.#events;
-    const completion = this.#firstCompletion();
-    if (n >= indeterminate || !this.#events.invokedBeforeEvent(n, completion)) {
-      this.#backtrack(completion - definite);
-      return;
-    }
-    this.#cursor = end + 2 + n;
+    const { definite } = this.#events;
+    this.#indeterminateCursor = n + 1;
     const before = this.#classPredecessor[n] ?? NONE;
     if (this.#isTaken(n) || (before !== NONE && !this.#isTaken(before))) return;
     const after = this.#machine.step(this.#state, this.#opOf(definite + n));
-    if (after === ILLEGAL || after === this.#state || !this.#enables(n, after, completion)) return;
+    if (after === ILLEGAL || after === this.#state || !this.#enables(n, after)) return;
     this.#take(definite + n, after);
   }
 
   /** Rule 3: whether some other operation of the window distinguishes `after` from the present state. */
-  #enables(n: number, after: number, completion: number): boolean {
+  #enables(n: number, after: number): boolean {
+    const completion = this.#firstCompletion();
     const { definite, indeterminate, next, end } = this.#events;
     const differs = (op: number): boolean => {
       const then = this.#machine.step(after, op);
@@ -193,6 +202,7 @@ export class Search {
       this.#backtrack(doomed === NONE ? this.#firstCompletion() - this.#events.definite : doomed);
     } else {
       this.#cursor = this.#events.first;
+      this.#indeterminateCursor = 0;
     }
   }
 
@@ -222,13 +232,16 @@ export class Search {
     while (this.#depth > 0) {
       const after = this.#state;
       const candidate = this.#pop();
+      const otherCursor = this.#stackCursors[this.#depth] ?? 0;
       if (candidate >= definite) {
-        this.#cursor = end + 2 + (candidate - definite);
+        this.#cursor = otherCursor;
+        this.#indeterminateCursor = candidate - definite + 1;
         return;
       }
       // Rule 1 forces read-only operations, so there is no alternative to try when backtracking over one.
       if (after !== this.#state || !this.#machine.readOnly(this.#opOf(candidate))) {
         this.#cursor = next[candidate] ?? end;
+        this.#indeterminateCursor = otherCursor;
         return;
       }
     }
@@ -239,6 +252,7 @@ export class Search {
     const { definite } = this.#events;
     this.#stackOps[this.#depth] = candidate;
     this.#stackStates[this.#depth] = this.#state;
+    this.#stackCursors[this.#depth] = candidate < definite ? this.#indeterminateCursor : this.#cursor;
     this.#depth += 1;
     this.#state = after;
     if (candidate < definite) {
@@ -299,7 +313,7 @@ export class Search {
     // first completion still in the list is.
     const invoked = invokedBefore[this.#firstCompletion() - definite] ?? definite;
     return {
-      state: this.#state,
+      state: this.#machine.groups?.of(this.#state) ?? this.#state,
       hash: this.#hash,
       definite: this.#definiteBits,
       firstWord: first >>> 5,

@@ -48,7 +48,7 @@ export class Sweep {
     this.#machine = machine;
     this.#events = events;
     this.#unknown = new UnknownOperations(machine);
-    this.#frontier = new Frontier(precision, slots);
+    this.#frontier = new Frontier(precision, slots, machine.groups);
     this.#running = new Int32Array(slots).fill(FREE);
     this.#orders = [
       { state: machine.initial, done: 0, used: [], cost: 0, trail: undefined, isReplaced: false },

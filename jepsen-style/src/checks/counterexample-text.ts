@@ -1,4 +1,4 @@
-import { describeLines } from "../history/operations.js";
+import { describeOrigin } from "../history/origin.js";
 import type { Counterexample } from "./counterexample.js";
 import { count } from "./report.js";
 
@@ -47,17 +47,14 @@ export function drawCounterexample(
     `  ${operations.length} of ${total} operations ${subject}; time runs to the right${abridged ? `, and ${ABRIDGED}` : ""}:`,
     ...(excerpt && excerpt.earlier > 0 ? [`    ${describeStart(excerpt)}`] : []),
     ...(hidden > 0 ? [`    ${hidden} earlier operations omitted`] : []),
-    ...drawn.map(({ begins, ends, process, invokeLine, completionLine }, at) => {
+    ...drawn.map((operation, at) => {
+      const { begins, ends } = operation;
       const bar =
         ends === undefined
           ? `|${"-".repeat(column(end) - column(begins))}..`
           : `|${"-".repeat(Math.max(0, column(ends) - column(begins) - 1))}|`;
-      const lines =
-        completionLine === undefined
-          ? `line ${invokeLine}, outcome unknown`
-          : describeLines(invokeLine, completionLine);
       const timeline = `${" ".repeat(column(begins))}${bar}`.padEnd(column(end) + 4);
-      return `    ${(calls[at] ?? "").padEnd(width)}  ${timeline}  process ${process}, ${lines}`;
+      return `    ${(calls[at] ?? "").padEnd(width)}  ${timeline}  ${describeOrigin(operation)}`;
     }),
     ...(orders.length === 0
       ? []

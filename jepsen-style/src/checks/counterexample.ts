@@ -3,7 +3,7 @@ import { partsIn } from "../checkers/few-parts.js";
 import type { Refutation } from "../checkers/linearizability.js";
 import { minimise } from "../checkers/minimisation.js";
 import { type StuckOrder, stuckOrders } from "../checkers/stuck-orders.js";
-import type { Origin } from "../history/operations.js";
+import type { Origin } from "../history/origin.js";
 import type { Model, Operation } from "../models/model.js";
 
 /**
@@ -16,14 +16,9 @@ const MINIMISATION_MS_MAX = 10_000;
 const OPERATIONS_MAX = 12;
 
 /** An operation in a report. */
-export interface ReportedOperation {
+export interface ReportedOperation extends Origin {
   /** A description of the call and its result. */
   readonly call: string;
-  readonly process: number | string;
-  /** The line of its invocation. */
-  readonly invokeLine: number;
-  /** The line of its completion; absent when its outcome is unknown. */
-  readonly completionLine?: number;
 }
 
 /** A small set of operations that cannot be linearized together. */
@@ -62,20 +57,6 @@ export interface Counterexample {
     /** Why each of them cannot, such as `expected 1, got 2`. */
     readonly reasons?: readonly string[];
   }[];
-}
-
-/** Describes an operation for a report, with its line numbers in the file. */
-export function reportOperation<Call>(
-  model: Model<Call>,
-  { call }: Operation<Call>,
-  origin: Origin,
-): ReportedOperation {
-  const { completionLine, ...place } = origin;
-  return {
-    call: model.describe(call),
-    ...place,
-    ...(completionLine === undefined ? {} : { completionLine }),
-  };
 }
 
 /**
@@ -118,7 +99,8 @@ function layOut<Call>(
   const placesOf = (some: readonly Operation<Call>[]): number[] => some.map((one) => place.get(one) ?? 0);
   return {
     operations: shown.map((one) => ({
-      ...reportOperation(model, one, originOf(one)),
+      call: model.describe(one.call),
+      ...originOf(one),
       begins: ranks.get(one.invokedAt) ?? 0,
       ...(one.completedAt === undefined ? {} : { ends: ranks.get(one.completedAt) ?? 0 }),
     })),

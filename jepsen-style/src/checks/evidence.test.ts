@@ -34,7 +34,7 @@ describe("the evidence for ok", () => {
   });
 
   test.each([
-    [null, "ok"],
+    [null, "unknown"],
     [7, "illegal"],
   ])("after a read of %o, the verdict %s names the functions that never succeeded", (output, verdict) => {
     const history = calls(
@@ -48,6 +48,32 @@ describe("the evidence for ok", () => {
       "  operations: 2 succeeded (1 of them returned false), 1 failed, 0 unknown\n" +
         "  write never succeeded (1 failed)\n  cas never succeeded (1 returned false)",
     );
+  });
+
+  test.each<[ModelName | ModelChoice, string, unknown, string, unknown, unknown]>([
+    ["register", "write", 1, "read", null, null],
+    ["append", "put", "1", "get", null, ""],
+    ["set", "add", 1, "read", null, []],
+    ["counter", "add", 1, "read", null, 0],
+    ["queue", "enqueue", 1, "dequeue", null, null],
+    ["multi-register", "txn", [["w", "x", 1]], "txn", [["r", "x", null]], [["r", "x", null]]],
+    ["list-append", "txn", [["append", "x", 1]], "txn", [["r", "x", null]], [["r", "x", []]]],
+    [
+      { name: "bank", initial: { a: 1 } },
+      "transfer",
+      { from: "a", to: "b", amount: 1 },
+      "read",
+      null,
+      { a: 1 },
+    ],
+  ])("a history of %o is unknown if no %s succeeded", (model, write, written, read, input, output) => {
+    const observation: Parameters<typeof calls>[0] = [read, input, { output }];
+    expect(check(calls(observation), model).verdict).toBe("ok");
+    for (const ending of [threw, { type: "fail" }]) {
+      expect(check(calls([write, written, ending], observation), model).explanation).toMatch(
+        /^unknown: no operation that changes the state succeeded/,
+      );
+    }
   });
 
   test("a custom model needs a success of every function, even if its writes return an output", () => {
@@ -142,7 +168,9 @@ describe("the fields of a history", () => {
   test("output is the result if value repeats the argument", () => {
     const read = (output: number) => calls(["write", 1], ["read", null, { value: null, output }]);
     expect([1, 2].map((output) => check(read(output), "register").verdict)).toEqual(["ok", "illegal"]);
-    expect(check(calls(["cas", [1, 2], { value: [1, 2], output: false }]), "register").verdict).toBe("ok");
+    expect(
+      check(calls(["write", 3], ["cas", [1, 2], { value: [1, 2], output: false }]), "register").verdict,
+    ).toBe("ok");
   });
 
   test("output needs no key of its own beside an independent value", () => {

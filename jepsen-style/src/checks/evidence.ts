@@ -1,4 +1,5 @@
-import type { FunctionOutcomes, OutcomeTotals } from "../history/outcomes.js";
+import type { History } from "../history/operations.js";
+import type { Changes, FunctionOutcomes, OutcomeTotals } from "../history/outcomes.js";
 import type { Model, Operation } from "../models/model.js";
 
 /** The most functions that an explanation names as never successful. */
@@ -10,6 +11,8 @@ export interface Outcomes extends OutcomeTotals {
   readonly functions: readonly FunctionOutcomes[];
   /** The number of completed operations whose result depends on the state, such as reads. */
   readonly observations: number;
+  /** The number of operations that tried to change the state, and of those that succeeded. */
+  readonly changes: Changes;
   /** The keys that no such operation observed; absent if there are none, and for a user's model. */
   readonly unobserved?: { readonly count: number; readonly example: string };
 }
@@ -28,7 +31,10 @@ export function unobservedOf<Call>(
 }
 
 /** Adds up the outcomes of all functions. */
-export function outcomesOf(functions: readonly FunctionOutcomes[], observations: number): Outcomes {
+export function outcomesOf(
+  { functions, changes }: Pick<History<unknown>, "functions" | "changes">,
+  observations: number,
+): Outcomes {
   const sum = (name: keyof OutcomeTotals): number => functions.reduce((total, one) => total + one[name], 0);
   return {
     succeeded: sum("succeeded"),
@@ -36,6 +42,7 @@ export function outcomesOf(functions: readonly FunctionOutcomes[], observations:
     failed: sum("failed"),
     unknown: sum("unknown"),
     observations,
+    changes,
     functions,
   };
 }
@@ -48,8 +55,10 @@ export function lackOfEvidence(outcomes: Outcomes, isCustom: boolean): string | 
   if (outcomes.succeeded === 0) return "no operation completed";
   const missing = isCustom ? outcomes.functions.find(({ succeeded }) => succeeded === 0) : undefined;
   if (missing !== undefined && outcomes.observations > 0) return `${missing.f} never succeeded`;
-  if (outcomes.observations > 0 || (isCustom && !outcomes.functions.some(neverSucceeded))) return undefined;
-  return "no operation that observes the state succeeded";
+  if (outcomes.observations === 0 && (!isCustom || outcomes.functions.some(neverSucceeded)))
+    return "no operation that observes the state succeeded";
+  const { attempted, succeeded } = outcomes.changes;
+  return attempted > 0 && succeeded === 0 ? "no operation that changes the state succeeded" : undefined;
 }
 
 /** Formats the counts, and a line for each function that never succeeded. */

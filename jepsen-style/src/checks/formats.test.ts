@@ -99,7 +99,10 @@ describe("operations with call and return times", () => {
     [{ ...write, error: "timeout" }, 21, "ok"],
     [{ ...write, type: "fail" }, 21, "ok"],
   ])("after the operation %j, a read of null that starts at time %i is %s", (record, start, verdict) => {
-    expect(merged({ f: "read", output: null, call: start, return: 30 }, record).verdict).toBe(verdict);
+    const earlier = { f: "write", input: null, call: 1, return: 2 };
+    expect(merged(earlier, { f: "read", output: null, call: start, return: 30 }, record).verdict).toBe(
+      verdict,
+    );
   });
 
   it("finds a stale read within one millisecond of ISO 8601 times", () => {
@@ -116,4 +119,18 @@ describe("operations with call and return times", () => {
   ])("rejects the invalid record %j, and reports its file and line", (record) => {
     expect(() => merged(write, record)).toThrow("client-1: line 1");
   });
+});
+
+it("a violation shows the time of day and the further fields of any history that has them", () => {
+  const times = { call: "2027-01-09T13:00:00.5+01:00", return: "2027-01-09T12:00:01Z" };
+  const checked = (...lines: string[]) => checkTexts([{ lines }], register).explanation;
+  expect(checked(JSON.stringify({ f: "read", output: 1, node: "n2", ...times }))).toContain(
+    'line 1, 2027-01-09T12:00:00.500Z, node "n2"\n',
+  );
+  expect(
+    checked(
+      "{:process 0, :type :invoke, :f :read}",
+      '{:process 0, :type :ok, :f :read, :value 1, :node "n2"}',
+    ),
+  ).toContain('lines 1-2, node "n2"\n');
 });

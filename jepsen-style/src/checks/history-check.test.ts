@@ -97,6 +97,6 @@ test("an illegal verdict is reported before the counterexample is minimised", ()
   } as const;
   const report = checkTexts(textsOf(request), request, { refuted: (early) => told.push(early) });
   expect(told).toEqual([expect.objectContaining({ verdict: "illegal", operations: 1 })]);
-  expect(told[0]?.explanation).toContain("cannot be ordered after that: read -> 1 (process 0, line 1)");
+  expect(told[0]?.explanation).toContain("cannot be ordered after that: read -> 1 (process 0, lines 1-2)");
   expect(report).toMatchObject({ verdict: "illegal", illegal: { operations: 1 } });
 });

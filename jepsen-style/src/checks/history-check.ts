@@ -8,6 +8,7 @@ import {
 import type { HistoryText } from "../history/event-reader.js";
 import { HistoryError } from "../history/history-error.js";
 import { type History, HistoryReader } from "../history/operations.js";
+import { describeOrigin } from "../history/origin.js";
 import { ModelError } from "../models/custom.js";
 import type { NondeterministicModel } from "../models/custom-model.js";
 import type { Model, Operation } from "../models/model.js";
@@ -74,6 +75,7 @@ function examine(
     const reader = new HistoryReader(decode, {
       dialect,
       independent,
+      readsOnly: model.readsOnly,
       signatureOf: (f) => signatureOf(name, f),
     });
     const interrupted = readInto(reader, texts, request, options);
@@ -112,7 +114,7 @@ function reportOf<Call>(
   );
   const report = {
     outcomes: {
-      ...outcomesOf(history.functions, observations.length),
+      ...outcomesOf(history, observations.length),
       ...(request.model.name !== "custom" && unobservedOf(model, operations, observations)),
     },
     verdict: verdict.kind,
@@ -131,10 +133,7 @@ function reportOf<Call>(
     }
     case "illegal": {
       const { partition, operations: own, mismatch } = verdict.refutation;
-      const locate = (operation: Operation<Call>): string => {
-        const { process, invokeLine } = originOf(operation);
-        return `process ${process}, line ${invokeLine}`;
-      };
+      const locate = (operation: Operation<Call>): string => describeOrigin(originOf(operation));
       const found = explain(model, verdict, operations.length, locate);
       refuted({
         ...report,

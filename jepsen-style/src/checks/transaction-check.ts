@@ -1,10 +1,10 @@
 import type { HistoryText } from "../history/event-reader.js";
 import { HistoryReader } from "../history/operations.js";
-import type { Operation } from "../models/model.js";
 import { ISOLATION_LEVELS, type Isolation, includes } from "../transactions/isolation.js";
 import { findAnomalies } from "../transactions/list-append.js";
 import { ListLogs } from "../transactions/list-log.js";
-import { type Append, isRead, type KeyLog, type Transaction } from "../transactions/transaction.js";
+import { findLostCommits, missingAppends } from "../transactions/lost-commits.js";
+import { isRead, type Transaction } from "../transactions/transaction.js";
 import { happened } from "../transactions/unread-appends.js";
 import { outcomesOf } from "./evidence.js";
 import { InputError, invalidArgument } from "./input-error.js";
@@ -30,17 +30,21 @@ export function checkTransactions(
   const { dialect, independent, model } = request;
   const isolation = isolationOf(model);
   const logs = new ListLogs();
-  const reader = new HistoryReader((invocation, _, notes) => logs.add(invocation, notes), {
+  const reader = new HistoryReader<Transaction>((invocation, _, notes) => logs.add(invocation, notes), {
     dialect,
     independent,
+    readsOnly: ({ steps }) => steps.every(isRead),
     signatureOf: (f) => signatureOf(model.name, f),
   });
   const interrupted = readInto(reader, texts, request, options);
   if (interrupted !== undefined) return interrupted;
   const history = reader.end();
   const { operations } = history;
-  const anomalies = reportAnomalies(findAnomalies(operations, logs, isolation), history);
-  const isOk = anomalies.length === 0;
+  const found = findAnomalies(operations, logs, isolation);
+  const isOk = found.length === 0;
+  const anomalies = isOk
+    ? []
+    : reportAnomalies([...findLostCommits(operations, isolation), ...found], history);
   const lines = isOk
     ? [`ok: ${TITLES[isolation]} (${count(operations.length, "transaction")})`]
     : [explainAnomalies(anomalies)];
@@ -59,7 +63,7 @@ export function checkTransactions(
   }
   const missing = isOk ? missingAppends(operations) : [];
   if (missing[0] !== undefined) {
-    const { log, element, transaction } = missing[0];
+    const { log, element, transaction } = missing[0].append;
     lines.push(
       `hint: even later reads lack ${count(missing.length, "committed append")}, such as append ${log.name} ${element} ` +
         `on line ${transaction.line}; this level allows stale reads, so it cannot tell them from lost writes`,
@@ -71,7 +75,7 @@ export function checkTransactions(
     model: model.name,
     operations: operations.length,
     indeterminate: history.indeterminate,
-    outcomes: outcomesOf(history.functions, operations.filter(({ call }) => call.steps.some(isRead)).length),
+    outcomes: outcomesOf(history, operations.filter(({ call }) => call.steps.some(isRead)).length),
     partitions: 1,
     ...notesOf(history.notes),
     ...(isOk ? {} : { anomalies }),
@@ -93,22 +97,4 @@ function hasUnorderedAppends({ logs }: ListLogs): boolean {
     const unread = [...appends.values()].filter(({ element }) => !places.has(element));
     return new Set(unread.map(({ transaction }) => transaction).filter(happened)).size > 1;
   });
-}
-
-/**
- * Returns the committed appends that no read contains, although a read of their key began after the commit.
- * That is how a lost write looks, but without real-time order the read may simply be ordered first.
- */
-function missingAppends(operations: readonly Operation<Transaction>[]): Append[] {
-  const lastReadAt = new Map<KeyLog, number>();
-  for (const { call, invokedAt } of operations) {
-    for (const { log } of call.steps.filter(isRead))
-      lastReadAt.set(log, Math.max(invokedAt, lastReadAt.get(log) ?? 0));
-  }
-  return operations.flatMap(({ call, completedAt = Number.POSITIVE_INFINITY }) =>
-    call.steps.filter(
-      (step): step is Append =>
-        !isRead(step) && !step.log.places.has(step.element) && completedAt < (lastReadAt.get(step.log) ?? 0),
-    ),
-  );
 }

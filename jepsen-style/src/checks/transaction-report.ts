@@ -1,6 +1,7 @@
-import { describeLines, type History, type Origin } from "../history/operations.js";
+import type { History } from "../history/operations.js";
+import { describeOrigin } from "../history/origin.js";
 import type { Operation } from "../models/model.js";
-import { type Anomaly, type Dependency, MEANINGS } from "../transactions/anomaly.js";
+import { type Anomaly, type Dependency, meaningOf } from "../transactions/anomaly.js";
 import { describeTransaction, type Transaction } from "../transactions/transaction.js";
 import type { ReportedOperation } from "./counterexample.js";
 
@@ -10,7 +11,7 @@ export interface ReportedAnomaly {
   readonly name: string;
   /** A description of this type of anomaly. */
   readonly meaning: string;
-  /** The transactions of a cycle in order, or the single transaction that shows the anomaly. */
+  /** The transactions of a cycle in order, or those that show the anomaly. */
   readonly transactions: readonly (ReportedOperation & {
     /** What is wrong with the transaction, or why it precedes the next one in the cycle. */
     readonly why: string;
@@ -24,27 +25,19 @@ export function reportAnomalies(
   anomalies: readonly Anomaly[],
   { operations, originOf }: Pick<History<Transaction>, "operations" | "originOf">,
 ): ReportedAnomaly[] {
-  if (anomalies.length === 0) return [];
   const operationOf = new Map<Transaction, Operation<Transaction>>(operations.map((one) => [one.call, one]));
   const reported = (transaction: Transaction): ReportedOperation => {
     const operation = operationOf.get(transaction);
-    const origin: Origin =
-      operation === undefined
-        ? { process: "?", invokeLine: transaction.line, completionLine: undefined }
-        : originOf(operation);
-    const { completionLine, ...place } = origin;
-    return {
-      call: describeTransaction(transaction),
-      ...place,
-      ...(completionLine === undefined ? {} : { completionLine }),
-    };
+    const origin =
+      operation === undefined ? { process: "?", invokeLine: transaction.line } : originOf(operation);
+    return { call: describeTransaction(transaction), ...origin };
   };
   return anomalies.map((anomaly) => {
-    const plainName = anomaly.name.replace(/-realtime$/, "") as keyof typeof MEANINGS;
-    const steps = anomaly.kind === "cycle" ? anomaly.cycle : [anomaly];
+    const steps =
+      anomaly.kind === "cycle" ? anomaly.cycle : anomaly.kind === "pair" ? anomaly.pair : [anomaly];
     return {
       name: anomaly.name,
-      meaning: MEANINGS[plainName],
+      meaning: meaningOf(anomaly),
       transactions: steps.map((step) => ({
         ...reported(step.transaction),
         why: step.why,
@@ -59,16 +52,16 @@ export function explainAnomalies(anomalies: readonly ReportedAnomaly[]): string 
   return anomalies
     .map(({ name, meaning, transactions }) => {
       const chain =
-        transactions.length > 1
+        transactions[0]?.dependency !== undefined
           ? ["T1", ...transactions.map((_, at) => `T${((at + 1) % transactions.length) + 1}`)]
           : [];
       return [
         `illegal: ${name}, ${meaning}`,
         ...(chain.length > 0 ? [`  ${chain.join(" -> ")}`] : []),
-        ...transactions.flatMap(({ call, process, invokeLine, completionLine, why }, at) => {
-          const lines = describeLines(invokeLine, completionLine);
-          return [`  T${at + 1} (process ${process}, ${lines}): ${call}`, `    ${why}`];
-        }),
+        ...transactions.flatMap((one, at) => [
+          `  T${at + 1} (${describeOrigin(one)}): ${one.call}`,
+          `    ${one.why}`,
+        ]),
       ].join("\n");
     })
     .join("\n");

@@ -1,10 +1,17 @@
 import { type DialectName, dialectOf } from "./dialect.js";
-import { beginsRecording, eventOf, type Fields, isEventField, type LocatedEvent } from "./event.js";
+import {
+  beginsRecording,
+  eventOf,
+  type Fields,
+  isEventField,
+  type LocatedEvent,
+  type ParsedEvent,
+} from "./event.js";
 import { type Dialect, forms, jsonLines, nameOf, type OnFields } from "./formats.js";
 import { HistoryError, requireText } from "./history-error.js";
 import { JepsenLog } from "./jepsen-log.js";
 import { Notes } from "./notes.js";
-import { Recordings } from "./recordings.js";
+import { clockOf, NS_PER_MS, Recordings, startMsOf } from "./recordings.js";
 import { isRecord, TimedRecords } from "./timed-records.js";
 
 /** The text of one file of a history. */
@@ -48,6 +55,8 @@ export class EventReader {
   readonly #namedClients = new Set<string>();
   #hasEvents = false;
   #file: string | undefined;
+  /** When the current file began, in milliseconds since 1970, if a recorder wrote it. */
+  #startMs: number | undefined;
   #latestTime = Number.NEGATIVE_INFINITY;
 
   constructor(sink: EventSink, dialect: DialectName | undefined) {
@@ -60,6 +69,7 @@ export class EventReader {
     try {
       for (const { name, lines } of texts) {
         this.#file = name;
+        this.#startMs = undefined;
         if (!this.#readFile(lines, shouldStop)) return false;
       }
       for (const event of this.#recordings.isEmpty ? this.#records.sorted() : this.#recordings.sorted()) {
@@ -80,15 +90,24 @@ export class EventReader {
   #readFile(lines: Iterable<string>, shouldStop: () => boolean): boolean {
     let parser: Dialect | undefined;
     let line = 0;
+    let cutOff: HistoryError | undefined;
     for (const text of lines) {
       line += 1;
       if (++this.lines % LINES_PER_CHECK === 0 && shouldStop()) return false;
       if (text.trim() === "") continue;
+      if (cutOff !== undefined) throw cutOff;
       parser ??= this.#parserOf(this.#dialect ?? dialectOf(text, line));
-      // A Jepsen log may contain invalid UTF-8 in lines that are not events.
-      if (!(parser instanceof JepsenLog)) requireText(text, line);
-      parser.read(text, line);
+      try {
+        // A Jepsen log may contain invalid UTF-8 in lines that are not events.
+        if (!(parser instanceof JepsenLog)) requireText(text, line);
+        parser.read(text, line);
+      } catch (error) {
+        // A recorder may be killed while it writes its last line. The call then has not begun, or stays open.
+        if (!(error instanceof HistoryError) || this.#startMs === undefined || isJson(text)) throw error;
+        cutOff = error;
+      }
     }
+    if (cutOff !== undefined) this.notes.add("cutLine", cutOff.line);
     parser?.end?.(line);
     return true;
   }
@@ -101,8 +120,7 @@ export class EventReader {
       const isFault = this.#isFault(fields);
       if (isFault) this.notes.add("fault", line);
       if (this.#recordings.has(this.#file)) {
-        if (!isFault) this.notes.addUnusedFields(fields, isEventField, line);
-        this.#recordings.add(fields, line, isFault);
+        this.#recordings.add(fields, line, isFault ? undefined : this.#eventOf(fields, line));
       } else if (isFault) this.#sink.fault?.(fields);
       else if (!this.#recordings.isEmpty) throw new HistoryError(line, ONLY_RECORDINGS);
       else if (!this.#hasEvents && isRecord(fields)) this.#records.add(fields, line, this.#file);
@@ -111,21 +129,26 @@ export class EventReader {
           line,
           'expected an operation with "call" and "return" times; events cannot be merged with those, or across files, unless a Recorder of this release saved them',
         );
-      } else {
-        this.notes.addUnusedFields(fields, isEventField, line);
-        this.#event({ line, event: eventOf(fields, line), independent }, dialect);
-      }
+      } else this.#event({ line, event: this.#eventOf(fields, line), independent }, dialect);
     };
     if (dialect === "log") return new JepsenLog(onFields, (line) => this.notes.add("otherLine", line));
     return dialect === "jsonl" ? jsonLines(onFields) : forms(onFields);
   }
 
   /** A single file needs no merging: the order of its lines counts. */
-  #beginRecording({ clock }: Fields, line: number, isFirst: boolean): void {
+  #beginRecording(fields: Fields, line: number, isFirst: boolean): void {
     if (!isFirst)
       throw new HistoryError(line, "another recording begins here: pass each Recorder's file separately");
     if (!this.#records.isEmpty) throw new HistoryError(line, ONLY_RECORDINGS);
+    const clock = clockOf(fields.clock, line);
+    this.#startMs = startMsOf(clock);
     if (this.#file !== undefined) this.#recordings.begin(this.#file, clock, line);
+  }
+
+  #eventOf(fields: Fields, line: number): ParsedEvent {
+    const unused = this.notes.addUnusedFields(fields, isEventField, line);
+    const dateMs = this.#startMs === undefined ? undefined : this.#startMs + Number(fields.time) / NS_PER_MS;
+    return eventOf(fields, line, unused, dateMs);
   }
 
   #isFault(fields: Fields): boolean {
@@ -151,5 +174,14 @@ export class EventReader {
     this.#latestTime = time;
     this.#hasEvents = true;
     this.#sink.event(located);
+  }
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
   }
 }

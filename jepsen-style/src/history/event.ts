@@ -28,6 +28,8 @@ export interface HistoryEvent {
   readonly result?: boolean | undefined;
   /** The error behind a failure or an unknown outcome. It does not affect the verdict. */
   readonly error?: unknown;
+  /** Fields to show with a violation, such as the server that responded. They do not affect the verdict. */
+  readonly details?: Readonly<Record<string, unknown>> | undefined;
   /** A human-readable note on how the operation was performed. Checkers ignore it. */
   readonly note?: string;
   /**
@@ -43,6 +45,8 @@ export const EXPECTED = "expected";
 export interface ParsedEvent extends HistoryEvent {
   /** The `value` in the file, if there is also an `output`. It must repeat the argument or the output. */
   readonly repeated?: unknown;
+  /** When it happened, in milliseconds since 1970, if the history tells. */
+  readonly dateMs?: number | undefined;
   /** Whether its note is {@link EXPECTED}. */
   readonly expected?: true;
 }
@@ -85,8 +89,11 @@ export function eventTime({ time }: Fields): unknown {
   return typeof time === "bigint" ? Number(time) : (time ?? undefined);
 }
 
-/** Makes an event from the fields in a file; throws {@link HistoryError} if they are invalid. */
-export function eventOf(fields: Fields, line: number): ParsedEvent {
+/**
+ * Makes an event from the fields in a file; throws {@link HistoryError} if they are invalid. The fields that
+ * the check does not use become details.
+ */
+export function eventOf(fields: Fields, line: number, unused?: Fields, dateMs?: number): ParsedEvent {
   const process = fields.process;
   if (!isName(process))
     throw new HistoryError(line, `expected "process" as a number or string, found ${show(process)}`);
@@ -125,8 +132,19 @@ export function eventOf(fields: Fields, line: number): ParsedEvent {
     result,
     error,
     time,
+    dateMs,
+    details: detailsOf(fields, unused),
   };
   return fields.note === EXPECTED ? { ...event, expected: true } : event;
+}
+
+function detailsOf({ details, note }: Fields, unused: Fields | undefined): Fields | undefined {
+  if (details === undefined && note === undefined) return unused;
+  return { ...unused, ...(isMap(details) && details), ...(note !== undefined && { note }) };
+}
+
+export function isMap(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Whether the checker uses a field of an event, or the field is known to have no meaning for it. */
@@ -143,6 +161,8 @@ export function isEventField(name: string, fields: Fields): boolean {
     // Jepsen numbers its events.
     case "index":
       return true;
+    case "details":
+      return isMap(fields.details);
     case "clock":
       return beginsRecording(fields);
     case "output":

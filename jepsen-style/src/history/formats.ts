@@ -1,6 +1,6 @@
 import { EdnError, parseEdn } from "./edn.js";
 import { EdnForms } from "./edn-forms.js";
-import type { Fields } from "./event.js";
+import { type Fields, isMap } from "./event.js";
 import { HistoryError } from "./history-error.js";
 
 /** Reads a history line by line. */
@@ -53,14 +53,14 @@ export function atLine<Result>(line: number, parse: () => Result): Result {
 }
 
 function parseObject(text: string, line: number): Fields {
-  let parsed: Fields;
+  let parsed: unknown;
   try {
     parsed = JSON.parse(text);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new HistoryError(line, `expected one JSON object (${reason})`);
   }
-  if (typeof parsed !== "object" || parsed === null || Array.isArray(parsed)) {
+  if (!isMap(parsed)) {
     throw new HistoryError(line, "expected a JSON object with process, type, f, key, value and time");
   }
   return parsed;

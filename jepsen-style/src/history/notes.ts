@@ -14,6 +14,7 @@ const MEANINGS = {
   nullRead: "reads of null, which are taken as 0 or as an empty set",
   changedSteps:
     "transactions that completed with other steps than they were invoked with; the completion counts",
+  cutLine: "last lines of recordings that were cut off while they were written, and were skipped",
   earlierTime: "events with an earlier time than the one before; the order of the file counts",
 } as const;
 
@@ -33,13 +34,20 @@ export class Notes {
     else counted.count += 1;
   }
 
-  /** Counts the fields of a line that have a value and are not used. */
-  addUnusedFields(fields: Fields, isUsed: (name: string, fields: Fields) => boolean, line: number): void {
+  /** Counts the fields of a line that have a value and are not used, and returns them if there are any. */
+  addUnusedFields(
+    fields: Fields,
+    isUsed: (name: string, fields: Fields) => boolean,
+    line: number,
+  ): Fields | undefined {
+    let unused: Fields | undefined;
     for (const name in fields) {
       if (isUsed(name, fields) || (fields[name] ?? "") === "") continue;
+      unused = { ...unused, [name]: fields[name] };
       this.add("unusedFields", line);
       if (this.#unusedFields.size < FIELD_NAMES_MAX) this.#unusedFields.add(name);
     }
+    return unused;
   }
 
   has(kind: Kind): boolean {

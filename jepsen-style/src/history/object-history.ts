@@ -8,6 +8,7 @@ import { jsonOf } from "../models/outputs.js";
 import type { QueueCall } from "../models/queue.js";
 import type { SemaphoreCall } from "../models/semaphore.js";
 import { canonical } from "./canonical.js";
+import { isMap } from "./event.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
 import type { Notes } from "./notes.js";
@@ -27,11 +28,19 @@ import {
 /** Decodes any function. The output is the completion's `result`, if it has one, or else its value. */
 export function decodeCustomCall(invocation: Invocation, outcome: CallOutcome): CustomCall {
   const { invoke, completion } = invocation;
-  const values = [invoke.value, completion?.event.result ?? completion?.event.value];
-  // Rejects numbers that lost their precision.
-  canonical(values);
-  const [input, output]: unknown[] = JSON.parse(jsonOf(values));
+  const output = asJson(completion?.event.result ?? completion?.event.value);
+  const input = asJson(invoke.value);
   return { f: invoke.f, key: partitionOf(invocation), input, output: outcome === "ok" ? output : undefined };
+}
+
+/** Turns the large integers of EDN into text, and rejects those of JSON, which have lost their precision. */
+function asJson(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(asJson);
+  if (isMap(value))
+    return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, asJson(part)]));
+  if (typeof value === "string" || Number.isSafeInteger(value)) return value === 0 ? 0 : value;
+  canonical(value);
+  return value === null ? null : JSON.parse(jsonOf(value));
 }
 
 /** Decodes `add` and `read` of whole numbers. */

@@ -6,7 +6,8 @@ import { EventReader } from "./event-reader.js";
 import { HistoryError } from "./history-error.js";
 import { type Invocation, OpenInvocations } from "./invocation.js";
 import type { Notes } from "./notes.js";
-import { type FunctionOutcomes, OutcomeCounter } from "./outcomes.js";
+import { type Origin, Origins } from "./origin.js";
+import { type Changes, type FunctionOutcomes, OutcomeCounter } from "./outcomes.js";
 import { type Ending, Results, type Signature } from "./results.js";
 
 /** The outcome of an operation whose call is to be decoded. */
@@ -17,21 +18,6 @@ export type CallOutcome = "ok" | "unknown";
  * HistoryError for a function the model does not have or a value it cannot take.
  */
 export type DecodeCall<Call> = (invocation: Invocation, outcome: CallOutcome, notes: Notes) => Call;
-
-/** The location of an operation in a history file. */
-export interface Origin {
-  /** The calling process. */
-  readonly process: number | string;
-  /** The line of its invocation. */
-  readonly invokeLine: number;
-  /** The line of its completion; undefined when its outcome is unknown. */
-  readonly completionLine: number | undefined;
-}
-
-/** Formats the lines of an operation. A record with call and return times has only one. */
-export function describeLines(first: number, last = first): string {
-  return last === first ? `line ${first}` : `lines ${first}-${last}`;
-}
 
 /** A history ready for a checker. */
 export interface History<Call> {
@@ -44,12 +30,13 @@ export interface History<Call> {
   readonly notes: Notes;
   /** The outcomes of all operations, including failed ones. */
   readonly functions: readonly FunctionOutcomes[];
+  readonly changes: Changes;
   /** Whether no invocation has a key, and every argument could be a pair of a key and a value. */
   readonly looksIndependent: boolean;
 }
 
 /** How to read a history. */
-export interface ReadOptions {
+export interface ReadOptions<Call> {
   /** The format; by default detected from the first line. */
   readonly dialect?: DialectName | undefined;
   /**
@@ -57,6 +44,8 @@ export interface ReadOptions {
    * the file marks them.
    */
   readonly independent?: boolean | undefined;
+  /** Whether a call never changes its object. By default any call may. */
+  readonly readsOnly?: ((call: Call) => boolean) | undefined;
   /** Returns what a function takes and returns. By default, all of that is left to the decoder. */
   readonly signatureOf?: (f: string) => Signature;
 }
@@ -65,18 +54,17 @@ export interface ReadOptions {
 export class HistoryReader<Call> {
   readonly events: EventReader;
   readonly #decode: DecodeCall<Call>;
-  readonly #options: ReadOptions;
+  readonly #options: ReadOptions<Call>;
   readonly #open = new OpenInvocations();
   readonly #results: Results;
   readonly #outcomes = new OutcomeCounter();
   readonly #operations: Operation<Call>[] = [];
-  /** The location of each operation in the file, indexed by operation ID. */
-  readonly #origins: Origin[] = [];
+  readonly #origins = new Origins();
   #looksIndependent = true;
   #events = 0;
   #indeterminate = 0;
 
-  constructor(decode: DecodeCall<Call>, options: ReadOptions = {}) {
+  constructor(decode: DecodeCall<Call>, options: ReadOptions<Call> = {}) {
     this.#decode = decode;
     this.#options = options;
     this.events = new EventReader({ event: (located) => this.#add(located) }, options.dialect);
@@ -90,18 +78,13 @@ export class HistoryReader<Call> {
     for (const invocation of this.#open.rest()) this.#take(invocation);
     return {
       operations: this.#operations,
-      originOf: ({ id }) => this.#originOf(id),
+      originOf: ({ id }) => this.#origins.of(id),
       notes: this.events.notes,
       functions: this.#outcomes.functions,
+      changes: this.#outcomes.changes,
       looksIndependent: this.#looksIndependent,
       indeterminate: this.#indeterminate,
     };
-  }
-
-  #originOf(id: number): Origin {
-    const origin = this.#origins[id];
-    if (origin === undefined) throw new RangeError(`the history has no operation ${id}`);
-    return origin;
   }
 
   #add({ line, event, pair, independent = false }: LocatedEvent): void {
@@ -115,7 +98,7 @@ export class HistoryReader<Call> {
   }
 
   #take(invocation: Invocation): void {
-    const { completion, line, invoke } = invocation;
+    const { completion, line } = invocation;
     let type: Ending;
     let call: Call;
     try {
@@ -129,7 +112,7 @@ export class HistoryReader<Call> {
       if (error instanceof InexactNumber) throw new HistoryError(completion?.line ?? line, error.message);
       throw error;
     }
-    this.#outcomes.add(invocation, type);
+    this.#outcomes.add(invocation, type, this.#options.readsOnly?.(call) === true);
     // Operations that did not happen are decoded as well, so that no malformed line goes unnoticed.
     if (type === "fail") {
       this.events.notes.add("failed", completion?.line ?? line);
@@ -139,8 +122,7 @@ export class HistoryReader<Call> {
     const known = type !== "info";
     const completedAt = known ? this.#events : undefined;
     this.#operations.push({ id: this.#operations.length, call, invokedAt: invocation.position, completedAt });
-    const completionLine = known ? completion?.line : undefined;
-    this.#origins.push({ process: invoke.process, invokeLine: line, completionLine });
+    this.#origins.add(invocation, known);
   }
 }
 
@@ -186,7 +168,7 @@ function withKey(event: LocatedEvent["event"], line: number): LocatedEvent["even
 export function readHistory<Call>(
   text: string,
   decode: DecodeCall<Call>,
-  options: ReadOptions = {},
+  options: ReadOptions<Call> = {},
 ): History<Call> {
   const reader = new HistoryReader(decode, options);
   reader.events.read([{ lines: text.split("\n") }]);

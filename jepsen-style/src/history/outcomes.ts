@@ -25,14 +25,23 @@ export interface FunctionOutcomes extends OutcomeTotals {
   readonly firstError?: { readonly line: number; readonly message: string };
 }
 
+/** The number of operations that tried to change the state, and of those that are known to have done so. */
+export interface Changes {
+  readonly attempted: number;
+  readonly succeeded: number;
+}
+
 /** Counts the outcomes of a history by function. */
 export class OutcomeCounter {
+  readonly changes = { attempted: 0, succeeded: 0 };
   readonly #functions = new Map<
     string,
     { -readonly [Name in keyof FunctionOutcomes]: FunctionOutcomes[Name] }
   >();
 
-  add({ invoke: { f }, completion }: Invocation, ending: Ending): void {
+  add({ invoke: { f }, completion }: Invocation, ending: Ending, readsOnly: boolean): void {
+    if (!readsOnly || ending === "refused") this.changes.attempted += 1;
+    if (!readsOnly && ending === "ok") this.changes.succeeded += 1;
     let counts = this.#functions.get(f);
     if (counts === undefined) {
       counts = { f, succeeded: 0, refused: 0, failed: 0, unknown: 0 };

@@ -1,4 +1,4 @@
-import { eventOf, eventTime, type Fields } from "./event.js";
+import { eventTime, type Fields, type ParsedEvent } from "./event.js";
 import { HistoryError } from "./history-error.js";
 import { invocationsFirst, type TimedEvent } from "./timed-records.js";
 
@@ -19,6 +19,9 @@ export interface TimedFault {
   readonly at: number;
   readonly fault: Fields;
 }
+
+/** Nanoseconds per millisecond: histories use nanoseconds, like Jepsen's. */
+export const NS_PER_MS = 1_000_000;
 
 /** How far two readings of `zeroMs` may differ on one clock, as when the time of day is corrected. */
 const ZERO_DIFFERENCE_MS_MAX = 2_000;
@@ -48,17 +51,16 @@ export class Recordings {
     return file !== undefined && this.#recordings.at(-1)?.file === file;
   }
 
-  /** Begins a file, given the field `clock` of its first line. */
-  begin(file: string, given: unknown, line: number): void {
-    const clock = clockOf(given, line);
+  /** Begins a file, given the clock that its first line names. */
+  begin(file: string, clock: RecordingClock, line: number): void {
     for (const other of this.#recordings) checkTogether(clock, other, line);
     const originNs = BigInt((this.#recordings[0]?.clock ?? clock).startNs);
     const offsetNs = Number(BigInt(clock.startNs) - originNs);
     this.#recordings.push({ file, clock, offsetNs, open: new Map(), latestNs: 0 });
   }
 
-  /** Adds a line of the file that was begun last. */
-  add(fields: Fields, line: number, isFault: boolean): void {
+  /** Adds a line of the file that was begun last: an event, or else a fault. */
+  add(fields: Fields, line: number, event: ParsedEvent | undefined): void {
     const recording = this.#recordings.at(-1);
     if (recording === undefined) throw new Error("no recording has begun");
     const { file, open, latestNs } = recording;
@@ -67,11 +69,10 @@ export class Recordings {
       throw new HistoryError(line, `expected "time" of at least ${latestNs}, as a Recorder writes it`);
     recording.latestNs = time;
     const at = recording.offsetNs + time;
-    if (isFault) {
+    if (event === undefined) {
       this.#events.push({ at, fault: { ...fields, time: at } });
       return;
     }
-    const event = eventOf(fields, line);
     const isInvocation = event.type === "invoke";
     if (isInvocation === open.has(event.process)) {
       const expected = isInvocation ? "the completion of its operation" : "an invocation";
@@ -107,7 +108,13 @@ function checkTogether(clock: RecordingClock, { file, clock: other }: Recording,
   );
 }
 
-function clockOf(given: unknown, line: number): RecordingClock {
+/** When a recording began, in milliseconds since 1970. */
+export function startMsOf({ zeroMs, startNs }: RecordingClock): number {
+  return zeroMs + Number(startNs) / NS_PER_MS;
+}
+
+/** Validates the field `clock`. Throws a HistoryError. */
+export function clockOf(given: unknown, line: number): RecordingClock {
   const { recorder, boot, zeroMs, startNs }: Fields = Object(given);
   const hasNames = typeof recorder === "string" && typeof boot === "string";
   if (hasNames && typeof zeroMs === "number" && typeof startNs === "string" && /^\d+$/.test(startNs))

@@ -1,3 +1,4 @@
+import { isNotJson, outputNeeded } from "../models/not-json.js";
 import { canonical, textOf } from "./canonical.js";
 import type { EventType, ParsedEvent } from "./event.js";
 import { HistoryError } from "./history-error.js";
@@ -25,6 +26,8 @@ export type Signature =
   /** A function of a user's model, which gets all fields as they are. */
   | "custom";
 
+const NEEDS_OUTPUT: readonly Signature[] = ["query", "value", "condition", "comparison", "grant"];
+
 /** How an operation ended. `refused` is a completion with the result false that the model checks. */
 export type Ending = Exclude<EventType, "invoke"> | "refused";
 
@@ -51,6 +54,8 @@ export class Results {
     }
     if (isGiven(event.repeated)) requireRepetition(invoke, event, line);
     const signature = this.#signatureOf(event.f);
+    if (isNotJson(output) && NEEDS_OUTPUT.includes(signature))
+      throw new HistoryError(line, outputNeeded(event.f, output));
     const takesNothing = signature === "query" || signature === "reset";
     if (
       takesNothing &&

@@ -1,5 +1,5 @@
 import { textOf } from "./canonical.js";
-import { eventOf, type Fields, type LocatedEvent } from "./event.js";
+import { eventOf, type Fields, isMap, type LocatedEvent } from "./event.js";
 import { HistoryError } from "./history-error.js";
 import type { Notes } from "./notes.js";
 
@@ -8,8 +8,10 @@ const FIELDS = new Set([
   ...["type", "process", "client", "clientid", "note"],
 ]);
 
-function isRecordField(name: string, { type }: Fields): boolean {
-  return FIELDS.has(name) || (name === "error" && type !== "ok");
+const ISO_TIME = /^\d{4}-\d\d-\d\d[T ]/;
+
+function isRecordField(name: string, { type, details }: Fields): boolean {
+  return FIELDS.has(name) || (name === "details" && isMap(details)) || (name === "error" && type !== "ok");
 }
 
 /** An event derived from an operation record, with the fields needed to merge several files. */
@@ -38,7 +40,7 @@ export class TimedRecords {
     const fields: Fields = Object.fromEntries(
       Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]),
     );
-    const { f = "call", key, value, input = value, output, result, error } = fields;
+    const { f = "call", key, value, input = value, output, result, error, details, note } = fields;
     const own = fields.process ?? fields.client ?? fields.clientid;
     const process = file === undefined ? (own ?? 0) : own === undefined ? file : `${own} of ${file}`;
     const calledAt = timeOf("call", fields.call, line);
@@ -55,10 +57,12 @@ export class TimedRecords {
         'expected "return" in an operation that has an output; if its outcome is unknown, add "type": "info"',
       );
     }
-    this.#notes.addUnusedFields(fields, isRecordField, line);
+    const unused = this.#notes.addUnusedFields(fields, isRecordField, line);
+    const dateMs = ISO_TIME.test(String(fields.call)) ? calledAt : undefined;
+    const invoke = { process, type: "invoke", f, key, value: input, details, note };
     const place = { line, file, pair: this.#events.length };
     this.#events.push(
-      { ...place, at: calledAt, event: eventOf({ process, type: "invoke", f, key, value: input }, line) },
+      { ...place, at: calledAt, event: eventOf(invoke, line, unused, dateMs) },
       {
         ...place,
         at: returnedAt,
@@ -89,11 +93,7 @@ export function invocationsFirst(a: Sortable, b: Sortable): number {
 
 function timeOf(name: string, value: unknown, line: number): number {
   const text = String(value);
-  const time = /^\d{4}-\d\d-\d\d[T ]/.test(text)
-    ? isoTimeMs(text)
-    : text.trim() === ""
-      ? Number.NaN
-      : Number(text);
+  const time = ISO_TIME.test(text) ? isoTimeMs(text) : text.trim() === "" ? Number.NaN : Number(text);
   if (Number.isFinite(time)) return time;
   throw new HistoryError(line, `expected "${name}" as a number or an ISO 8601 time, found ${textOf(value)}`);
 }

@@ -1,4 +1,5 @@
 import { canonical } from "./canonical.js";
+import { isMap } from "./event.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
 import type { Notes } from "./notes.js";
@@ -69,7 +70,7 @@ export function list(value: unknown, line: number): readonly unknown[] {
  * is not a map.
  */
 export function map(value: unknown, line: number): ReadonlyMap<string, unknown> {
-  if (typeof value === "object" && value !== null && !Array.isArray(value)) {
+  if (isMap(value)) {
     return new Map(Object.entries(value).map(([name, field]) => [name.replace(/^:/, ""), field]));
   }
   throw new HistoryError(line, `expected a map, found ${canonical(value)}`);

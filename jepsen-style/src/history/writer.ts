@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createWriteStream, type WriteStream } from "node:fs";
 import type { HistoryEvent } from "./event.js";
+import { MachineClock } from "./machine-clock.js";
 
 /**
  * Writes a history file. The order of `append` calls is the order of events; times are nanoseconds since it
@@ -8,7 +9,8 @@ import type { HistoryEvent } from "./event.js";
  */
 export class HistoryWriter {
   readonly #stream: WriteStream;
-  readonly #startedAt = process.hrtime.bigint();
+  readonly #clock = new MachineClock();
+  #isEmpty = true;
   /** The path of the file. */
   readonly path: string;
 
@@ -19,12 +21,14 @@ export class HistoryWriter {
 
   /** Nanoseconds since the history began. */
   get elapsedNs(): number {
-    return Number(process.hrtime.bigint() - this.#startedAt);
+    return this.#clock.elapsedNs;
   }
 
   /** Appends an event with the current timestamp. */
   append(event: Omit<HistoryEvent, "time">): void {
-    this.#stream.write(`${JSON.stringify({ ...event, time: this.elapsedNs })}\n`);
+    const clock = this.#isEmpty ? this.#clock.description : undefined;
+    this.#isEmpty = false;
+    this.#stream.write(`${JSON.stringify({ ...event, time: this.elapsedNs, clock })}\n`);
   }
 
   /** Flushes and closes the file. */

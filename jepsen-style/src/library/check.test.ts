@@ -38,6 +38,7 @@ it.each([
 ])("checks a read of the value of a write that %s", async (_, write, verdict) => {
   const recorder = new Recorder({ timeoutMs: 5, isFailure: (error) => error instanceof RangeError });
   await expect(recorder.record({ f: "write", input: 1 }, write)).rejects.toThrow();
+  await recorder.record({ f: "write", input: null }, () => undefined);
   await recorder.record({ f: "read" }, () => undefined);
   await recorder.record({ f: "read" }, () => 1);
   expect(check(recorder, "register").verdict).toBe(verdict);
@@ -45,6 +46,7 @@ it.each([
 
 it("takes the output of a cas as its result, and rejects one that is not a boolean", async () => {
   const recorder = new Recorder();
+  await recorder.record({ f: "write", input: 3 }, () => undefined);
   await recorder.record({ f: "cas", input: [1, 2] }, () => false);
   expect(check(recorder, "register").verdict).toBe("ok");
   await recorder.record({ f: "cas", input: [1, 2] }, () => ({ succeeded: false }));

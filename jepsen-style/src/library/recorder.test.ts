@@ -1,6 +1,7 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { checkTexts } from "../checks/history-check.js";
 import { recordOfTexts } from "../reports/run-record.js";
+import { check } from "./check.js";
 import { Recorder } from "./recorder.js";
 
 const textsOf = (files) => files.map((lines, at) => ({ name: `${"abc"[at]}.jsonl`, lines }));
@@ -35,6 +36,7 @@ it.each([
 
 it("lets a call that was open when its file was saved take effect", async () => {
   const [a, b] = [new Recorder(), new Recorder()];
+  await write(b, 0);
   await write(a, 1);
   await read(b, 1);
   expect(checked(a.lines.slice(0, 1), b.lines).verdict).toBe("ok");
@@ -74,4 +76,61 @@ it("rejects a recording that is given twice, or appended to another", async () =
   expect(() => checkTexts([{ lines: [...a.lines, ...b.lines] }], { model: { name: "register" } })).toThrow(
     "pass each Recorder's file separately",
   );
+});
+
+const circular = {};
+circular.self = circular;
+
+describe.each([
+  ["a circular object", circular],
+  ["the Response of fetch", new Response("1")],
+  ["a function", () => 1],
+])("a call that returns %s", (_, response) => {
+  const register = (outputOfWrite) => ({
+    init: () => null,
+    step: (state, { f, input, output }) =>
+      f === "read" ? { state, output: state } : outputOfWrite({ state: input }, output),
+  });
+  async function staleRead() {
+    const recorder = new Recorder();
+    for (const input of [1, 2])
+      expect(await recorder.record({ f: "write", key: "x", input }, () => response)).toBe(response);
+    await read(recorder, 1);
+    return recorder;
+  }
+
+  it("has succeeded", async () => {
+    for (const model of ["register", register((next) => next)])
+      expect(check(await staleRead(), model)).toMatchObject({ verdict: "illegal", indeterminate: 0 });
+  });
+
+  it("is rejected if the model needs its output", async () => {
+    const recorder = await staleRead();
+    const compares = register((next) => ({ ...next, output: "OK" }));
+    const inspects = register((next, output) => (output === undefined || output === "OK" ? next : undefined));
+    for (const model of [compares, inspects])
+      expect(() => check(recorder, model)).toThrow("needs the output of write, which was not JSON");
+    await read(recorder, response);
+    expect(() => check(recorder, "register")).toThrow("line 8: the model needs the output of read");
+  });
+});
+
+it("shows a violation with its time of day and the fields that the recording added", async () => {
+  const beganMs = Date.now();
+  const recorder = new Recorder();
+  await write(recorder, 1);
+  await recorder.record({ f: "read", key: "x", client: "web" }, (_, details) => {
+    Object.assign(details, { server: "\u001b<b>", response: circular, trace: "x".repeat(300) });
+    return null;
+  });
+  const { explanation, illegal, notes } = check(recorder, "register");
+  const { time } = illegal.counterexample.operations[1];
+  // The tolerance distinguishes the time of day from the time since the start of the process or the machine.
+  expect(Date.parse(time)).toBeGreaterThan(beganMs - 1_000);
+  expect(Date.parse(time)).toBeLessThan(Date.now() + 1_000);
+  expect(explanation).toContain(
+    `lines 3-4, ${time}, client "web", server "\\u001b<b>", response {"$notJson"`,
+  );
+  expect(explanation).toContain('trace "(302 characters)"');
+  expect(notes).toBeUndefined();
 });

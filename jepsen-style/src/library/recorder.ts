@@ -1,8 +1,19 @@
-import { writeFile } from "node:fs/promises";
-import { invalidArgument } from "../checks/input-error.js";
+import { existsSync } from "node:fs";
+import { InputError, invalidArgument } from "../checks/input-error.js";
+import { MachineClock } from "../history/machine-clock.js";
+import { recordable } from "../models/not-json.js";
 import { jsonOf } from "../models/outputs.js";
 import { type AttemptOptions, attempt, type Invocation, validInvocation } from "./attempt.js";
-import { MachineClock } from "./machine-clock.js";
+import { RecordingFile } from "./recording-file.js";
+
+/** The options of a {@link Recorder}. */
+export interface RecorderOptions extends AttemptOptions {
+  /**
+   * A new file for the history. Each invocation is appended before its call begins, so the file is complete
+   * even if the process is killed.
+   */
+  readonly file?: string | undefined;
+}
 
 /**
  * Records concurrent calls as a history. Inputs and outputs are copied as JSON.
@@ -14,15 +25,27 @@ import { MachineClock } from "./machine-clock.js";
  * const { verdict } = check(recorder, "register");
  */
 export class Recorder {
-  readonly #options: AttemptOptions;
+  readonly #options: RecorderOptions;
   readonly #lines: string[] = [];
   /** Process numbers without an open operation. */
   readonly #idle: number[] = [];
   readonly #clock = new MachineClock();
   #processes = 0;
+  #file: RecordingFile | undefined;
+  /** Set once a line could not be written. The file is complete only as long as no further call begins. */
+  #writeError: Error | undefined;
 
-  constructor(options: AttemptOptions = {}) {
+  /** Throws InputError if `file` exists, since it may hold the calls of a process that was restarted. */
+  constructor(options: RecorderOptions = {}) {
     this.#options = options;
+    const { file } = options;
+    if (file === undefined) return;
+    if (typeof file !== "string") throw invalidArgument("file", "a path", file);
+    if (existsSync(file))
+      throw new InputError(
+        `${file} exists: delete the files of an earlier test, and give each start of a process its own file`,
+      );
+    this.#file = new RecordingFile(file, "wx");
   }
 
   /** The history so far, in JSON Lines. Reports refer to these line numbers. */
@@ -32,20 +55,27 @@ export class Recorder {
 
   /**
    * Runs `call`, and resolves or rejects as it does; after the timeout, rejects with a TimeoutError. A call
-   * that threw or timed out may still take effect, and is recorded as such.
+   * that threw or timed out may still take effect, and is recorded as such. If the file cannot be written,
+   * rejects without running `call`.
+   *
+   * A violation shows any further fields of `invocation`, and those that `call` sets in `details`, such as the
+   * server that responded.
    */
   async record<Output>(
-    invocation: Invocation,
-    call: (signal: AbortSignal) => Output | PromiseLike<Output>,
+    invocation: Invocation | (Invocation & Readonly<Record<string, unknown>>),
+    call: (signal: AbortSignal, details: Record<string, unknown>) => Output | PromiseLike<Output>,
   ): Promise<Output> {
-    const { f, key, input = null } = validInvocation("record", invocation);
+    const { f, key, input = null, ...further } = validInvocation("record", invocation);
     if (typeof call !== "function") throw invalidArgument("record", "a function that starts the call", call);
+    if (this.#writeError !== undefined) throw this.#writeError;
     const process = this.#idle.pop() ?? this.#processes++;
-    this.#add({ process, type: "invoke", f, key, value: input });
-    const outcome = await attempt(call, this.#options);
-    const details =
-      outcome.type === "ok" ? { output: outcome.output ?? null } : { error: String(outcome.error) };
-    this.#add({ process, type: outcome.type, f, key, ...details });
+    this.#add({ process, type: "invoke", f, key, value: input, ...detailsField(further) });
+    if (this.#writeError !== undefined) throw this.#writeError;
+    const details = {};
+    const outcome = await attempt((signal) => call(signal, details), this.#options);
+    const result =
+      outcome.type === "ok" ? { output: recordable(outcome.output) } : { error: String(outcome.error) };
+    this.#add({ process, type: outcome.type, f, key, ...result, ...detailsField(details) });
     if (outcome.type !== "info") this.#idle.push(process);
     if (outcome.type === "ok") return outcome.output;
     throw outcome.error;
@@ -53,16 +83,41 @@ export class Recorder {
 
   /** Marks a fault for the report. `stop-NAME` ends the period that `start-NAME` began. */
   fault(name: string, details?: unknown): void {
-    this.#add({ process: "nemesis", type: "info", f: name, value: details });
+    const value = details === undefined ? undefined : recordable(details);
+    this.#add({ process: "nemesis", type: "info", f: name, value });
   }
 
-  /** Writes the history for `quorate-jepsen check`, which merges the files of one machine's processes. */
-  save(file: string): Promise<void> {
-    return writeFile(file, `${this.#lines.join("\n")}\n`);
+  /**
+   * Writes the history for `quorate-jepsen check`. A recorder without the option `file` also appends its later
+   * calls there, until it saves to another file.
+   */
+  async save(path: string): Promise<void> {
+    if (this.#writeError === undefined && this.#file?.isAt(path)) return;
+    const saved = new RecordingFile(path, "w");
+    if (this.#lines.length > 0) saved.append(this.#lines.join("\n"));
+    if (this.#options.file !== undefined) return saved.close();
+    this.#file?.close();
+    this.#file = saved;
+    this.#writeError = undefined;
   }
 
   #add(event: object): void {
     const clock = this.#lines.length === 0 ? this.#clock.description : undefined;
-    this.#lines.push(jsonOf({ ...event, time: this.#clock.elapsedNs, ...(clock && { clock }) }));
+    const line = jsonOf({ ...event, time: this.#clock.elapsedNs, clock });
+    this.#lines.push(line);
+    if (this.#writeError !== undefined) return;
+    try {
+      this.#file?.append(line);
+    } catch (cause) {
+      this.#writeError = new Error(`the call was not made, because the history cannot be written: ${cause}`, {
+        cause,
+      });
+    }
   }
+}
+
+function detailsField(details: object): { readonly details?: object } {
+  const given = Object.entries(details).filter(([, value]) => value !== undefined);
+  if (given.length === 0) return {};
+  return { details: Object.fromEntries(given.map(([name, value]) => [name, recordable(value)])) };
 }

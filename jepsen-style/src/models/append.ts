@@ -184,6 +184,7 @@ export const appendModel: Model<AppendCall> = {
   partition: (call) => call.key,
   prune,
   compile,
+  readsOnly: ({ f }) => f === "get",
   describe,
   describeStateAfter: (calls) => quote(stringAfter(calls)),
   mismatch: (before, { value }) => describeMismatch([stringAfter(before)], value),

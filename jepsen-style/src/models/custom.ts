@@ -1,7 +1,9 @@
 import { inspect, isDeepStrictEqual } from "node:util";
-import { deserialize, serialize } from "node:v8";
 import type { ModelOperation, NondeterministicModel, StepResult, Transition } from "./custom-model.js";
+import { copyOf, decodeState, encodeState, isJsonState, rearranged } from "./custom-state.js";
+import { sorted, tellingOrders } from "./entry-orders.js";
 import type { Model } from "./model.js";
+import { isNotJson, outputNeeded } from "./not-json.js";
 import { modelOf } from "./object.js";
 import { describeMismatch, jsonOf, matches } from "./outputs.js";
 
@@ -12,16 +14,16 @@ export class ModelError extends Error {
   override readonly name = "ModelError";
 }
 
+/** The number of states of a partition that are compared with the order of their entries. */
+const EXACT_STATES = 1_000;
+
 /**
  * Adapts a custom model to the search. A state of the search is the set of all states that the model can be
  * in, so the search itself is deterministic (the subset construction).
  */
-export function customModel(custom: NondeterministicModel): Model<CustomCall> {
+export function customModel(custom: NondeterministicModel, exactStates = EXACT_STATES): Model<CustomCall> {
   const readsOnly = ({ f }: CustomCall): boolean => custom.readOnly?.includes(f) === true;
-  const initial = guarded(
-    () => "init",
-    () => encodeState(custom.init()),
-  );
+  const initial = initialOf(custom);
   /** The functions whose results the model has compared or rejected. */
   const checked = new Set<string>();
   const describe = (call: CustomCall): string => describeCall(call, checked.has(call.f));
@@ -30,24 +32,41 @@ export function customModel(custom: NondeterministicModel): Model<CustomCall> {
   const apply = (before: string, call: CustomCall): string[] => {
     const { f, output } = call;
     const transitions = transitionsOf(resultOf(before, call));
-    if (transitions.length === 0 || transitions.some((next) => "output" in next)) checked.add(f);
-    return transitions.flatMap((next) => {
-      if (output !== undefined && "output" in next && !matches(next.output, output)) return [];
-      if (!readsOnly(call)) return [encodeState(next.state)];
-      if (isDeepStrictEqual(next.state, decodeState(before))) return [before];
-      throw new Error(`${f} is listed in readOnly, but changed the state`);
-    });
+    if (isNotJson(output)) {
+      const without = transitionsOf(resultOf(before, { ...call, output: undefined }));
+      if (transitions.some(hasOutput) || !isDeepStrictEqual(transitions, without))
+        throw new ModelError(outputNeeded(f, output));
+    }
+    if (transitions.length === 0 || transitions.some(hasOutput)) checked.add(f);
+    const states: string[] = [];
+    for (const next of transitions) {
+      if (output !== undefined && hasOutput(next) && !matches(next.output, output)) continue;
+      const after = encodeState(next.state);
+      if (readsOnly(call) && !isSameState(before, after))
+        throw new Error(`${f} is listed in readOnly, but changed the state or the order of its entries`);
+      states.push(after);
+    }
+    return states;
   };
-  const step = (before: string, call: CustomCall): string | undefined =>
-    guarded(
-      () => `step for "${describe(call)}"`,
-      () => encodeSet(decodeSet(before).flatMap((state) => apply(state, call))),
-    );
+  const step = (before: string, call: CustomCall): string | undefined => {
+    try {
+      if (!before.startsWith(SEVERAL)) return encodeSet(apply(before, call));
+      return encodeSet(decodeSet(before).flatMap((state) => apply(state, call)));
+    } catch (cause) {
+      throw modelError(`step for "${describe(call)}"`, cause);
+    }
+  };
+  const ordering = {
+    exactStates,
+    unordered: (set: string) => encodeSet(decodeSet(set).map((state) => rearranged(state, sorted))) ?? set,
+    matters: (set: string, call: CustomCall) =>
+      decodeSet(set).some((state) => orderMatters(state, call, (one) => transitionsOf(resultOf(one, call)))),
+  };
   const statesAfter = (calls: readonly CustomCall[]): string[] =>
     decodeSet(calls.reduce((state, call) => step(state, call) ?? state, initial));
   return modelOf<CustomCall>({
     name: "custom",
-    behaviour: () => ({ initial, step }),
+    behaviour: () => ({ initial, step, ordering }),
     readsOnly,
     observes: (call) => readsOnly(call) || checked.has(call.f),
     describe,
@@ -65,12 +84,12 @@ export function customModel(custom: NondeterministicModel): Model<CustomCall> {
 }
 
 function isRejection(result: StepResult<unknown>): result is { readonly reason: string } {
-  return typeof Reflect.get(Object(result), "reason") === "string" && !("state" in Object(result));
+  return !("state" in Object(result)) && typeof Reflect.get(Object(result), "reason") === "string";
 }
 
-function transitionsOf(result: StepResult<unknown>): Transition<unknown>[] {
+function transitionsOf(result: StepResult<unknown>): readonly Transition<unknown>[] {
   if (result === undefined || isRejection(result)) return [];
-  const transitions = [result].flat();
+  const transitions: readonly Transition<unknown>[] = Array.isArray(result) ? result : [result];
   for (const next of transitions) {
     // Reject a misspelled `output` field. It would never be compared, so every history would pass.
     if (!("state" in Object(next)) || (!("output" in next) && Object.keys(next).length > 1)) {
@@ -82,24 +101,39 @@ function transitionsOf(result: StepResult<unknown>): Transition<unknown>[] {
   return transitions;
 }
 
-/** The first characters of encoded states. What `serialize` returns begins with neither. */
-const PRIMITIVE = "=";
+function hasOutput(transition: Transition<unknown>): boolean {
+  return "output" in transition;
+}
+
+function isSameState(a: string, b: string): boolean {
+  return a === b || (!isJsonState(a) && isDeepStrictEqual(decodeState(a), decodeState(b)));
+}
+
+/** Whether a call has other outputs or next states if the entries of the state are in another order. */
+function orderMatters(
+  state: string,
+  { input, output }: CustomCall,
+  transitionsFrom: (state: string) => readonly Transition<unknown>[],
+): boolean {
+  const others = new Set(tellingOrders(input, output).map((arrange) => rearranged(state, arrange)));
+  others.delete(state);
+  const isAlike = (a: Transition<unknown>, b: Transition<unknown>): boolean =>
+    matches(a.output, JSON.parse(jsonOf(b.output))) &&
+    rearranged(encodeState(a.state), sorted) === rearranged(encodeState(b.state), sorted);
+  try {
+    const own = transitionsFrom(state);
+    return [...others].some((other) => {
+      const theirs = transitionsFrom(other);
+      return theirs.length !== own.length || !theirs.every((a) => own.some((b) => isAlike(a, b)));
+    });
+  } catch {
+    // The model relies on an order that its own steps maintain.
+    return true;
+  }
+}
+
+/** The first character of a set of states. No encoded state begins with it. */
 const SEVERAL = "[";
-
-/**
- * Equal states may get different strings, but that only slows the search. Correctness requires only that
- * different states get different strings.
- */
-function encodeState(state: unknown): string {
-  const isNumber = Number.isFinite(state) && !Object.is(state, -0);
-  // JSON is ten times as fast.
-  if (isNumber || state === null || typeof state === "string") return PRIMITIVE + JSON.stringify(state);
-  return serialize(state).toString("latin1");
-}
-
-function decodeState(text: string): unknown {
-  return text.startsWith(PRIMITIVE) ? JSON.parse(text.slice(1)) : deserialize(Buffer.from(text, "latin1"));
-}
 
 /** Encodes a set of encoded states, or returns undefined if it is empty. */
 function encodeSet(states: readonly string[]): string | undefined {
@@ -111,23 +145,23 @@ function decodeSet(set: string): string[] {
   return set.startsWith(SEVERAL) ? JSON.parse(set) : [set];
 }
 
-/** Copies a recorded value, so that the model may keep or modify it. */
-function copyOf(value: unknown): unknown {
-  return typeof value === "object" && value !== null ? JSON.parse(JSON.stringify(value)) : value;
-}
-
-function describeCall({ f, input, output }: CustomCall, hasOutput: boolean): string {
+function describeCall({ f, input, output }: CustomCall, isChecked: boolean): string {
   const result =
-    output === null && !hasOutput ? "" : ` -> ${output === undefined ? "unknown" : jsonOf(output)}`;
+    output === null && !isChecked ? "" : ` -> ${output === undefined ? "unknown" : jsonOf(output)}`;
   return `${f}${input === null ? "" : ` ${jsonOf(input)}`}${result}`;
 }
 
-function guarded<Result>(what: () => string, work: () => Result): Result {
+function initialOf(custom: NondeterministicModel): string {
   try {
-    return work();
+    return encodeState(custom.init());
   } catch (cause) {
-    throw new ModelError(`the model's ${what()} failed: ${cause instanceof Error ? cause.message : cause}`, {
-      cause,
-    });
+    throw modelError("init", cause);
   }
+}
+
+function modelError(what: string, cause: unknown): ModelError {
+  if (cause instanceof ModelError) return cause;
+  return new ModelError(`the model's ${what} failed: ${cause instanceof Error ? cause.message : cause}`, {
+    cause,
+  });
 }

@@ -30,6 +30,8 @@ export interface Machine {
    * cannot distinguish them. {@link ILLEGAL} if the model has no such state.
    */
   readonly unobserved: number;
+  /** Absent if different states are known to behave differently. */
+  readonly groups?: StateGroups | undefined;
   /** The state after `op`, or {@link ILLEGAL}. */
   step(state: number, op: number): number;
   /**
@@ -46,6 +48,17 @@ export interface Machine {
    * Memory used by the states reached so far, in 32-bit words. It counts towards the search's memory limit.
    */
   memoryWords(): number;
+}
+
+/**
+ * Groups of states that presumably behave alike. A search continues from only one state of a group. The orders
+ * that it finds are real, but its failure counts only after the groups have been tested.
+ */
+export interface StateGroups {
+  /** The group of a state. */
+  of(state: number): number;
+  /** Tests up to `steps` more transitions. After `dissolved`, each state is a group of its own. */
+  test(steps: number): "open" | "held" | "dissolved";
 }
 
 /**
@@ -72,6 +85,8 @@ export interface Model<Call> {
    * why. Every definite mutation stays.
    */
   prune(operations: readonly Operation<Call>[]): Operation<Call>[];
+  /** Whether a call never changes the object. By default any call may. */
+  readonly readsOnly?: ((call: Call) => boolean) | undefined;
   /** Absent for indivisible objects. */
   readonly parts?: Parts<Call> | undefined;
   /** Decides without a search whether a pruned partition is linearizable; undefined if a search is needed. */

@@ -48,7 +48,7 @@ export function multiRegisterModelFrom(first: ReadonlyMap<string, string>): Mode
         step: (before, { accesses }) => {
           let state = before;
           for (const access of accesses) {
-            const place = registers.numberOf(access.register);
+            const place = registers.numberOf(access.register) * Vocabulary.SYMBOL_LENGTH;
             if (access.f === "write") state = replaceAt(state, place, numberOf(access));
             else if (numberAt(state, place) !== numberOf(access)) return undefined;
           }

@@ -1,13 +1,5 @@
 import type { Model, Operation, Parts } from "./model.js";
-import { machineOf } from "./text-states.js";
-
-/** The behaviour of an object, with states encoded as strings. Equal states must have equal strings. */
-export interface Behaviour<Call> {
-  /** The state before any operation. */
-  readonly initial: string;
-  /** The state after the call, or undefined if its result is impossible in this state. */
-  step(state: string, call: Call): string | undefined;
-}
+import { type Behaviour, machineOf } from "./text-states.js";
 
 /** Defines a kind of object, for both the search and the reports. */
 export interface ObjectKind<Call> {
@@ -48,21 +40,9 @@ export function modelOf<Call extends { readonly key: string }>(kind: ObjectKind<
     },
     compile: (operations) => {
       const calls = operations.map(({ call }) => call);
-      const behaviour = kind.behaviour(calls);
-      const readOnly = calls.map((call) => kind.readsOnly(call));
-      return machineOf(
-        {
-          initial: behaviour.initial,
-          step: (state, op) => {
-            const call = calls[op];
-            return call === undefined ? undefined : behaviour.step(state, call);
-          },
-          readOnly: (op) => readOnly[op] === true,
-          actionOf: (op) => JSON.stringify(calls[op]),
-        },
-        calls.length,
-      );
+      return machineOf(kind.behaviour(calls), calls, (call) => kind.readsOnly(call));
     },
+    readsOnly: (call) => kind.readsOnly(call),
     decide: kind.decide,
     parts: kind.parts,
     mismatch: kind.mismatch,

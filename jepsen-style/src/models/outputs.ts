@@ -21,15 +21,24 @@ export function jsonOf(value: unknown): string {
 export function matches(expected: unknown, recorded: unknown): boolean {
   if (expected === recorded) return true;
   if (typeof expected === "string" || Number.isFinite(expected)) return false;
-  const json: unknown = JSON.parse(jsonOf(expected));
+  if (expected instanceof Set || expected instanceof Map)
+    return Array.isArray(recorded) && matchesInAnyOrder([...expected], recorded);
+  if (Array.isArray(expected)) {
+    const hasLength = Array.isArray(recorded) && recorded.length === expected.length;
+    return hasLength && recorded.every((part, at) => matches(expected[at], part));
+  }
+  const json: unknown = JSON.parse(jsonOf(expected) ?? "null");
   if (isDeepStrictEqual(json, recorded)) return true;
   if (!isObject(expected) || !isObject(json) || !isObject(recorded) || "toJSON" in expected) return false;
   const names = Object.keys(json);
-  const unmatched = Object.values(recorded);
-  if (Array.isArray(json) !== Array.isArray(recorded) || names.length !== unmatched.length) return false;
-  if (!(expected instanceof Set || expected instanceof Map))
-    return names.every((name) => matches(expected[name], recorded[name]));
-  for (const entry of expected) {
+  if (Array.isArray(recorded) || names.length !== Object.keys(recorded).length) return false;
+  return names.every((name) => name in recorded && matches(expected[name], recorded[name]));
+}
+
+function matchesInAnyOrder(entries: readonly unknown[], recorded: readonly unknown[]): boolean {
+  if (entries.length !== recorded.length) return false;
+  const unmatched = [...recorded];
+  for (const entry of entries) {
     const at = unmatched.findIndex((other) => matches(entry, other));
     if (at < 0) return false;
     unmatched.splice(at, 1);

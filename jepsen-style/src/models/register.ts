@@ -172,6 +172,7 @@ export function registerModelFrom(initial: string, ignoresNullReads = false): Mo
       prune(ignoresNullReads ? operations.filter(({ call }) => isRelevant(call)) : operations),
     decide: (operations) => decideRegister(operations, initial),
     compile: (operations) => compile(operations, initial),
+    readsOnly: (call) => call.f === "read" || (call.f === "cas" && call.succeeded === false),
     describe,
     describeStateAfter: (calls) => describeStateAfter(calls, initial),
     mismatch: (before, call) => mismatch(describeStateAfter(before, initial), call),

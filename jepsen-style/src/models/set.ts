@@ -1,7 +1,7 @@
 import { analyseSet } from "./distinct-set.js";
 import type { Model, Operation } from "./model.js";
 import { modelOf } from "./object.js";
-import { Vocabulary } from "./vocabulary.js";
+import { numberAt, symbol, Vocabulary } from "./vocabulary.js";
 
 /** A call on a set. Elements are compared by their texts. */
 export type SetCall =
@@ -9,8 +9,12 @@ export type SetCall =
   /** All elements, in any order. */
   | { readonly f: "read"; readonly key: string; readonly elements: readonly string[] };
 
-/** A state is a bit set stored in a string, with this many bits per character. */
+/**
+ * A state is a sparse bit set in a string: for each word that is not zero, a symbol for its index and a
+ * character with this many bits. Large sets stay compact, and elements that were removed take no room.
+ */
 const BITS = 16;
+const WORD_LENGTH = Vocabulary.SYMBOL_LENGTH + 1;
 
 /** How many elements of a set an explanation shows. */
 const SHOWN_ELEMENTS_MAX = 20;
@@ -30,6 +34,37 @@ function prune(operations: readonly Operation<SetCall>[]): Operation<SetCall>[] 
   return operations.filter(
     ({ call, completedAt }) => completedAt !== undefined || call.f !== "add" || !unseen.has(call.value),
   );
+}
+
+function withBit(state: string, number: number, isPresent: boolean): string {
+  const index = Math.floor(number / BITS);
+  const bit = 1 << (number % BITS);
+  // Most changes concern recent elements, which come last.
+  let at = state.length;
+  while (at > 0 && numberAt(state, at - WORD_LENGTH) >= index) at -= WORD_LENGTH;
+  const hasWord = at < state.length && numberAt(state, at) === index;
+  const word = hasWord ? state.charCodeAt(at + Vocabulary.SYMBOL_LENGTH) : 0;
+  const changed = wordText(index, isPresent ? word | bit : word & ~bit);
+  return state.slice(0, at) + changed + state.slice(hasWord ? at + WORD_LENGTH : at);
+}
+
+/** Returns undefined for a read that contains an element twice. */
+function stateOf(numbers: readonly number[]): string | undefined {
+  let [state, index, word] = ["", 0, 0];
+  for (const number of Int32Array.from(numbers).sort()) {
+    const bit = 1 << (number % BITS);
+    if (Math.floor(number / BITS) > index) {
+      state += wordText(index, word);
+      [index, word] = [Math.floor(number / BITS), 0];
+    }
+    if ((word & bit) !== 0) return undefined;
+    word |= bit;
+  }
+  return state + wordText(index, word);
+}
+
+function wordText(index: number, word: number): string {
+  return word === 0 ? "" : symbol(index) + String.fromCharCode(word);
 }
 
 function show(elements: readonly string[]): string {
@@ -60,39 +95,16 @@ function mismatch(before: readonly SetCall[], call: SetCall): string {
 /** Models one set per key, initially empty, with add, remove, and a read of all elements. */
 export const setModel: Model<SetCall> = modelOf<SetCall>({
   name: "set",
-  // A state has one bit per element, so that large sets with many states fit into memory.
-  behaviour: (calls) => {
+  behaviour: () => {
     const elements = new Vocabulary();
-    for (const call of calls) if (call.f !== "read") elements.numberOf(call.value);
-    const { size } = elements;
-    const length = Math.ceil(size / BITS);
-    const initial = "\0".repeat(length);
-    const withBit = (state: string, element: string, present: boolean): string => {
-      const number = elements.numberOf(element);
-      const at = Math.floor(number / BITS);
-      const bit = 1 << (number % BITS);
-      const word = state.charCodeAt(at);
-      const changed = String.fromCharCode(present ? word | bit : word & ~bit);
-      return state.slice(0, at) + changed + state.slice(at + 1);
-    };
-    /** Returns undefined for a read that contains an element twice, or one that no call adds. */
-    const stateOf = (read: readonly string[]): string | undefined => {
-      const numbers = new Set(read.map((element) => elements.numberOf(element)));
-      const words = new Uint16Array(length);
-      for (const number of numbers) {
-        if (number >= size || numbers.size < read.length) return undefined;
-        const at = Math.floor(number / BITS);
-        words[at] = (words[at] ?? 0) | (1 << (number % BITS));
-      }
-      return Array.from(words, (word) => String.fromCharCode(word)).join("");
-    };
     // A search that only explains a verdict may never reach most reads.
     const read = new Map<SetCall, string | undefined>();
     return {
-      initial,
+      initial: "",
       step: (state, call) => {
-        if (call.f !== "read") return withBit(state, call.value, call.f === "add");
-        if (!read.has(call)) read.set(call, stateOf(call.elements));
+        if (call.f !== "read") return withBit(state, elements.numberOf(call.value), call.f === "add");
+        if (!read.has(call))
+          read.set(call, stateOf(call.elements.map((element) => elements.numberOf(element))));
         return read.get(call) === state ? state : undefined;
       },
     };

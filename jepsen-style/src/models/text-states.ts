@@ -1,73 +1,79 @@
 import { ILLEGAL, type Machine } from "./model.js";
+import { type Ordering, UnorderedStates } from "./state-groups.js";
+import { TransitionTable } from "./transition-table.js";
+import { Vocabulary } from "./vocabulary.js";
 
-/** The transitions of one partition, with states encoded as strings. Equal states must have equal strings. */
-export interface TextStates {
+/** The behaviour of an object, with states encoded as strings. Equal states must have equal strings. */
+export interface Behaviour<Call> {
   /** The state before any operation. */
   readonly initial: string;
-  /** The state after operation `op`, or undefined if its result is impossible. */
-  step(state: string, op: number): string | undefined;
-  /** Whether `op` never changes the state. */
-  readOnly(op: number): boolean;
-  /**
-   * Returns a string that is equal for two operations exactly if they have the same effect in every state.
-   */
-  actionOf(op: number): string;
+  /** The state after the call, or undefined if its result is impossible in this state. */
+  step(state: string, call: Call): string | undefined;
+  /** Present if the strings also tell the order of entries, which may not matter. */
+  readonly ordering?: Ordering<Call>;
 }
 
 /** Characters in a 32-bit word: V8 stores most texts with one byte per character, and some with two. */
 const CHARACTERS_PER_WORD = 2;
 
-/** Memory for a state besides its text, in 32-bit words: entries in two maps and a list. */
+/** Memory for a state besides its text, in 32-bit words: entries in a map and a list. */
 const STATE_WORDS = 32;
 
-/** Memory for a cached step, in 32-bit words: an entry in a map that may just have grown. */
-const STEP_WORDS = 24;
+/** Maximum number of states, just below the size limit of a Map. */
+const STATES_MAX = 2 ** 24 - 2 ** 20;
 
-/** Maximum number of cached transitions, just below the size limit of a Map. */
-const STEPS_MAX = 2 ** 24 - 2 ** 20;
+const UNCLASSIFIED = -1;
 
-/** Builds a Machine from string-encoded states, and caches its transitions. */
-export function machineOf(states: TextStates, operations: number): Machine {
-  const texts: string[] = [];
-  const numbers = new Map<string, number>();
+/** Builds a Machine for the calls of one partition, and caches its transitions. */
+export function machineOf<Call>(
+  behaviour: Behaviour<Call>,
+  calls: readonly Call[],
+  readsOnly: (call: Call) => boolean,
+): Machine {
+  const states = new Vocabulary();
   let words = 0;
   const numberOf = (text: string): number => {
-    let state = numbers.get(text);
-    if (state === undefined) {
-      state = texts.length;
-      numbers.set(text, state);
-      texts.push(text);
-      words += STATE_WORDS + text.length / CHARACTERS_PER_WORD;
-    }
+    const { size } = states;
+    const state = states.numberOf(text);
+    if (state === size)
+      words += size < STATES_MAX ? STATE_WORDS + text.length / CHARACTERS_PER_WORD : Number.POSITIVE_INFINITY;
     return state;
   };
 
+  // Equal calls are in one class, which is numbered like one of them.
   const classes = new Map<string, number>();
-  const classOfOp = Int32Array.from({ length: operations }, (_, op) => {
-    const action = states.actionOf(op);
-    const known = classes.get(action);
-    if (known !== undefined) return known;
-    classes.set(action, classes.size);
-    return classes.size - 1;
-  });
-  const steps = new Map<number, number>();
+  const classOfOp = new Int32Array(calls.length).fill(UNCLASSIFIED);
+  const classOf = (op: number): number => {
+    if (classOfOp[op] === UNCLASSIFIED) {
+      const text = JSON.stringify(calls[op]);
+      const known = classes.get(text);
+      if (known === undefined) classes.set(text, op);
+      classOfOp[op] = known ?? op;
+    }
+    return classOfOp[op] ?? op;
+  };
 
+  const transitions = new TransitionTable();
+  const groups = behaviour.ordering && new UnorderedStates(behaviour.ordering, calls, states, transitions);
+  const readOnly = calls.map(readsOnly);
   return {
-    initial: numberOf(states.initial),
+    initial: numberOf(behaviour.initial),
     unobserved: ILLEGAL,
+    groups,
     step: (state, op) => {
-      const name = state * classes.size + (classOfOp[op] ?? 0);
-      let next = steps.get(name);
+      const alike = classOf(op);
+      let next = transitions.get(state, alike);
       if (next === undefined) {
-        const after = states.step(texts[state] ?? "", op);
-        next = after === undefined ? ILLEGAL : numberOf(after);
-        steps.set(name, next);
-        words += steps.size < STEPS_MAX ? STEP_WORDS : Number.POSITIVE_INFINITY;
+        const call = calls[op];
+        const before = states.textOf(state);
+        const after = call === undefined ? undefined : behaviour.step(before, call);
+        next = after === undefined ? ILLEGAL : after === before ? state : numberOf(after);
+        transitions.add(state, alike, next);
       }
       return next;
     },
-    readOnly: (op) => states.readOnly(op),
-    classOf: (op) => classOfOp[op] ?? 0,
-    memoryWords: () => words,
+    readOnly: (op) => readOnly[op] === true,
+    classOf,
+    memoryWords: () => words + transitions.words + (groups?.words ?? 0),
   };
 }

@@ -41,14 +41,12 @@ export function symbol(number: number): string {
   return String.fromCharCode(number & 0xffff, number >>> 16);
 }
 
-/** Decodes the symbol at index `place` in a string of symbols. */
-export function numberAt(symbols: string, place: number): number {
-  const at = place * Vocabulary.SYMBOL_LENGTH;
+/** Decodes the symbol that begins at character `at`. */
+export function numberAt(symbols: string, at: number): number {
   return symbols.charCodeAt(at) + symbols.charCodeAt(at + 1) * 2 ** 16;
 }
 
-/** Returns a copy of `symbols` with the symbol at index `place` replaced. */
-export function replaceAt(symbols: string, place: number, number: number): string {
-  const at = place * Vocabulary.SYMBOL_LENGTH;
+/** Returns a copy of `symbols` with the symbol at character `at` replaced. */
+export function replaceAt(symbols: string, at: number, number: number): string {
   return symbols.slice(0, at) + symbol(number) + symbols.slice(at + Vocabulary.SYMBOL_LENGTH);
 }

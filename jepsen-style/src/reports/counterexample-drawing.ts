@@ -1,5 +1,6 @@
 import type { Counterexample } from "../checks/counterexample.js";
 import { ABRIDGED, describeOrder, describeStart, describeUnknown } from "../checks/counterexample-text.js";
+import { describeOrigin } from "../history/origin.js";
 import { html, type Markup } from "./markup.js";
 
 const ROW_HEIGHT = 30;
@@ -27,7 +28,8 @@ export function drawCounterexample({ abridged, excerpt, operations, orders }: Co
     const dots = order.flatMap((at, place) =>
       at < hidden ? [] : [{ x: x(moments[place] ?? 0), y: (at - hidden) * ROW_HEIGHT + 15, at }],
     );
-    const bars = rows.map(({ call, process, begins, ends, invokeLine }, row) => {
+    const bars = rows.map((operation, row) => {
+      const { call, begins, ends } = operation;
       const at = hidden + row;
       const y = row * ROW_HEIGHT;
       const kind = blocked.includes(at) ? "blocked" : order.includes(at) ? "placed" : "left-out";
@@ -36,7 +38,7 @@ export function drawCounterexample({ abridged, excerpt, operations, orders }: Co
       const note = blocked.includes(at)
         ? html`<text x="${x(begins) + 6}" y="${y + 19}">conflict</text>`
         : html``;
-      return html`<text x="0" y="${y + 19}">${shorten(`${at + 1}. ${call}`)}<title>${call}, process ${process}, line ${invokeLine}</title></text><rect class="${kind}${open}" x="${x(begins)}" y="${y + 4}" width="${width}" height="${ROW_HEIGHT - 8}" rx="3"/>${note}`;
+      return html`<text x="0" y="${y + 19}">${shorten(`${at + 1}. ${call}`)}<title>${call}, ${describeOrigin(operation)}</title></text><rect class="${kind}${open}" x="${x(begins)}" y="${y + 4}" width="${width}" height="${ROW_HEIGHT - 8}" rx="3"/>${note}`;
     });
     const way = dots.map((dot) => `${dot.x.toFixed(1)},${dot.y}`).join(" ");
     const marks = dots.map(

@@ -1,4 +1,5 @@
 import type { ReportedAnomaly } from "../checks/transaction-report.js";
+import { describeOrigin } from "../history/origin.js";
 import { html, type Markup } from "./markup.js";
 
 const SIZE = 320;
@@ -10,11 +11,11 @@ const LABEL_DISTANCE = 18;
 /** Draws an anomaly: a cycle as a ring of transactions, with the reason for each arrow beneath. */
 export function drawAnomaly({ name, meaning, transactions }: ReportedAnomaly): Markup {
   const steps = transactions.map(
-    ({ call, process, invokeLine, why }, at) =>
-      html`<li><b>T${at + 1}</b> (process ${process}, line ${invokeLine}): <code>${call}</code><br>${why}</li>`,
+    (one, at) =>
+      html`<li><b>T${at + 1}</b> (${describeOrigin(one)}): <code>${one.call}</code><br>${one.why}</li>`,
   );
   const ring =
-    transactions.length > 1
+    transactions[0]?.dependency !== undefined
       ? drawRing(
           transactions.map(({ dependency }) => dependency ?? ""),
           name,

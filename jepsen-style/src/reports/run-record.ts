@@ -6,15 +6,13 @@ import type { EventType, Fields, LocatedEvent } from "../history/event.js";
 import { eventTime } from "../history/event.js";
 import { EventReader, type HistoryText } from "../history/event-reader.js";
 import { type Invocation, OpenInvocations } from "../history/invocation.js";
+import { NS_PER_MS } from "../history/recordings.js";
 import { type OutcomeCounts, outcomeOf, Tally } from "./tally.js";
 
 /**
  * Maximum number of operations in a report. A browser can still draw this many, and the page is about 10 MiB.
  */
 export const OPERATIONS_MAX = 100_000;
-
-/** Nanoseconds per millisecond: histories use nanoseconds, like Jepsen's. */
-const NS_PER_MS = 1_000_000;
 
 /** Maximum length of a value in a report. */
 const VALUE_CHARACTERS_MAX = 80;

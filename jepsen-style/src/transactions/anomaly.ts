@@ -12,6 +12,12 @@ export interface CycleStep {
   readonly why: string;
 }
 
+/** A transaction that shows an anomaly, and how it does. */
+interface Witness {
+  readonly transaction: Transaction;
+  readonly why: string;
+}
+
 /** Names of cycles, after Adya, strongest first. */
 export type CycleName = "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2";
 
@@ -24,6 +30,20 @@ export type Anomaly =
       readonly cycle: readonly CycleStep[];
     }
   | {
+      readonly kind: "pair";
+      /** Two reads of a key, neither of which is a prefix of the other. */
+      readonly name: "incompatible-order";
+      readonly pair: readonly [Witness, Witness];
+    }
+  | {
+      readonly kind: "pair";
+      /** An acknowledged append, and the last read of its key, which lacks it. */
+      readonly name: "lost-commits";
+      readonly pair: readonly [Witness, Witness];
+      /** The number of such appends in the history, and of their keys. */
+      readonly lost: { readonly appends: number; readonly keys: number };
+    }
+  | {
       readonly kind: "read";
       readonly name: /** A read of an element appended by a transaction that did not happen. */
         | "G1a"
@@ -33,8 +53,6 @@ export type Anomaly =
         | "G1b"
         /** A transaction that contradicts its own reads and appends. */
         | "internal"
-        /** Two reads of a key, neither of which is a prefix of the other. */
-        | "incompatible-order"
         /** A list in which a transaction's appends are not in the order in which it made them. */
         | "reordered-appends"
         /** A list that contains an element twice. */
@@ -47,9 +65,15 @@ export type Anomaly =
     };
 
 /** What an anomaly means, in a sentence. */
-export const MEANINGS: Readonly<
-  Record<CycleName | "lost-update" | Extract<Anomaly, { kind: "read" }>["name"], string>
-> = {
+export function meaningOf(anomaly: Anomaly): string {
+  if (anomaly.name !== "lost-commits")
+    return MEANINGS[anomaly.name.replace(/-realtime$/, "") as keyof typeof MEANINGS];
+  const { appends, keys } = anomaly.lost;
+  const lost = `${appends} acknowledged ${appends === 1 ? "append" : "appends"}`;
+  return keys === 1 ? `the last read of a key lacks ${lost}` : `the last reads of ${keys} keys lack ${lost}`;
+}
+
+const MEANINGS: Readonly<Record<Exclude<Anomaly["name"], `${string}-realtime` | "lost-commits">, string>> = {
   G0: "dirty write: appends of transactions are interleaved",
   G1a: "aborted read: a transaction read a write of an aborted transaction",
   G1b: "intermediate read: a transaction read another transaction's intermediate state",

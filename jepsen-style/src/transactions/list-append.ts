@@ -27,13 +27,15 @@ export function findAnomalies(
   // Most histories have no cycle at all, and then one search is enough.
   const hasCycles = components(graph, ALL_DEPENDENCIES).length > 0;
   const anomalies = [
+    // Cycles are derived from the order of each list, so they mean little if the reads disagree about it.
+    logs.anomalies.find(({ name }) => name === "incompatible-order"),
     hasCycles ? findCycle(graph, operations, isolation) : undefined,
     hasCycles && hasSnapshots ? findLostUpdate(operations.map(({ call }) => call)) : undefined,
     hasSnapshots ? logs.nonRepeatableRead : undefined,
     ...logs.anomalies,
     ...findDirtyReads(operations),
   ].filter((anomaly) => anomaly !== undefined);
-  return [...new Map(anomalies.map((anomaly) => [anomaly.name, anomaly])).values()];
+  return [...Map.groupBy(anomalies, ({ name }) => name).values()].flatMap((alike) => alike.slice(0, 1));
 }
 
 /** From the strongest anomaly to the weakest; those that do not depend on real time come first. */

@@ -6,17 +6,22 @@ import { list, returnedBy, unknownFunction } from "../history/values.js";
 import type { Anomaly } from "./anomaly.js";
 import {
   type Append,
+  describeAround,
   describeList,
   type Element,
   type KeyLog,
   type Read,
   type Transaction,
+  type WholeRead,
 } from "./transaction.js";
 
 interface GrowingLog extends KeyLog {
   readonly order: Element[];
   readonly places: Map<Element, number>;
   readonly appends: Map<Element, Append>;
+  lastRead: WholeRead | undefined;
+  /** The transaction that read all of `order`. */
+  longestReader: Transaction | undefined;
 }
 
 /** What a transaction has done to a key so far. */
@@ -84,13 +89,9 @@ export class ListLogs {
       } else if (f !== "r" && f !== ":r") {
         throw invalidStep(step, atLine);
       } else if (outcome === "ok") {
-        const elements = value === null ? [] : list(value, atLine);
-        const read = this.#read(
-          log,
-          elements.map((element) => elementOf(element, atLine)),
-          transaction,
-          view,
-        );
+        const elements =
+          value === null ? [] : list(value, atLine).map((element) => elementOf(element, atLine));
+        const read = this.#read(log, { transaction, invokedAt: invocation.position, elements }, view);
         if (read !== undefined) steps.push(read);
       }
     }
@@ -109,7 +110,14 @@ export class ListLogs {
     let log = logs.get(key);
     if (log === undefined) {
       const name = object === undefined ? String(key) : `${object}/${key}`;
-      log = { name, order: [], places: new Map(), appends: new Map() };
+      log = {
+        name,
+        order: [],
+        places: new Map(),
+        appends: new Map(),
+        lastRead: undefined,
+        longestReader: undefined,
+      };
       logs.set(key, log);
     }
     return log;
@@ -119,16 +127,12 @@ export class ListLogs {
    * Records a read. A list that contradicts other reads or its own transaction is reported as an anomaly, and
    * yields no dependencies.
    */
-  #read(
-    log: GrowingLog,
-    elements: readonly Element[],
-    transaction: Transaction,
-    view: OwnView,
-  ): Read | undefined {
+  #read(log: GrowingLog, read: WholeRead, view: OwnView): Read | undefined {
+    const { transaction, invokedAt, elements } = read;
     const own = view.appended.length;
     const prefixLength = elements.length - own;
-    const reportAnomaly = (name: Extract<Anomaly, { kind: "read" }>["name"], why: string): undefined => {
-      this.#anomalies.push({ kind: "read", name, transaction, why });
+    const reportAnomaly = (anomaly: Anomaly): undefined => {
+      this.#anomalies.push(anomaly);
       transaction.invalidReads ??= [];
       transaction.invalidReads.push({
         after: transaction.steps.length,
@@ -141,25 +145,34 @@ export class ListLogs {
       prefixLength < 0 ||
       view.appended.some(({ element }, at) => elements[prefixLength + at] !== element)
     ) {
-      return reportAnomaly("internal", `it ${shown()}, missing its own earlier appends`);
+      const why = `it ${shown()}, missing its own earlier appends`;
+      return reportAnomaly({ kind: "read", name: "internal", transaction, why });
     }
     if (view.prefixLength !== undefined && view.prefixLength !== prefixLength) {
       const why = `it ${shown()}, after it had read another list (a non-repeatable read)`;
       this.nonRepeatableRead ??= { kind: "read", name: "internal", transaction, why };
     }
     view.prefixLength = Math.max(prefixLength, view.prefixLength ?? 0);
-    const { order } = log;
+    if (invokedAt >= (log.lastRead?.invokedAt ?? 0)) log.lastRead = read;
+    const { order, longestReader = transaction } = log;
     const common = Math.min(order.length, elements.length);
     for (let at = 0; at < common; at++) {
       if (elements[at] === order[at]) continue;
-      return reportAnomaly(
-        "incompatible-order",
-        `it ${shown()}, but another transaction read it as ${describeList(order)}`,
-      );
+      const why = (list: readonly Element[]): string =>
+        `it read ${list[at]} as element ${at + 1} of ${log.name}: ${describeAround(list, at)}`;
+      return reportAnomaly({
+        kind: "pair",
+        name: "incompatible-order",
+        pair: [
+          { transaction: longestReader, why: why(order) },
+          { transaction, why: why(elements) },
+        ],
+      });
     }
     if (elements.length > order.length) {
       if (new Set(elements).size < elements.length)
-        return reportAnomaly("duplicate-elements", `it ${shown()}`);
+        return reportAnomaly({ kind: "read", name: "duplicate-elements", transaction, why: `it ${shown()}` });
+      log.longestReader = transaction;
       for (const element of elements.slice(common)) {
         log.places.set(element, order.length);
         order.push(element);

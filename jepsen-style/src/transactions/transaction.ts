@@ -13,6 +13,16 @@ export interface KeyLog {
   readonly places: ReadonlyMap<Element, number>;
   /** All appends by element, whether read or not. */
   readonly appends: ReadonlyMap<Element, Append>;
+  /** The read that was invoked last. Its list need not be a prefix of `order`. */
+  readonly lastRead: WholeRead | undefined;
+}
+
+/** A read with its list. */
+export interface WholeRead {
+  readonly transaction: Transaction;
+  /** The position of its invocation among the events. */
+  readonly invokedAt: number;
+  readonly elements: readonly Element[];
 }
 
 /** An element and the transaction that appended it. */
@@ -70,4 +80,18 @@ export function describeTransaction({ steps, invalidReads = [] }: Transaction): 
 export function describeList(elements: readonly Element[]): string {
   const hidden = elements.length - SHOWN_ELEMENTS_MAX;
   return `[${hidden > 0 ? `${hidden} more, ` : ""}${elements.slice(-SHOWN_ELEMENTS_MAX).join(" ")}]`;
+}
+
+/** How many elements are shown on each side of the place where two lists part. */
+const CONTEXT_ELEMENTS = 2;
+
+/** Formats the part of a list around an index, such as `[... 4 5 6 7 8 ...]`. */
+export function describeAround(elements: readonly Element[], at: number): string {
+  const [from, to] = [Math.max(0, at - CONTEXT_ELEMENTS), at + CONTEXT_ELEMENTS + 1];
+  const parts = [
+    ...(from > 0 ? ["..."] : []),
+    ...elements.slice(from, to),
+    ...(to < elements.length ? ["..."] : []),
+  ];
+  return `[${parts.join(" ")}]`;
 }

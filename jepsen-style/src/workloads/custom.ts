@@ -5,6 +5,7 @@ import { choiceOf } from "../checks/model-choice.js";
 import { importUserModule } from "../checks/user-module.js";
 import { attempt, validInvocation } from "../library/attempt.js";
 import type { CustomWorkload } from "../library/custom-workload.js";
+import { recordable } from "../models/not-json.js";
 import { jsonOf } from "../models/outputs.js";
 import type { Workload } from "./workload.js";
 
@@ -26,14 +27,14 @@ export async function importWorkload(path: string): Promise<Workload> {
           "the result of next",
           custom.next({ random, keys, client }),
         );
-        return { f, ...(key !== undefined && { key: String(key) }), value: asJson(input) };
+        return { f, ...(key !== undefined && { key: String(key) }), value: JSON.parse(jsonOf(input)) };
       },
       completed: () => undefined,
     }),
     finalGenerator: () => [],
     client: async (quorate, { value: input, ...call }) => {
       const outcome = await attempt((signal) => custom.perform(quorate, { ...call, input }, signal), custom);
-      if (outcome.type === "ok") return { type: "ok", value: undefined, output: asJson(outcome.output) };
+      if (outcome.type === "ok") return { type: "ok", value: undefined, output: recordable(outcome.output) };
       if (outcome.type === "info") warnOnce(outcome.error);
       return { type: outcome.type, error: String(outcome.error) };
     },
@@ -44,10 +45,6 @@ function isWorkload(module: object): module is CustomWorkload {
   return (
     "model" in module && ["next", "perform"].every((name) => typeof Reflect.get(module, name) === "function")
   );
-}
-
-function asJson(value: unknown): unknown {
-  return JSON.parse(jsonOf(value));
 }
 
 let hasWarned = false;

@@ -1,0 +1,33 @@
+import type { Arrangement } from "./custom-state.js";
+
+/** The one order that all arrangements of the same entries have in common. */
+export const sorted: Arrangement = (entries) =>
+  entries
+    .map((entry) => ({ entry, text: JSON.stringify(entry) }))
+    .sort((a, b) => (a.text < b.text ? -1 : 1))
+    .map(({ entry }) => entry);
+
+/**
+ * The orders in which a model that looks at the order is most likely to answer a call differently. The reverse
+ * changes the first and the last entry, and the order of every pair. The others move the entries that the call
+ * mentions to either end, for a model that asks whether an entry comes first, or compares whole lists.
+ */
+export function tellingOrders(input: unknown, output: unknown): Arrangement[] {
+  const ranks = new Map<string, number>();
+  for (const word of wordsOf([output, input])) if (!ranks.has(word)) ranks.set(word, ranks.size);
+  const rankOf = (entry: unknown): number => ranks.get(wordsOf(entry)[0] ?? "") ?? ranks.size;
+  const mentionedFirst: Arrangement = (entries) =>
+    entries
+      .map((entry) => ({ entry, rank: rankOf(entry) }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ entry }) => entry);
+  return [(entries) => entries.toReversed(), mentionedFirst, (entries) => mentionedFirst(entries).reverse()];
+}
+
+/** The primitive values in a value, with the name of each field after the values of its object. */
+function wordsOf(value: unknown): string[] {
+  if (typeof value !== "object" || value === null) return [String(value)];
+  return Array.isArray(value)
+    ? value.flatMap(wordsOf)
+    : [...wordsOf(Object.values(value)), ...Object.keys(value)];
+}
