@@ -1,6 +1,6 @@
 // The timeline of a report: operations by process, which one can zoom and step through by mouse and by keys.
 (() => {
-  const { duration, isTimed, lanes, texts, operations, linesShown, labels } = JSON.parse(
+  const { duration, isTimed, startMs, lanes, texts, operations, labels } = JSON.parse(
     document.getElementById("data").textContent,
   );
   const canvas = document.getElementById("timeline");
@@ -8,14 +8,16 @@
   const context = canvas.getContext("2d");
   const dark = matchMedia("(prefers-color-scheme: dark)");
   const types = ["ok", "fail", "info"];
-  const shown = new Set(linesShown);
   const numbers = new Map(labels);
   const numberOf = (operation) => numbers.get(`${texts[operation[4]]} ${operation[8]}`);
-  const isShown = (operation) =>
-    numbers.size > 0 ? numberOf(operation) !== undefined : shown.has(operation[8]);
+  const isShown = (operation) => numberOf(operation) !== undefined;
+  const font = "12px system-ui";
+  context.font = font;
+  const names = [...new Set(operations.map((operation) => texts[operation[4]]))];
+  const widestName = names.reduce((most, name) => Math.max(most, widthOf(`process ${name} +99`)), 0);
   /** Width of the row labels, in pixels. */
-  const gutter = 130;
-  /** The width from which a bar shows its function and value, in pixels. */
+  const gutter = Math.min(widestName + 12, canvas.clientWidth / 3);
+  /** The width from which a bar shows its function, key and value, in pixels. */
   const labelWidthMin = 60;
   const plotWidth = () => canvas.clientWidth - gutter;
   const timeAt = (x) => from + ((x - gutter) / plotWidth()) * (to - from);
@@ -29,7 +31,9 @@
   let chosen = -1;
 
   const unit = isTimed ? " ms" : "";
-  const nameOf = (time) => (isTimed ? `${(time / 1000).toFixed(3)} s` : `event ${Math.round(time)}`);
+  const timeOfDay = (time) => (startMs === undefined ? "" : ` (${new Date(startMs + time).toISOString()})`);
+  const nameOf = (time) =>
+    isTimed ? `${(time / 1000).toFixed(3)} s${timeOfDay(time)}` : `event ${Math.round(time)}`;
   const laneHeight = () => (canvas.clientHeight - axis) / Math.max(lanes, 1);
   const xOf = (time) => gutter + ((time - from) / (to - from)) * plotWidth();
 
@@ -43,7 +47,7 @@
     const colours = [...types, "bad"].map((name) => colourOf(name));
     const height = laneHeight();
     const processes = Array.from({ length: lanes }, () => new Set());
-    context.font = "12px system-ui";
+    context.font = font;
     const ground = colourOf("ground");
     const marks = [];
     operations.forEach((operation, at) => {
@@ -64,32 +68,51 @@
       context.strokeStyle = at === chosen ? style.color : colours[3];
       context.lineWidth = 3;
       context.strokeRect(left, lane * height + 1, width, Math.max(height - 2, 2));
-      if (number === undefined) continue;
+      if (!number) continue;
       context.fillStyle = ground;
-      context.fillRect(left + 2, (lane + 0.5) * height - 7, context.measureText(number).width + 6, 14);
+      context.fillRect(left + 2, (lane + 0.5) * height - 7, widthOf(number) + 6, 14);
       context.fillStyle = style.color;
       context.fillText(number, left + 5, (lane + 0.5) * height + 4);
     }
     context.fillStyle = style.color;
     // A row passes to another process when one has ended, so it is labelled with those in view.
     processes.forEach(([first, ...others], lane) => {
-      const more = others.length > 2 ? [`+${others.length}`] : others;
-      const label = first === undefined ? "" : `process ${[first, ...more].join(", ")}`;
-      context.fillText(label, 4, (lane + 0.5) * height + 4, gutter - 8);
+      if (first === undefined) return;
+      const more = others.length > 0 ? ` +${others.length}` : "";
+      // The end of a file's path tells the files apart.
+      const name = fitted(first, gutter - 8 - widthOf(`process ${more}`), 1 / 4);
+      context.fillText(`process ${name}${more}`, 4, (lane + 0.5) * height + 4);
     });
     context.fillText(nameOf(from), gutter, canvas.clientHeight - 6);
     context.textAlign = "right";
-    context.fillText(nameOf(to), canvas.clientWidth - 4, canvas.clientHeight - 6);
+    if (widthOf(nameOf(from) + nameOf(to)) < plotWidth() - 12)
+      context.fillText(nameOf(to), canvas.clientWidth - 4, canvas.clientHeight - 6);
   }
 
-  /** Writes into a bar as much of its function and value as fits, leaving room for a number. */
+  /** Writes into a bar as much of its function, key and value as fits, leaving room for a number. */
   function label(operation, left, width, middle, colour) {
-    const indent = isShown(operation) ? 24 : 4;
-    let text = `${texts[operation[5]]} ${texts[operation[7]]}`.trim();
-    while (text.length > 0 && context.measureText(text).width > width - indent - 4)
-      text = text.length > 2 ? `${text.slice(0, -2)}…` : "";
+    const indent = numberOf(operation) ? 26 : 4;
+    const words = operation.slice(5, 8).map((text) => texts[text]);
     context.fillStyle = colour;
-    context.fillText(text, left + indent, middle + 4);
+    context.fillText(
+      fitted(words.filter(Boolean).join(" "), width - indent - 4, 1),
+      left + indent,
+      middle + 4,
+    );
+  }
+
+  /** Shortens a text to a width. `headShare` of the remaining characters come before the ellipsis. */
+  function fitted(text, width, headShare) {
+    let shown = text;
+    for (let length = text.length - 1; length >= 0 && widthOf(shown) > width; length--) {
+      const head = Math.ceil(length * headShare);
+      shown = `${text.slice(0, head)}…${text.slice(text.length - length + head)}`;
+    }
+    return shown;
+  }
+
+  function widthOf(text) {
+    return context.measureText(text).width;
   }
 
   function colourOf(name) {
@@ -190,6 +213,6 @@
   });
   addEventListener("resize", draw);
   dark.addEventListener("change", draw);
-  if (shown.size > 0) showWhatShowsIt();
+  if (numbers.size > 0) showWhatShowsIt();
   else draw();
 })();

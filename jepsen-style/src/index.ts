@@ -13,7 +13,7 @@ export type { Outcomes } from "./checks/evidence.js";
 export { InputError } from "./checks/input-error.js";
 export type { ModelChoice, ModelName } from "./checks/model-choice.js";
 export type { CheckRequest, Progress } from "./checks/reading.js";
-export type { CheckReport, IllegalPartition } from "./checks/report.js";
+export type { CheckReport, Extent, IllegalPartition } from "./checks/report.js";
 export type { ReportedAnomaly } from "./checks/transaction-report.js";
 export type { DialectName } from "./history/dialect.js";
 export type { HistoryEvent } from "./history/event.js";

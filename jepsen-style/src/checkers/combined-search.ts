@@ -67,8 +67,9 @@ export class CombinedSearch {
     if (decider?.status !== "illegal") return decider === undefined ? "open" : "linearizable";
     this.#failed = decider;
     const outcome = this.#machine.groups?.test(steps) ?? "held";
-    if (outcome === "dissolved") this.#restart();
-    return outcome === "held" ? "illegal" : "open";
+    if (outcome !== "dissolved") return outcome === "held" ? "illegal" : "open";
+    this.#restart();
+    return this.advance(steps, wordsMax);
   }
 
   /** Returns the search that reached a verdict, if any did. */

@@ -24,6 +24,9 @@ const ROUND_WORDS_MAX = 2 ** 23;
  */
 const EXPLANATION_STEPS_MAX = 2_000_000;
 
+/** The step limit of {@link quickVerdict}. */
+const QUICK_STEPS = { min: 50_000, perOperation: 200 } as const;
+
 /** Resource limits for a check. */
 export interface CheckOptions {
   /** Candidates to try per partition in total; unlimited by default. */
@@ -80,7 +83,14 @@ export interface Refutation<Call> {
 /** The result of a linearizability check. */
 export type Verdict<Call> =
   | { readonly kind: "ok"; readonly partitions: number }
-  | { readonly kind: "illegal"; readonly refutation: Refutation<Call> }
+  | {
+      readonly kind: "illegal";
+      readonly refutation: Refutation<Call>;
+      /** The other partitions that had not been decided yet. */
+      readonly unchecked: readonly string[];
+      /** How many partitions there are. */
+      readonly partitions: number;
+    }
   | {
       readonly kind: "unknown";
       readonly reason: string;
@@ -139,7 +149,13 @@ export function checkLinearizability<Call>(
           options.progress?.(parts.size - undecided.size, parts.size);
           break;
         case "illegal":
-          return { kind: "illegal", refutation: refutation(model, part) };
+          undecided.delete(part.partition);
+          return {
+            kind: "illegal",
+            refutation: refutation(model, part),
+            unchecked: [...undecided],
+            partitions: parts.size,
+          };
         case "open":
           options.progress?.(parts.size - undecided.size, parts.size, {
             partition: part.partition,
@@ -161,18 +177,25 @@ export function checkLinearizability<Call>(
   return undecided.size > 0 ? unknown("the step limit was reached") : { kind: "ok", partitions: parts.size };
 }
 
-function partition<Call>(
+/** Decides one partition with a limited search, and without an explanation. */
+export function quickVerdict<Call>(
+  model: Model<Call>,
+  all: readonly Operation<Call>[],
+): Verdict<Call>["kind"] {
+  const operations = model.prune(all);
+  const isLegal = model.decide?.(operations);
+  if (isLegal !== undefined) return isLegal ? "ok" : "illegal";
+  const steps = Math.max(QUICK_STEPS.min, QUICK_STEPS.perOperation * all.length);
+  const status = new CombinedSearch(model.compile(operations), operations).advance(steps, CACHE_WORDS_MAX);
+  return status === "open" ? "unknown" : status === "linearizable" ? "ok" : "illegal";
+}
+
+/** Groups operations by partition. */
+export function partition<Call>(
   model: Model<Call>,
   operations: readonly Operation<Call>[],
 ): Map<string, Operation<Call>[]> {
-  const parts = new Map<string, Operation<Call>[]>();
-  for (const operation of operations) {
-    const name = model.partition(operation.call);
-    const part = parts.get(name);
-    if (part === undefined) parts.set(name, [operation]);
-    else part.push(operation);
-  }
-  return parts;
+  return Map.groupBy(operations, ({ call }) => model.partition(call));
 }
 
 function* prepareSearches<Call>(

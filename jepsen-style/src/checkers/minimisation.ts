@@ -1,13 +1,6 @@
 import type { Model, Operation } from "../models/model.js";
 import { partsIn, withFewParts, withSuspects } from "./few-parts.js";
-import { checkLinearizability } from "./linearizability.js";
-
-/**
- * The step limit for checking a shrunk history: a minimum, and an amount per operation. A shrunk history that
- * exceeds the limit is not proved illegal, and is discarded.
- */
-const CHECK_STEPS_MIN = 50_000;
-const OPERATION_STEPS_MAX = 200;
+import { quickVerdict } from "./linearizability.js";
 
 /** How many completions before a violation are tried first as its proof. */
 const RECENT_COMPLETIONS = 100;
@@ -42,12 +35,9 @@ export function minimise<Call>(
   operations: readonly Operation<Call>[],
   { shouldStop, target }: MinimisationOptions<Call> = {},
 ): readonly Operation<Call>[] {
-  const isIllegal = (candidate: readonly Operation<Call>[]): boolean => {
-    const partitionStepsMax = Math.max(CHECK_STEPS_MIN, OPERATION_STEPS_MAX * candidate.length);
-    const isLegal = model.decide?.(model.prune(candidate));
-    if (isLegal !== undefined) return !isLegal;
-    return checkLinearizability(model, candidate, { partitionStepsMax }).kind === "illegal";
-  };
+  // A shrunk history that exceeds the step limit is not proved illegal, and is discarded.
+  const isIllegal = (candidate: readonly Operation<Call>[]): boolean =>
+    quickVerdict(model, candidate) === "illegal";
 
   let smallest = withSuspects(model, operations, isIllegal);
   if (target !== undefined) {

@@ -19,7 +19,9 @@ export interface LongestPrefix {
 }
 
 /** When a search tries the operations with an unknown outcome: after the others, or among them by invocation. */
-export type SearchOrder = "unknown-last" | "invocation";
+export const SEARCH_ORDERS = ["unknown-last", "invocation"] as const;
+
+type SearchOrder = (typeof SEARCH_ORDERS)[number];
 
 const NONE = -1;
 

@@ -73,7 +73,9 @@ export function adviceFor(
       : []),
     ...(distinct === undefined ? [] : [`${distinct}: such a history needs no search`]),
     ...(model.name === "custom"
-      ? ["list read-only functions in readOnly, and keep the model's state small"]
+      ? [
+          "list read-only functions in readOnly, keep the model's state small, and return a Set or Map, not a list, if its order does not matter",
+        ]
       : []),
     "a higher time or memory limit helps only if the number of explained operations was still growing",
   ];

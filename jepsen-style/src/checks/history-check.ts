@@ -15,6 +15,7 @@ import type { Model, Operation } from "../models/model.js";
 import { counterexampleOf } from "./counterexample.js";
 import { drawCounterexample } from "./counterexample-text.js";
 import { outcomesOf, unobservedOf } from "./evidence.js";
+import { describeExtent, extentOf } from "./extent.js";
 import { adviceFor, hintsFor } from "./hints.js";
 import { InputError } from "./input-error.js";
 import { signatureOf, withModel } from "./model-choice.js";
@@ -90,7 +91,7 @@ function examine(
         options.progress?.({ lines, decided, partitions, ...(search && { search }) });
       },
     });
-    const report = reportOf(request, model, history, verdict, refuted);
+    const report = reportOf(request, model, history, verdict, refuted, options.shouldStop);
     const stuck = report.undecided?.map((key) => searches.get(key)).find((search) => search !== undefined);
     if (stuck === undefined) return report;
     const own = model.prune(
@@ -107,6 +108,7 @@ function reportOf<Call>(
   history: History<Call>,
   verdict: Verdict<Call>,
   refuted: (findings: Findings) => void,
+  shouldStop: ReadingOptions["shouldStop"],
 ): Findings {
   const { operations, originOf, indeterminate } = history;
   const observations = operations.filter(
@@ -122,7 +124,7 @@ function reportOf<Call>(
     ...notesOf(history.notes),
     operations: operations.length,
     indeterminate,
-    partitions: verdict.kind === "illegal" ? 1 : verdict.partitions,
+    partitions: verdict.partitions,
   };
   switch (verdict.kind) {
     case "ok":
@@ -141,13 +143,15 @@ function reportOf<Call>(
       });
       const counterexample = counterexampleOf(model, verdict.refutation, originOf);
       const drawing = drawCounterexample(counterexample, own.length);
+      const extent = extentOf(model, operations, verdict, shouldStop);
       const explanation = [
         `illegal: ${partition} is not linearizable`,
         ...drawing,
+        ...describeExtent(extent, verdict.partitions),
         ...hintsFor(request, history, mismatch, counterexample),
       ].join("\n");
       const illegal = { partition, operations: own.length, counterexample };
-      return { ...report, explanation, illegal };
+      return { ...report, explanation, illegal, extent };
     }
   }
 }

@@ -14,6 +14,16 @@ export interface IllegalPartition {
   readonly counterexample: Counterexample;
 }
 
+/** How much of an illegal history is affected. */
+export interface Extent {
+  /** The partitions that are not linearizable. */
+  readonly illegal: readonly string[];
+  /** The number of partitions that could not be decided quickly. */
+  readonly undecided: number;
+  /** For sets: the elements that a read certainly lacks, or certainly should not contain. */
+  readonly elements: readonly string[];
+}
+
 /** The result of a check, as the commands report it. */
 export interface CheckReport {
   /** The verdict. */
@@ -34,6 +44,8 @@ export interface CheckReport {
   readonly durationMs: number;
   /** The evidence of the violation, if the history is illegal. */
   readonly illegal?: IllegalPartition;
+  /** The keys and elements that are affected, if a history of objects is illegal. */
+  readonly extent?: Extent;
   /** For illegal transactions: the anomalies, which the isolation level forbids. */
   readonly anomalies?: readonly ReportedAnomaly[];
   /** Notes that count the ignored input, such as failed operations; absent if there is none. */

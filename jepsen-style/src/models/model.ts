@@ -72,6 +72,8 @@ export interface Parts<Call> {
   without(call: Call, parts: ReadonlySet<string>): Call | undefined;
   /** Returns a few parts that probably suffice to show why these operations are illegal. */
   suspects?(operations: readonly Operation<Call>[]): readonly string[];
+  /** Returns the parts whose own history is plainly illegal. */
+  wrong?(operations: readonly Operation<Call>[]): readonly string[];
 }
 
 /** The sequential specification of one type of object. It has no mutable state. */

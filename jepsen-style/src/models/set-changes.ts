@@ -1,4 +1,5 @@
 import type { Operation } from "./model.js";
+import { countBefore } from "./sorted-times.js";
 
 /** An operation on a set. */
 export type SetOperation = Operation<
@@ -19,14 +20,24 @@ export interface Change extends Interval {
 
 /** A completed read. */
 export interface Read extends Interval {
-  /** The indexes of the changes that came before it. */
-  readonly includes: Int32Array;
+  /** Its elements, as the indexes of the changes that added them. */
+  readonly adds: Int32Array;
+}
+
+/** An element that is removed. A read that begins after `addedBy` and lacks it includes both changes. */
+export interface Removal {
+  readonly add: number;
+  readonly remove: number;
+  /** The time by which the element was certainly added. */
+  readonly addedBy: number;
 }
 
 /** The history of a set, as changes and the reads that include them. */
 export interface SetChanges {
   readonly changes: readonly Change[];
   readonly reads: readonly Read[];
+  /** In the order of `addedBy`. */
+  readonly removals: readonly Removal[];
   /** Whether some elements were left out. */
   readonly isPartial: boolean;
 }
@@ -69,7 +80,7 @@ export function changesOf(operations: readonly SetOperation[]): SetChanges | str
   const found: Read[] = [];
   for (const { call, invokedAt: start, completedAt: end } of operations) {
     if (call.f !== "read" || end === undefined) continue;
-    const includes = new Int32Array(call.elements.length);
+    const adds = new Int32Array(call.elements.length);
     let size = 0;
     let previous = 0;
     for (const element of call.elements) {
@@ -80,40 +91,38 @@ export function changesOf(operations: readonly SetOperation[]): SetChanges | str
       previous = add;
       readBy[add] = found.length;
       if (end < (addedBy[add] ?? 0)) addedBy[add] = end;
-      includes[size++] = add;
+      adds[size++] = add;
     }
-    found.push({ start, end, includes });
+    found.push({ start, end, adds });
   }
 
-  const removals = new Map<number, { readonly change: number; readonly start: number }>();
+  const removals = new Map<number, Removal>();
   for (const { call, invokedAt: start, completedAt: end = NEVER } of operations) {
     const add = call.f === "remove" ? numbers.get(call.value) : undefined;
     // Removing an element that is never added has no effect.
     if (call.f !== "remove" || add === undefined) continue;
     if (repeated.has(add) || removals.has(add) || start < (addedBy[add] ?? 0)) isSkipped[add] = 1;
-    removals.set(add, { change: changes.push({ element: call.value, start, end }) - 1, start });
+    const remove = changes.push({ element: call.value, start, end }) - 1;
+    removals.set(add, { add, remove, addedBy: addedBy[add] ?? 0 });
   }
-  const all = found.map((read, at): Read => {
-    if (removals.size === 0) return read;
-    for (const add of read.includes) readBy[add] = found.length + at;
-    const gone: number[] = [];
-    for (const [add, removal] of removals) {
-      if (readBy[add] === found.length + at) continue;
-      if ((addedBy[add] ?? 0) < read.start) gone.push(add, removal.change);
-      else if (removal.start < read.end) isSkipped[add] = 1;
+  const sorted = [...removals.values()]
+    .filter(({ add }) => !isSkipped[add])
+    .sort((a, b) => a.addedBy - b.addedBy);
+  const times = sorted.map(({ addedBy }) => addedBy);
+  for (const { start, end, adds } of found) {
+    for (const { add, remove } of sorted.slice(countBefore(times, start), countBefore(times, end))) {
+      if ((changes[remove]?.start ?? 0) < end && !adds.includes(add)) isSkipped[add] = 1;
     }
-    const includes = new Int32Array(read.includes.length + gone.length);
-    includes.set(read.includes);
-    includes.set(gone, read.includes.length);
-    return { ...read, includes };
-  });
+  }
 
-  if (!isSkipped.includes(1)) return { changes, reads: all, isPartial: false };
-  const isKept = changes.map(({ element }) => isSkipped[numbers.get(element) ?? 0] === 0);
+  if (!isSkipped.includes(1)) return { changes, reads: found, removals: sorted, isPartial: false };
   return {
     // A change that no read includes and that never ends constrains nothing.
-    changes: changes.map((change, at) => (isKept[at] ? change : { ...change, end: NEVER })),
-    reads: all.map((read) => ({ ...read, includes: read.includes.filter((change) => isKept[change]) })),
+    changes: changes.map((change) =>
+      isSkipped[numbers.get(change.element) ?? 0] ? { ...change, end: NEVER } : change,
+    ),
+    reads: found.map((read) => ({ ...read, adds: read.adds.filter((add) => !isSkipped[add]) })),
+    removals: sorted.filter(({ add }) => !isSkipped[add]),
     isPartial: true,
   };
 }

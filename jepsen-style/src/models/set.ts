@@ -1,6 +1,7 @@
 import { analyseSet } from "./distinct-set.js";
 import type { Model, Operation } from "./model.js";
 import { modelOf } from "./object.js";
+import { wrongElements } from "./set-damage.js";
 import { numberAt, symbol, Vocabulary } from "./vocabulary.js";
 
 /** A call on a set. Elements are compared by their texts. */
@@ -126,6 +127,7 @@ export const setModel: Model<SetCall> = modelOf<SetCall>({
         return { ...call, elements: call.elements.filter((element) => !left.has(element)) };
       return left.has(call.value) ? undefined : call;
     },
+    wrong: wrongElements,
     suspects: (operations) => {
       const analysis = analyseSet(operations);
       return analysis.kind === "illegal" ? analysis.elements : [];

@@ -63,13 +63,17 @@ describe("the report of a run", () => {
   test("the report's timeline has every operation, and marks those in the anomaly", () => {
     const page = render(true);
     const data = /<script type="application\/json" id="data">(.*)<\/script>/.exec(page)?.[1] ?? "";
-    const { operations, linesShown, texts, duration } = JSON.parse(data);
+    const { operations, labels, texts, duration } = JSON.parse(data);
     expect(operations.map((row: number[]) => row.slice(0, 4))).toEqual([
       [0, 0, 10, 0],
       [0, 20, 30, 0],
       [0, 40, 50, 0],
     ]);
-    expect(linesShown).toEqual([1, 3, 5]);
+    expect(labels).toEqual([
+      ["0 1", "1"],
+      ["0 3", "2"],
+      ["0 5", "3"],
+    ]);
     expect([texts, duration]).toEqual([expect.arrayContaining(["read", "2"]), 50]);
   });
 

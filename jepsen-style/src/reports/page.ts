@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { type CheckReport, count } from "../checks/report.js";
 import type { DialectName } from "../history/dialect.js";
 import type { HistoryText } from "../history/event-reader.js";
+import type { Origin } from "../history/origin.js";
 import { drawCharts, tabulate } from "./charts.js";
 import { drawCounterexample } from "./counterexample-drawing.js";
 import { drawAnomaly } from "./cycle-drawing.js";
@@ -48,7 +49,7 @@ export function renderCheck(
     reasons: [explanation],
     facts: {
       Model: model,
-      Operations: `${operations}, ${indeterminate} of them with an unknown outcome${verdict === "illegal" ? "" : `, on ${count(partitions, "object")}`}`,
+      Operations: `${operations}, ${indeterminate} of them with an unknown outcome, on ${count(partitions, "object")}`,
       ...(notes && { Notes: notes.join("; ") }),
     },
     record: recordOfTexts(texts, undefined, dialect),
@@ -58,20 +59,20 @@ export function renderCheck(
 /** Renders a report as a self-contained HTML page. */
 export function renderReport({ title, verdict, reasons, facts, check, record }: Report): string {
   const { illegal, anomalies } = check;
-  const showing = [
-    ...(illegal?.counterexample.operations ?? []),
-    ...(anomalies ?? []).flatMap(({ transactions }) => transactions),
+  // An operation is named by its process and line, because line numbers are ambiguous with several files.
+  const nameOf = ({ process, invokeLine }: Origin): string => `${process} ${invokeLine}`;
+  const labels = [
+    ...(illegal?.counterexample.operations ?? []).map((one, at) => [nameOf(one), String(at + 1)]),
+    // Each anomaly numbers its own transactions, so only those of the first are labelled.
+    ...(anomalies ?? [])
+      .flatMap(({ transactions }, place) =>
+        transactions.map((one, at) => [nameOf(one), place === 0 ? `T${at + 1}` : ""]),
+      )
+      .reverse(),
   ];
-  const linesShown = showing.map(({ invokeLine }) => invokeLine);
-  // Number the operations, because line numbers are ambiguous with several files. Transactions already have
-  // names.
-  const labels = (illegal?.counterexample.operations ?? []).map(({ process, invokeLine }, at) => [
-    `${process} ${invokeLine}`,
-    at + 1,
-  ]);
   // Only "<" needs escaping, since nothing else can close the script element.
   const data = {
-    html: JSON.stringify({ ...timelineOf(record), linesShown, labels }).replaceAll("<", "\\u003c"),
+    html: JSON.stringify({ ...timelineOf(record), labels }).replaceAll("<", "\\u003c"),
   };
   const page = html`<!doctype html>
 <html lang="en">
@@ -93,7 +94,7 @@ ${anomalies === undefined ? html`` : html`<section><h2>Isolation anomalies</h2>$
 <div class="controls" role="toolbar" aria-label="Timeline">
 <button type="button" data-action="in">Zoom in</button><button type="button" data-action="out">Zoom out</button>
 <button type="button" data-action="left">Earlier</button><button type="button" data-action="right">Later</button>
-<button type="button" data-action="all">All</button>${linesShown.length > 0 ? html`<button type="button" data-action="shown">Violation</button>` : html``}
+<button type="button" data-action="all">All</button>${labels.length > 0 ? html`<button type="button" data-action="shown">Violation</button>` : html``}
 <span>Keys: + and - zoom, left and right move, up and down step through operations; Shift and the wheel zoom too. <span class="key ok">ok</span> <span class="key fail">fail</span> <span class="key info">info</span></span>
 </div>
 <canvas id="timeline" tabindex="0" role="img" aria-label="Operations by process over time" aria-describedby="told"></canvas>

@@ -55,6 +55,8 @@ export interface RunRecord {
   readonly duration: number;
   /** Whether times are in milliseconds. */
   readonly isTimed: boolean;
+  /** The time of day of the first event, in milliseconds since 1970, if the history tells. */
+  readonly startMs: number | undefined;
   /** Outcome counts by function, including omitted operations, as a run prints them. */
   readonly counts: Readonly<Record<string, OutcomeCounts>>;
   /** The number of operations left out beyond {@link OPERATIONS_MAX}. */
@@ -89,6 +91,7 @@ export function recordOfTexts(
   const startedAt = new Map<Invocation["position"], number>();
   let events = 0;
   let first: number | undefined;
+  let startMs: number | undefined;
   let last = 0;
   let isTimed = true;
   let omitted = 0;
@@ -104,6 +107,7 @@ export function recordOfTexts(
     events += 1;
     if (event.time === undefined) isTimed = false;
     const time = isTimed && event.time !== undefined ? event.time / NS_PER_MS : events;
+    if (first === undefined && isTimed) startMs = event.dateMs;
     first ??= time;
     last = time - first;
     if (event.type === "invoke") startedAt.set(events, last);
@@ -130,6 +134,7 @@ export function recordOfTexts(
     faults: [...faults, ...withPeriods(marks)],
     duration: last,
     isTimed,
+    startMs,
     omitted,
     counts: tally.byFunction(),
   };

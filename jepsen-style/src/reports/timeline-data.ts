@@ -4,6 +4,7 @@ import type { RecordedOperation, RunRecord } from "./run-record.js";
 export interface TimelineData {
   readonly duration: number;
   readonly isTimed: boolean;
+  readonly startMs: number | undefined;
   readonly lanes: number;
   readonly texts: readonly string[];
   /** By operation: lane, start, end, type (0 ok, 1 fail, 2 info), process, function, key, value, line. */
@@ -16,7 +17,7 @@ const TYPES: Readonly<Record<RecordedOperation["type"], number>> = { ok: 0, fail
 const TIME_DIGITS = 3;
 
 /** Assigns operations to timeline lanes, one per process. A lane can be reused after its process ends. */
-export function timelineOf({ operations, duration, isTimed }: RunRecord): TimelineData {
+export function timelineOf({ operations, duration, isTimed, startMs }: RunRecord): TimelineData {
   const lifetimes = new Map<string, { start: number; end: number }>();
   for (const { process, startedAt, endedAt } of operations) {
     const lifetime = lifetimes.get(process);
@@ -49,5 +50,5 @@ export function timelineOf({ operations, duration, isTimed }: RunRecord): Timeli
     ...[process, f, key, value].map(textOf),
     line,
   ]);
-  return { duration, isTimed, lanes: laneEnds.length, texts: [...texts.keys()], operations: rows };
+  return { duration, isTimed, startMs, lanes: laneEnds.length, texts: [...texts.keys()], operations: rows };
 }

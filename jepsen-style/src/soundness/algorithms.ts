@@ -1,22 +1,22 @@
+import { checkLinearizability, quickVerdict } from "../checkers/linearizability.js";
 import { scheduleOf } from "../checkers/schedule.js";
-import { Search } from "../checkers/search.js";
+import { SEARCH_ORDERS, Search } from "../checkers/search.js";
 import { Sweep } from "../checkers/sweep.js";
 import { Sweeps } from "../checkers/sweeps.js";
-import type { Model, Operation } from "../models/model.js";
-import { type Random, seededRandom } from "../random/seeded-random.js";
-import type { Comparison } from "./comparison.js";
+import type { Machine, Model, Operation } from "../models/model.js";
+import type { Random } from "../random/seeded-random.js";
 import { confuse, generateHistory } from "./generated-history.js";
 import type { Reference } from "./reference.js";
 
 /** Enough steps for a sweep through a small history, unless merging produces states without end. */
 const SWEEP_STEPS_MAX = 500;
 
-/** The verdict of the depth-first search alone. */
+/** The verdict of the depth-first search alone, which tells all states apart. */
 export function plainVerdict<Call>(
   model: Model<Call>,
   operations: readonly Operation<Call>[],
 ): "ok" | "illegal" {
-  const search = new Search(model.compile(operations), operations);
+  const search = new Search({ ...model.compile(operations), groups: undefined }, operations);
   return search.advance(Number.POSITIVE_INFINITY) === "linearizable" ? "ok" : "illegal";
 }
 
@@ -32,27 +32,48 @@ export function historyWithTimeouts<Call>(reference: Reference<Call>, random: Ra
   return random.chance(0.1) ? legal : confuse(random, confuse(random, legal));
 }
 
-/**
- * Compares the sweeps with the depth-first search. The narrowest sweeps also run alone, since they drop and
- * merge the most. If one of them claims a wrong proof, the verdict found is `unknown`.
- */
-export function compareSweeps<Call>(reference: Reference<Call>, seed: number): Comparison {
-  const { model } = reference;
-  const operations = model.prune(historyWithTimeouts(reference, seededRandom(seed)));
-  const expected = plainVerdict(model, operations);
-  const machine = model.compile(operations);
-  const isSound = (["drop", "merge"] as const).every((overflow) => {
-    const sweep = new Sweep(machine, scheduleOf(operations), { width: 1, overflow });
-    for (let steps = 0; steps < SWEEP_STEPS_MAX && sweep.status === "open"; steps++) sweep.step();
-    const isProof = sweep.isExact || (sweep.status === "passed") === (overflow === "drop");
-    return sweep.status === "open" || !isProof || (sweep.status === "passed") === (expected === "ok");
-  });
-  const sweeps = new Sweeps(machine, operations);
-  sweeps.advanceTo(Number.POSITIVE_INFINITY);
-  const verdicts = { linearizable: "ok", illegal: "illegal", open: "unknown", abandoned: "unknown" } as const;
-  return {
-    found: isSound ? verdicts[sweeps.status] : "unknown",
-    expected,
-    describe: () => JSON.stringify(operations, null, 1),
+type Verdict = "ok" | "illegal" | "unknown";
+
+const VERDICTS = { linearizable: "ok", illegal: "illegal", open: "unknown", abandoned: "unknown" } as const;
+
+/** Runs every search order and shortcut alone, and returns the verdict of each that claims a proof. */
+export function verdictsOf<Call>(model: Model<Call>, all: readonly Operation<Call>[]): Map<string, Verdict> {
+  const verdicts = new Map<string, Verdict>([
+    ["the checker", checkLinearizability(model, all).kind],
+    ["the quick check", quickVerdict(model, all)],
+  ]);
+  const operations = model.prune(all);
+  const isLegal = model.decide?.(operations);
+  if (isLegal !== undefined) verdicts.set("the method without a search", isLegal ? "ok" : "illegal");
+  if (model.parts?.wrong?.(operations).length) verdicts.set("the count of wrong parts", "illegal");
+
+  const run = (name: string, search: (machine: Machine) => Verdict | undefined): void => {
+    const machine = model.compile(operations);
+    let verdict = search(machine);
+    if (verdict === "illegal" && machine.groups?.test(Number.POSITIVE_INFINITY) === "dissolved")
+      verdict = search(machine);
+    if (verdict !== undefined) verdicts.set(name, verdict);
   };
+  for (const order of SEARCH_ORDERS) {
+    run(
+      `the search order ${order}`,
+      (machine) => VERDICTS[new Search(machine, operations, order).advance(Number.POSITIVE_INFINITY)],
+    );
+  }
+  run("the sweeps", (machine) => {
+    const sweeps = new Sweeps(machine, operations);
+    sweeps.advanceTo(Number.POSITIVE_INFINITY);
+    return VERDICTS[sweeps.status];
+  });
+  // The narrowest sweeps drop and merge the most.
+  for (const overflow of ["drop", "merge"] as const) {
+    run(`one sweep with ${overflow}`, (machine) => {
+      const sweep = new Sweep(machine, scheduleOf(operations), { width: 1, overflow });
+      for (let steps = 0; steps < SWEEP_STEPS_MAX && sweep.status === "open"; steps++) sweep.step();
+      const isProof = sweep.isExact || (sweep.status === "passed") === (overflow === "drop");
+      if (sweep.status === "open" || !isProof) return undefined;
+      return sweep.status === "passed" ? "ok" : "illegal";
+    });
+  }
+  return verdicts;
 }

@@ -1,6 +1,6 @@
-import { checkLinearizability } from "../checkers/linearizability.js";
-import type { Operation } from "../models/model.js";
+import type { Model, Operation } from "../models/model.js";
 import { type Random, seededRandom } from "../random/seeded-random.js";
+import { historyWithTimeouts, plainVerdict, verdictsOf } from "./algorithms.js";
 import { isLinearizableByDefinition } from "./definition.js";
 import { confuse, generateHistory } from "./generated-history.js";
 import type { Reference } from "./reference.js";
@@ -15,7 +15,7 @@ export interface Comparison {
 
 /**
  * Generates a history from the seed, either legal by construction or with corrupted results, and evaluates it
- * with both the checker and the brute-force reference.
+ * with every algorithm and with the brute-force reference.
  */
 export function compareVerdicts<Call extends { readonly f: string }>(
   reference: Reference<Call>,
@@ -23,11 +23,26 @@ export function compareVerdicts<Call extends { readonly f: string }>(
 ): Comparison {
   const random = seededRandom(seed);
   const operations = smallHistory(reference, random);
-  return {
-    found: checkLinearizability(reference.model, operations).kind,
-    expected: isLinearizableByDefinition(reference, operations) ? "ok" : "illegal",
-    describe: () => JSON.stringify(operations, null, 1),
-  };
+  return compareAlgorithms(reference.model, operations, isLinearizableByDefinition(reference, operations));
+}
+
+/** Compares every algorithm with the plain depth-first search, on a history that is too long for brute force. */
+export function compareWithSearch<Call>(reference: Reference<Call>, seed: number): Comparison {
+  const { model } = reference;
+  const operations = model.prune(historyWithTimeouts(reference, seededRandom(seed)));
+  return compareAlgorithms(model, operations, plainVerdict(model, operations) === "ok");
+}
+
+/** The verdict found is that of the first algorithm that disagrees, if any does. */
+export function compareAlgorithms<Call>(
+  model: Model<Call>,
+  operations: readonly Operation<Call>[],
+  isLegal: boolean,
+): Comparison {
+  const expected = isLegal ? "ok" : "illegal";
+  const [name = "every algorithm", found = expected] =
+    [...verdictsOf(model, operations)].find(([, verdict]) => verdict !== expected) ?? [];
+  return { found, expected, describe: () => `${name} on ${JSON.stringify(operations, null, 1)}` };
 }
 
 function smallHistory<Call extends { readonly f: string }>(

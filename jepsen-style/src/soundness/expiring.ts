@@ -1,10 +1,8 @@
-import { checkLinearizability } from "../checkers/linearizability.js";
 import { type CustomCall, customModel } from "../models/custom.js";
 import type { NondeterministicModel } from "../models/custom-model.js";
 import type { Operation } from "../models/model.js";
 import { seededRandom } from "../random/seeded-random.js";
-import { compareSweeps } from "./algorithms.js";
-import type { Comparison } from "./comparison.js";
+import { type Comparison, compareAlgorithms, compareWithSearch } from "./comparison.js";
 import { confuse, generateHistory } from "./generated-history.js";
 import type { Reference } from "./reference.js";
 
@@ -66,12 +64,8 @@ export function compareExpiring(seed: number): Comparison {
     indeterminate: random.below(3) * 0.15,
   });
   const operations = confuse(random, confuse(random, legal));
-  return {
-    found: checkLinearizability(expiringReference.model, operations).kind,
-    expected: hasLinearization(null, operations) ? "ok" : "illegal",
-    describe: () => JSON.stringify(operations, null, 1),
-  };
+  return compareAlgorithms(expiringReference.model, operations, hasLinearization(null, operations));
 }
 
-/** Compares the sweeps with the depth-first search, for the same model. */
-export const compareExpiringSweeps = (seed: number): Comparison => compareSweeps(expiringReference, seed);
+/** Compares every algorithm with the depth-first search, for the same model. */
+export const compareExpiringSweeps = (seed: number): Comparison => compareWithSearch(expiringReference, seed);

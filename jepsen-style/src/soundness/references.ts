@@ -9,8 +9,8 @@ import { type QueueCall, queueModel } from "../models/queue.js";
 import { REGISTER_INITIAL, type RegisterCall, registerModel } from "../models/register.js";
 import { type SemaphoreCall, semaphoreModel } from "../models/semaphore.js";
 import { type SetCall, setModel } from "../models/set.js";
-import { compareSweeps } from "./algorithms.js";
-import { type Comparison, compareVerdicts } from "./comparison.js";
+import { CUSTOM_REFERENCES } from "./collections.js";
+import { type Comparison, compareVerdicts, compareWithSearch } from "./comparison.js";
 import { compareExpiring, compareExpiringSweeps } from "./expiring.js";
 import { compareIsolation } from "./isolation.js";
 import type { Reference } from "./reference.js";
@@ -282,12 +282,14 @@ const multiRegisterReference: Reference<MultiRegisterCall> = {
 
 type Comparisons = Readonly<Record<string, (seed: number) => Comparison>>;
 
-/** Compares the checker with brute force, and the sweeps with the depth-first search. */
-function comparisonsOf<Call extends { readonly f: string }>(reference: Reference<Call>): Comparisons {
-  const { name } = reference.model;
+/** Compares every algorithm with brute force and, on longer histories, with the depth-first search. */
+function comparisonsOf<Call extends { readonly f: string }>(
+  reference: Reference<Call>,
+  name = reference.model.name,
+): Comparisons {
   return {
     [name]: (seed) => compareVerdicts(reference, seed),
-    [`${name}-sweeps`]: (seed) => compareSweeps(reference, seed),
+    [`${name}-sweeps`]: (seed) => compareWithSearch(reference, seed),
   };
 }
 
@@ -304,6 +306,7 @@ export const COMPARISONS: Comparisons = {
   ...comparisonsOf(semaphoreReference),
   ...comparisonsOf(bankReference),
   ...comparisonsOf(multiRegisterReference),
+  ...Object.assign({}, ...Object.entries(CUSTOM_REFERENCES).map(([name, one]) => comparisonsOf(one, name))),
   nondeterministic: compareExpiring,
   "nondeterministic-sweeps": compareExpiringSweeps,
   "list-append": compareTransactions,
