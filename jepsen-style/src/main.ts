@@ -1,4 +1,6 @@
 #!/usr/bin/env node
+import { plainArguments } from "./commands/check-options.js";
+import { runCheck } from "./commands/check-run.js";
 import { EXIT_CODES } from "./commands/exit-codes.js";
 
 // An internal error is not a verdict, but by default Node.js would exit with the code for an illegal history.
@@ -7,4 +9,6 @@ process.on("uncaughtException", (error) => {
   process.exit(EXIT_CODES.harness);
 });
 
-await import("./commands/command-line.js");
+const [command, ...args] = process.argv.slice(2);
+const check = command === "check" ? plainArguments(args) : undefined;
+await (check === undefined ? import("./commands/command-line.js") : runCheck(check));

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { MODELS } from "../../jepsen-style/src/checks/model-choice.js";
+import { MODELS } from "../../jepsen-style/src/checks/model-names.js";
 import { NEMESES } from "../../jepsen-style/src/nemeses/nemeses.js";
 import { WORKLOADS } from "../../jepsen-style/src/workloads/workloads.js";
 import { nemesisRows, workloadRows } from "./fault-tables.js";

@@ -2,6 +2,7 @@
 export interface Span {
   readonly invokedAt: number;
   readonly completedAt: number | undefined;
+  readonly abandonedAt?: number | undefined;
 }
 
 /**
@@ -31,42 +32,35 @@ export class EventList {
   readonly #indeterminateTimes: Float64Array;
 
   constructor(spans: readonly Span[]) {
-    const byInvocation = spans.map((_, op) => op);
-    byInvocation.sort((a, b) => (spans[a]?.invokedAt ?? 0) - (spans[b]?.invokedAt ?? 0));
-    this.definiteOps = Int32Array.from(byInvocation.filter((op) => spans[op]?.completedAt !== undefined));
-    this.indeterminateOps = Int32Array.from(
-      byInvocation.filter((op) => spans[op]?.completedAt === undefined),
-    );
+    const starts = spans.map(({ invokedAt }) => invokedAt);
+    const ends = spans.map(({ completedAt }) => completedAt);
+    const byInvocation = starts.map((_, op) => op).sort((a, b) => (starts[a] ?? 0) - (starts[b] ?? 0));
+    this.definiteOps = new Int32Array(byInvocation.filter((op) => ends[op] !== undefined));
+    this.indeterminateOps = new Int32Array(byInvocation.filter((op) => ends[op] === undefined));
     this.definite = this.definiteOps.length;
     this.indeterminate = this.indeterminateOps.length;
     this.end = 2 * this.definite;
     this.#times = new Float64Array(this.end);
-    this.#indeterminateTimes = new Float64Array(this.indeterminate);
+    this.#indeterminateTimes = Float64Array.from(this.indeterminateOps, (op) => starts[op] ?? 0);
+    const times = this.#times;
+    const completions: number[] = [];
     for (let n = 0; n < this.definite; n++) {
-      const span = spans[this.definiteOps[n] ?? 0];
-      this.#times[n] = span?.invokedAt ?? 0;
-      this.#times[this.definite + n] = span?.completedAt ?? 0;
+      times[n] = starts[this.definiteOps[n] ?? 0] ?? 0;
+      times[this.definite + n] = ends[this.definiteOps[n] ?? 0] ?? 0;
+      completions.push(this.definite + n);
     }
-    for (let n = 0; n < this.indeterminate; n++) {
-      this.#indeterminateTimes[n] = spans[this.indeterminateOps[n] ?? 0]?.invokedAt ?? 0;
-    }
+    completions.sort((a, b) => (times[a] ?? 0) - (times[b] ?? 0));
 
-    const events = Array.from({ length: this.end }, (_, event) => event);
-    events.sort((a, b) => (this.#times[a] ?? 0) - (this.#times[b] ?? 0));
     this.next = new Int32Array(this.end + 1);
-    this.#previous = new Int32Array(this.end + 1);
+    this.#previous = new Int32Array(this.end + 1).fill(this.end);
     this.invokedBefore = new Int32Array(this.definite);
-    let last = this.end;
+    this.next[this.end] = this.end;
     let invoked = 0;
-    for (const event of events) {
-      if (event < this.definite) invoked += 1;
-      else this.invokedBefore[event - this.definite] = invoked;
-      this.next[last] = event;
-      this.#previous[event] = last;
-      last = event;
+    for (const event of completions) {
+      while (invoked < this.definite && (times[invoked] ?? 0) <= (times[event] ?? 0)) this.#append(invoked++);
+      this.invokedBefore[event - this.definite] = invoked;
+      this.#append(event);
     }
-    this.next[last] = this.end;
-    this.#previous[this.end] = last;
   }
 
   /** The first event still in the list. */
@@ -89,6 +83,12 @@ export class EventList {
   unlift(n: number): void {
     this.#restore(this.definite + n);
     this.#restore(n);
+  }
+
+  #append(event: number): void {
+    this.#previous[event] = this.#previous[this.end] ?? this.end;
+    this.next[event] = this.end;
+    this.#restore(event);
   }
 
   #remove(event: number): void {

@@ -18,8 +18,12 @@ export interface LongestPrefix {
   readonly blocked: number;
 }
 
-/** When a search tries the operations with an unknown outcome: after the others, or among them by invocation. */
-export const SEARCH_ORDERS = ["unknown-last", "invocation"] as const;
+/**
+ * When a search tries the operations with an unknown outcome: after the others, or among them in the order of
+ * invocation. `prompt` is like `invocation`, but assumes that an operation has no effect once its caller has
+ * given up. That is usually true and leaves few choices, but the failure of such a search proves nothing.
+ */
+export const SEARCH_ORDERS = ["unknown-last", "invocation", "prompt"] as const;
 
 type SearchOrder = (typeof SEARCH_ORDERS)[number];
 
@@ -52,6 +56,7 @@ const NONE = -1;
 export class Search {
   readonly #machine: Machine;
   readonly #order: SearchOrder;
+  readonly #spans: readonly Span[];
   readonly #events: EventList;
   readonly #cache = new ConfigurationCache();
   /**
@@ -85,7 +90,8 @@ export class Search {
   constructor(machine: Machine, spans: readonly Span[], order: SearchOrder = "unknown-last") {
     this.#order = order;
     this.#machine = machine;
-    this.#events = new EventList(spans);
+    this.#spans = spans;
+    this.#events = new EventList(order === "prompt" ? spans.map(untilAbandoned) : spans);
     const { definite, indeterminate } = this.#events;
     this.#stackOps = new Int32Array(definite + indeterminate);
     this.#stackStates = new Int32Array(definite + indeterminate);
@@ -135,7 +141,8 @@ export class Search {
    * words.
    */
   advance(steps: number, wordsMax = Number.POSITIVE_INFINITY): SearchStatus {
-    for (let left = steps; left > 0 && this.#status === "open"; left--) {
+    const workMax = this.#work + steps;
+    while (this.#work < workMax && this.#status === "open") {
       if (this.#cache.words + this.#machine.memoryWords() > wordsMax) break;
       this.#lookAtCandidate();
       this.#work += 1;
@@ -152,8 +159,12 @@ export class Search {
       this.#lookAtIndeterminate(n);
     } else if (cursor < definite) {
       const after = this.#machine.step(this.#state, this.#opOf(cursor));
-      if (after === ILLEGAL) this.#cursor = next[cursor] ?? end;
+      const isUseless = after === ILLEGAL || (after === this.#state && this.#isOptional(cursor));
+      if (isUseless) this.#cursor = next[cursor] ?? end;
       else this.#take(cursor, after);
+    } else if (this.#isOptional(cursor - definite)) {
+      // The last choice is that the operation had no effect.
+      this.#take(cursor - definite, this.#state);
     } else {
       this.#backtrack(cursor - definite);
     }
@@ -240,8 +251,11 @@ export class Search {
         this.#indeterminateCursor = candidate - definite + 1;
         return;
       }
-      // Rule 1 forces read-only operations, so there is no alternative to try when backtracking over one.
-      if (after !== this.#state || !this.#machine.readOnly(this.#opOf(candidate))) {
+      // No choice is left after a read-only operation that rule 1 forced, or an optional one without effect.
+      const wasLastChoice =
+        after === this.#state &&
+        (this.#machine.readOnly(this.#opOf(candidate)) || this.#isOptional(candidate));
+      if (!wasLastChoice) {
         this.#cursor = next[candidate] ?? end;
         this.#indeterminateCursor = otherCursor;
         return;
@@ -297,7 +311,7 @@ export class Search {
       const n = event < definite ? event : event - definite;
       const after = this.#machine.step(unobserved, this.#opOf(n));
       if (event < definite && after !== ILLEGAL && after !== unobserved) return NONE;
-      if (event >= definite && after === ILLEGAL) break;
+      if (event >= definite && after === ILLEGAL && !this.#isOptional(n)) break;
     }
     if (event === end) return NONE;
     for (let n = 0; n < indeterminate; n++) {
@@ -340,6 +354,11 @@ export class Search {
     return event;
   }
 
+  /** Whether definite operation `n` is in fact one whose caller gave up. */
+  #isOptional(n: number): boolean {
+    return this.#order === "prompt" && this.#spans[this.#opOf(n)]?.completedAt === undefined;
+  }
+
   #isTaken(n: number): boolean {
     return ((this.#indeterminateBits[n >>> 5] ?? 0) & (1 << (n & 31))) !== 0;
   }
@@ -348,4 +367,8 @@ export class Search {
     const { definite, definiteOps, indeterminateOps } = this.#events;
     return (candidate < definite ? definiteOps[candidate] : indeterminateOps[candidate - definite]) ?? 0;
   }
+}
+
+function untilAbandoned({ invokedAt, completedAt, abandonedAt }: Span): Span {
+  return { invokedAt, completedAt: completedAt ?? abandonedAt };
 }

@@ -17,17 +17,22 @@ export interface Outcomes extends OutcomeTotals {
   readonly unobserved?: { readonly count: number; readonly example: string };
 }
 
-/** Finds the keys that have no completed operation whose result depends on the state. */
-export function unobservedOf<Call>(
+/** Counts the completed operations whose result depends on the state, and finds the keys that have none. */
+export function observationsOf<Call>(
   model: Model<Call>,
   operations: readonly Operation<Call>[],
-  observations: readonly Operation<Call>[],
-): Pick<Outcomes, "unobserved"> {
-  const keys = new Set<string>();
-  for (const { call } of operations) keys.add(model.partition(call));
-  for (const { call } of observations) keys.delete(model.partition(call));
+): Pick<Outcomes, "observations" | "unobserved"> {
+  const isObserved = new Map<string, boolean>();
+  let observations = 0;
+  for (const { call, completedAt } of operations) {
+    const observes = completedAt !== undefined && model.observes?.(call) !== false;
+    const key = model.partition(call);
+    if (observes) observations += 1;
+    if (isObserved.get(key) !== true) isObserved.set(key, observes);
+  }
+  const keys = [...isObserved.keys()].filter((key) => !isObserved.get(key));
   const [example] = keys;
-  return example === undefined ? {} : { unobserved: { count: keys.size, example } };
+  return { observations, ...(example !== undefined && { unobserved: { count: keys.length, example } }) };
 }
 
 /** Adds up the outcomes of all functions. */

@@ -14,7 +14,7 @@ import type { NondeterministicModel } from "../models/custom-model.js";
 import type { Model, Operation } from "../models/model.js";
 import { counterexampleOf } from "./counterexample.js";
 import { drawCounterexample } from "./counterexample-text.js";
-import { outcomesOf, unobservedOf } from "./evidence.js";
+import { observationsOf, outcomesOf } from "./evidence.js";
 import { describeExtent, extentOf } from "./extent.js";
 import { adviceFor, hintsFor } from "./hints.js";
 import { InputError } from "./input-error.js";
@@ -111,13 +111,11 @@ function reportOf<Call>(
   shouldStop: ReadingOptions["shouldStop"],
 ): Findings {
   const { operations, originOf, indeterminate } = history;
-  const observations = operations.filter(
-    ({ call, completedAt }) => completedAt !== undefined && model.observes?.(call) !== false,
-  );
+  const { observations, unobserved } = observationsOf(model, operations);
   const report = {
     outcomes: {
-      ...outcomesOf(history, observations.length),
-      ...(request.model.name !== "custom" && unobservedOf(model, operations, observations)),
+      ...outcomesOf(history, observations),
+      ...(request.model.name !== "custom" && unobserved && { unobserved }),
     },
     verdict: verdict.kind,
     model: request.model.name,

@@ -1,7 +1,7 @@
 import type { Notes } from "../history/notes.js";
 import type { Counterexample } from "./counterexample.js";
 import { describeOutcomes, lackOfEvidence, type Outcomes } from "./evidence.js";
-import type { ModelName } from "./model-choice.js";
+import type { ModelName } from "./model-names.js";
 import type { ReportedAnomaly } from "./transaction-report.js";
 
 /** Why a history is illegal. */

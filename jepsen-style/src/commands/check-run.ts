@@ -11,10 +11,10 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { pipeline } from "node:stream/promises";
 import { checkFile, MEMORY_MIB } from "../checks/check-file.js";
 import { InputError } from "../checks/input-error.js";
-import { isModelName, MODELS, type ModelChoice } from "../checks/model-choice.js";
+import type { ModelChoice } from "../checks/model-choice.js";
+import { isModelName, MODELS } from "../checks/model-names.js";
 import { type CheckRequest, type Progress, textsOf } from "../checks/reading.js";
 import { reasonOf } from "../checks/reason.js";
 import type { CheckReport } from "../checks/report.js";
@@ -134,6 +134,7 @@ async function withCopy<Result>(
   const directory = mkdtempSync(join(tmpdir(), "quorate-check-"));
   try {
     const file = join(directory, "stdin");
+    const { pipeline } = await import("node:stream/promises");
     const late = timeLimitMs === undefined ? undefined : AbortSignal.timeout(timeLimitMs);
     try {
       await pipeline(stream, createWriteStream(file), { signal: late });

@@ -1,8 +1,6 @@
 import type { CommandModule } from "yargs";
-import { MEMORY_MIB } from "../checks/check-file.js";
-import { MODELS } from "../checks/model-choice.js";
-import { DIALECT_NAMES } from "../history/dialect.js";
-import { ISOLATION_LEVELS } from "../transactions/isolation.js";
+import { MODELS } from "../checks/model-names.js";
+import { CHECK_OPTIONS } from "./check-options.js";
 import { type CheckArguments, runCheck, STDIN } from "./check-run.js";
 
 /** `quorate-jepsen check`: checks a history file and prints the verdict. */
@@ -24,45 +22,7 @@ export const checkCommand: CommandModule<object, CheckArguments> = {
         describe:
           "Further files: those of Recorders on one machine, or operations with call and return times",
       })
-      .option("model", {
-        type: "string",
-        demandOption: true,
-        describe: "One of the models below, or a module that exports init and step",
-      })
-      .option("initial", { type: "string", describe: "Initial state of the objects, as JSON" })
-      .option("dialect", {
-        choices: DIALECT_NAMES,
-        describe:
-          "File format: JSON Lines, a JSON array, EDN or a Jepsen log (default: detected from the first line)",
-      })
-      .option("independent", {
-        type: "boolean",
-        describe: "Values are [key, value], as jepsen.independent writes them",
-      })
-      .option("isolation", {
-        choices: ISOLATION_LEVELS,
-        describe: "For list-append: the isolation level to check (default: strict-serializable)",
-      })
-      .option("realtime", {
-        type: "boolean",
-        default: true,
-        describe: "--no-realtime is the same as --isolation serializable",
-      })
-      .option("time-limit", {
-        type: "number",
-        describe: "Seconds after which the verdict is unknown (default: no limit)",
-      })
-      .option("memory", {
-        type: "number",
-        default: MEMORY_MIB.standard,
-        describe: "Memory limit in MiB, above which the verdict is unknown",
-      })
-      .option("report", { type: "string", describe: "Write an HTML report to this file" })
-      .option("output", {
-        choices: ["human", "json"] as const,
-        default: "human" as const,
-        describe: "Format",
-      })
+      .options(CHECK_OPTIONS)
       .example("$0 check --model register history.jsonl", "Print the verdict: ok, illegal or unknown")
       .example("$0 check --model cas-register --independent history.edn", "a Jepsen history")
       .example(

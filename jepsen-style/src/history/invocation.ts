@@ -20,7 +20,8 @@ export interface Invocation {
  * process.
  */
 export class OpenInvocations {
-  readonly #open = new Map<number | string, LocatedEvent & { readonly position: number }>();
+  /** An idle process keeps its entry, since deleting and adding one for each operation is slow. */
+  readonly #open = new Map<number | string, Omit<Invocation, "completion"> | undefined>();
 
   /**
    * Takes the next event with its position among all events. Returns the operation that it completes, if any.
@@ -33,11 +34,11 @@ export class OpenInvocations {
       if (pending !== undefined) {
         throw new HistoryError(
           line,
-          `process ${event.process} invokes ${event.f}, but its ${pending.event.f} of line ${pending.line} has not ` +
+          `process ${event.process} invokes ${event.f}, but its ${pending.invoke.f} of line ${pending.line} has not ` +
             "completed; expected its ok, fail or info first",
         );
       }
-      this.#open.set(pair, { line, event, position });
+      this.#open.set(pair, { line, position, invoke: event });
       return undefined;
     }
     if (pending === undefined) {
@@ -46,31 +47,31 @@ export class OpenInvocations {
         `${event.type} of process ${event.process}, which has no operation open; expected an invoke first`,
       );
     }
-    if (event.f !== pending.event.f) {
+    if (event.f !== pending.invoke.f) {
       throw new HistoryError(
         line,
-        `expected ${event.type} of ${pending.event.f}, invoked at line ${pending.line}, found ${event.f}`,
+        `expected ${event.type} of ${pending.invoke.f}, invoked at line ${pending.line}, found ${event.f}`,
       );
     }
-    if (event.key !== undefined && event.key !== pending.event.key) {
+    if (event.key !== undefined && event.key !== pending.invoke.key) {
       throw new HistoryError(
         line,
-        `expected the key of line ${pending.line}, ${JSON.stringify(pending.event.key ?? null)}, found ` +
+        `expected the key of line ${pending.line}, ${JSON.stringify(pending.invoke.key ?? null)}, found ` +
           JSON.stringify(event.key),
       );
     }
-    this.#open.delete(pair);
-    const completion = hasResultInValue(pending.event, event)
+    if (located.pair === undefined && event.type !== "info") this.#open.set(pair, undefined);
+    else this.#open.delete(pair);
+    const completion = hasResultInValue(pending.invoke, event)
       ? { ...located, event: { ...event, value: event.repeated, output: undefined, repeated: undefined } }
       : located;
-    return { line: pending.line, position: pending.position, invoke: pending.event, completion };
+    return { line: pending.line, position: pending.position, invoke: pending.invoke, completion };
   }
 
   /** The invocations that never completed. */
   rest(): Invocation[] {
-    return [...this.#open.values()].map(({ line, position, event }) => {
-      return { line, position, invoke: event, completion: undefined };
-    });
+    const open = [...this.#open.values()].filter((one) => one !== undefined);
+    return open.sort((a, b) => a.position - b.position).map((one) => ({ ...one, completion: undefined }));
   }
 }
 

@@ -87,13 +87,14 @@ export class HistoryReader<Call> {
     };
   }
 
-  #add({ line, event, pair, independent = false }: LocatedEvent): void {
+  #add(located: LocatedEvent): void {
+    const { line, event, independent = false } = located;
     this.#events += 1;
     const own = (this.#options.independent ?? independent) ? withKey(event, line) : event;
     if (own.type === "invoke")
       this.#looksIndependent &&= own.key === undefined && isPair(own.value) && isKey(own.value[0]);
     // One line may contain several events, so they are ordered by number, not by line.
-    const invocation = this.#open.add({ line, event: own, pair }, this.#events);
+    const invocation = this.#open.add(own === event ? located : { ...located, event: own }, this.#events);
     if (invocation !== undefined) this.#take(invocation);
   }
 
@@ -121,7 +122,10 @@ export class HistoryReader<Call> {
     if (type === "info") this.#indeterminate += 1;
     const known = type !== "info";
     const completedAt = known ? this.#events : undefined;
-    this.#operations.push({ id: this.#operations.length, call, invokedAt: invocation.position, completedAt });
+    const operation = { id: this.#operations.length, call, invokedAt: invocation.position, completedAt };
+    this.#operations.push(
+      known || completion === undefined ? operation : { ...operation, abandonedAt: this.#events },
+    );
     this.#origins.add(invocation, known);
   }
 }

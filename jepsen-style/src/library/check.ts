@@ -1,6 +1,7 @@
 import { checkTexts, isInputProblem } from "../checks/history-check.js";
 import { InputError, invalidArgument } from "../checks/input-error.js";
-import { choiceOf, type ModelChoice, type ModelName } from "../checks/model-choice.js";
+import { choiceOf, type ModelChoice } from "../checks/model-choice.js";
+import type { ModelName } from "../checks/model-names.js";
 import type { Progress } from "../checks/reading.js";
 import type { CheckReport } from "../checks/report.js";
 import type { HistoryEvent } from "../history/event.js";

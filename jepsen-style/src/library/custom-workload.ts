@@ -1,5 +1,6 @@
 import type { Quorate } from "@quorate/sdk";
-import type { ModelChoice, ModelName } from "../checks/model-choice.js";
+import type { ModelChoice } from "../checks/model-choice.js";
+import type { ModelName } from "../checks/model-names.js";
 import type { NondeterministicModel } from "../models/custom-model.js";
 import type { Random } from "../random/seeded-random.js";
 import type { AttemptOptions, Invocation } from "./attempt.js";

@@ -117,15 +117,19 @@ function orderMatters(
 ): boolean {
   const others = new Set(tellingOrders(input, output).map((arrange) => rearranged(state, arrange)));
   others.delete(state);
-  const isAlike = (a: Transition<unknown>, b: Transition<unknown>): boolean =>
-    matches(a.output, JSON.parse(jsonOf(b.output))) &&
-    rearranged(encodeState(a.state), sorted) === rearranged(encodeState(b.state), sorted);
+  const unordered = ({ state }: Transition<unknown>): string => rearranged(encodeState(state), sorted);
   try {
-    const own = transitionsFrom(state);
-    return [...others].some((other) => {
-      const theirs = transitionsFrom(other);
-      return theirs.length !== own.length || !theirs.every((a) => own.some((b) => isAlike(a, b)));
-    });
+    const own = (others.size === 0 ? [] : transitionsFrom(state)).map((next) => ({
+      output: JSON.parse(jsonOf(next.output)),
+      state: unordered(next),
+    }));
+    const isOwn = (next: Transition<unknown>): boolean => {
+      const after = unordered(next);
+      return own.some(({ output, state }) => after === state && matches(next.output, output));
+    };
+    return [...others]
+      .map(transitionsFrom)
+      .some((theirs) => theirs.length !== own.length || !theirs.every(isOwn));
   } catch {
     // The model relies on an order that its own steps maintain.
     return true;

@@ -1,11 +1,7 @@
 import type { Arrangement } from "./custom-state.js";
 
 /** The one order that all arrangements of the same entries have in common. */
-export const sorted: Arrangement = (entries) =>
-  entries
-    .map((entry) => ({ entry, text: JSON.stringify(entry) }))
-    .sort((a, b) => (a.text < b.text ? -1 : 1))
-    .map(({ entry }) => entry);
+export const sorted: Arrangement = (entries) => sortedBy(entries, JSON.stringify);
 
 /**
  * The orders in which a model that looks at the order is most likely to answer a call differently. The reverse
@@ -16,12 +12,15 @@ export function tellingOrders(input: unknown, output: unknown): Arrangement[] {
   const ranks = new Map<string, number>();
   for (const word of wordsOf([output, input])) if (!ranks.has(word)) ranks.set(word, ranks.size);
   const rankOf = (entry: unknown): number => ranks.get(wordsOf(entry)[0] ?? "") ?? ranks.size;
-  const mentionedFirst: Arrangement = (entries) =>
-    entries
-      .map((entry) => ({ entry, rank: rankOf(entry) }))
-      .sort((a, b) => a.rank - b.rank)
-      .map(({ entry }) => entry);
+  const mentionedFirst: Arrangement = (entries) => sortedBy(entries, rankOf);
   return [(entries) => entries.toReversed(), mentionedFirst, (entries) => mentionedFirst(entries).reverse()];
+}
+
+function sortedBy<Entry>(entries: readonly Entry[], keyOf: (entry: Entry) => number | string): Entry[] {
+  return entries
+    .map((entry) => ({ entry, key: keyOf(entry) }))
+    .sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key)))
+    .map(({ entry }) => entry);
 }
 
 /** The primitive values in a value, with the name of each field after the values of its object. */

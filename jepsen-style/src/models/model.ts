@@ -13,6 +13,8 @@ export interface Operation<Call> {
    * When it completed; undefined when the outcome is unknown: it may take effect at any later time, or never.
    */
   readonly completedAt: number | undefined;
+  /** For an unknown outcome: when the caller gave up. It guides the search, and does not affect the verdict. */
+  readonly abandonedAt?: number | undefined;
 }
 
 /** Returned by {@link Machine.step} when the operation's result is impossible in that state. */

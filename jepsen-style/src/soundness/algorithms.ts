@@ -55,10 +55,10 @@ export function verdictsOf<Call>(model: Model<Call>, all: readonly Operation<Cal
     if (verdict !== undefined) verdicts.set(name, verdict);
   };
   for (const order of SEARCH_ORDERS) {
-    run(
-      `the search order ${order}`,
-      (machine) => VERDICTS[new Search(machine, operations, order).advance(Number.POSITIVE_INFINITY)],
-    );
+    run(`the search order ${order}`, (machine) => {
+      const status = new Search(machine, operations, order).advance(Number.POSITIVE_INFINITY);
+      return order === "prompt" && status === "illegal" ? undefined : VERDICTS[status];
+    });
   }
   run("the sweeps", (machine) => {
     const sweeps = new Sweeps(machine, operations);

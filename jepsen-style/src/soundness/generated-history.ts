@@ -45,7 +45,14 @@ export function generateHistory<Call>(
   const operations: Operation<Call>[] = [];
   const pending: Pending<Call>[] = [];
   const complete = (one: Pending<Call>, call: Call, completedAt: number | undefined): void => {
-    operations.push({ id: operations.length, call, invokedAt: one.invokedAt, completedAt });
+    // Some callers crash, and so never give up.
+    operations.push({
+      id: operations.length,
+      call,
+      invokedAt: one.invokedAt,
+      completedAt,
+      ...(completedAt === undefined && now % 4 !== 0 && { abandonedAt: now }),
+    });
     if (pending.includes(one)) pending.splice(pending.indexOf(one), 1);
   };
   let now = 0;
