@@ -28,3 +28,26 @@ it.runIf(program !== undefined)(
     expect(browser.complaints).toEqual([]);
   },
 );
+
+/** Collects the texts that the timeline draws, and whether it squeezes them. */
+const RECORD_TEXTS = `{
+  globalThis.drawn = [];
+  CanvasRenderingContext2D.prototype.fillText = (text, x, y, widthMax) => drawn.push([text, widthMax]);
+}`;
+
+it.runIf(program !== undefined)(
+  "the timeline shortens a long process name, and shows keys in its bars",
+  async () => {
+    const process = `0 of ${"a-long-folder/".repeat(20)}client-7.jsonl`;
+    const history = ["invoke", "ok"].map((type) => ({ process, type, f: "read", key: "<k>", value: 1 }));
+    await using browser = await Browser.start(program ?? "");
+    const page = await browser.open("about:blank", { colorScheme: "light" });
+    await page.evaluate(RECORD_TEXTS);
+    await page.setContent(report(history, check(history, "register")));
+    await eventuallyPasses(async () =>
+      expect(await page.evaluate("drawn.filter(([, widthMax]) => !widthMax).map(([text]) => text)")).toEqual(
+        expect.arrayContaining(["read <k> 1", expect.stringMatching(/^process 0 of .*….*client-7\.jsonl$/)]),
+      ),
+    );
+  },
+);

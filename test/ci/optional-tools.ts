@@ -105,6 +105,7 @@ export const optionalTools: readonly OptionalTool[] = [
       title: "PostgreSQL",
     },
     { path: "test/checkers/postgresql.ci.test.ts" },
+    { path: "test/checkers/postgres-example.ci.test.ts" },
   ),
 
   tool(

@@ -81,7 +81,11 @@ it.runIf(hasTmux)("on a terminal, the checker's page gives the verdicts that it 
   const steps = stepsOf(checker);
   expect(steps.flatMap(({ output }) => output).join("\n")).toMatch(/^illegal: .*^ok: /ms);
 
-  using reader = new Reader({ dir, env: {}, masked: (text) => text.replace(/"time":\d+/g, "time") });
+  using reader = new Reader({
+    dir,
+    env: {},
+    masked: (text) => text.replace(/"time":\d+|\d{4}-\d\d-\d\dT[\d:.]+Z/g, "time"),
+  });
   for (const step of steps) await reader.follow(step);
   expect(readFileSync(join(dir, "report.html"), "utf8")).toContain(
     "The 3 operations that show the violation",

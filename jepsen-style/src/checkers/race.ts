@@ -26,7 +26,7 @@ const ADVANCING_WORDS_MAX = 2 ** 26;
 /**
  * Shares the time among the searches of one partition. The depth-first search is best at many concurrent
  * operations, but tries every subset of the operations with an unknown outcome. If there are any, the prompt
- * search therefore goes first, and then the depth-first search takes turns with another order and the sweeps.
+ * search therefore goes first, and then all orders take turns with the sweeps.
  */
 export class Race {
   readonly #machine: Machine;
@@ -35,7 +35,6 @@ export class Race {
   /** Undefined once it has failed, or if no caller gave up. */
   #prompt: Search | undefined;
   #search: Search | undefined;
-  /** It takes the turns of the prompt search after that has failed. */
   #byInvocation: Search | undefined;
   #sweeps: Sweeps | undefined;
   #lastProgress = { explained: 0, work: 0 };
@@ -72,7 +71,7 @@ export class Race {
   #takeTurns(steps: number, wordsMax: number): Search | Sweeps | undefined {
     const headStart = HEAD_START_WORK * this.#spans.length;
     if (this.#prompt !== undefined && this.#prompt.work < headStart) {
-      if (this.#depthFirstWords() <= ADVANCING_WORDS_MAX) return this.#advanceSecond(steps, wordsMax);
+      if (this.#depthFirstWords() <= ADVANCING_WORDS_MAX) return this.#advancePrompt(steps, wordsMax);
       this.#prompt = undefined;
     }
     this.#search ??= new Search(this.#machine, this.#spans);
@@ -87,16 +86,17 @@ export class Race {
     this.#sweeps ??= new Sweeps(this.#machine, this.#spans);
     this.#sweeps.advanceTo(this.#sweeps.work + work);
     if (this.#sweeps.status === "linearizable" || this.#sweeps.status === "illegal") return this.#sweeps;
-    return waits ? undefined : this.#advanceSecond(work, wordsMax);
+    if (waits) return undefined;
+    // These two are quick if they succeed at all, so they share a turn.
+    this.#byInvocation ??= new Search(this.#machine, this.#spans, "invocation");
+    if (this.#byInvocation.advance(work / 2, wordsMax) !== "open") return this.#byInvocation;
+    return this.#advancePrompt(work / 2, wordsMax);
   }
 
-  #advanceSecond(work: number, wordsMax: number): Search | undefined {
-    const second = this.#prompt ?? this.#byInvocation ?? new Search(this.#machine, this.#spans, "invocation");
-    if (second !== this.#prompt) this.#byInvocation = second;
-    if (second.advance(work, wordsMax) === "open") return undefined;
-    if (second !== this.#prompt || second.status === "linearizable") return second;
-    this.#prompt = undefined;
-    return undefined;
+  #advancePrompt(work: number, wordsMax: number): Search | undefined {
+    const status = this.#prompt?.advance(work, wordsMax);
+    if (status === "illegal") this.#prompt = undefined;
+    return status === "linearizable" ? this.#prompt : undefined;
   }
 
   #depthFirstWords(): number {

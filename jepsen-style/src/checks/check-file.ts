@@ -15,6 +15,9 @@ const GRACE_MS = 2_000;
 const SMALL_BYTES_MAX = 4_096;
 const SMALL_STEPS_MAX = 2_000;
 
+/** The thread's young generation. With V8's default, a long history takes a third more CPU time to read. */
+const YOUNG_MIB = { max: 192, share: 0.2 } as const;
+
 const WORDS_PER_MIB = 2 ** 18;
 
 /** Resource limits for checking a history file. */
@@ -47,7 +50,7 @@ async function checkIfSmall(request: CheckRequest): Promise<CheckReport | undefi
   const { checkTexts, isInputProblem } = await import("./history-check.js");
   try {
     const report = checkTexts(textsOf(request), request, { partitionStepsMax: SMALL_STEPS_MAX });
-    return report.verdict === "unknown" ? undefined : report;
+    return report.undecided?.length ? undefined : report;
   } catch (cause) {
     throw isInputProblem(cause) ? new InputError(cause.message, { cause }) : cause;
   }
@@ -64,7 +67,10 @@ async function checkInThread(request: CheckRequest, options: FileCheckOptions): 
   const task: WorkerTask = { request, timeLimitMs, cacheWordsMax: halfMib * WORDS_PER_MIB };
   const worker = new Worker(new URL("./check-worker.js", import.meta.url), {
     workerData: task,
-    resourceLimits: { maxOldGenerationSizeMb: halfMib },
+    resourceLimits: {
+      maxOldGenerationSizeMb: halfMib,
+      maxYoungGenerationSizeMb: Math.min(YOUNG_MIB.max, YOUNG_MIB.share * halfMib),
+    },
   });
   const { promise, resolve, reject } = Promise.withResolvers<CheckReport>();
   let refuted: CheckReport | undefined;

@@ -30,3 +30,14 @@ it("a line that spans several chunks is read whole", () => {
 it("bytes that are not UTF-8 are marked", () => {
   expect(linesOf(Buffer.from("a\nä\nö", "latin1"))).toEqual(["a", NOT_TEXT, NOT_TEXT]);
 });
+
+it("plain lines are read alike among others, across many chunks", () => {
+  const lines = Array.from({ length: 100_000 }, (_, n) =>
+    n % 7 === 0 ? "" : n === 50_000 ? "ä" : `line ${n}`,
+  );
+  const text = lines
+    .map((line, n) => `${n === 70_000 ? "\ufeff" : ""}${line}${n === 30_000 ? "\r" : ""}\n`)
+    .join("");
+  for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}`, "utf16le")])
+    expect(linesOf(bytes).join("\n") === lines.join("\n")).toBe(true);
+});

@@ -19,3 +19,14 @@ test.each<[string, SetOperation["call"][]]>([
   }));
   expect(analyseSet(operations).kind).toBe(kind);
 });
+
+// With work and memory for each pair of a read and an earlier removal, this history would need 40 GB.
+test("decides a long history of a set whose elements are removed again", () => {
+  const calls = Array.from({ length: 100_000 }, (_, n) => [
+    { f: "add", value: String(n) },
+    { f: "read", elements: [String(n)] },
+    { f: "remove", value: String(n) },
+  ]).flat();
+  const operations = calls.map((call, id) => ({ id, call, invokedAt: 2 * id, completedAt: 2 * id + 1 }));
+  expect(analyseSet(operations)).toEqual({ kind: "legal" });
+});

@@ -45,13 +45,12 @@ export function generateHistory<Call>(
   const operations: Operation<Call>[] = [];
   const pending: Pending<Call>[] = [];
   const complete = (one: Pending<Call>, call: Call, completedAt: number | undefined): void => {
-    // Some callers crash, and so never give up.
     operations.push({
       id: operations.length,
       call,
       invokedAt: one.invokedAt,
       completedAt,
-      ...(completedAt === undefined && now % 4 !== 0 && { abandonedAt: now }),
+      ...(completedAt === undefined && { abandonedAt: now }),
     });
     if (pending.includes(one)) pending.splice(pending.indexOf(one), 1);
   };
@@ -91,7 +90,7 @@ export function generateHistory<Call>(
 
 /**
  * Replaces one to three calls with those of other operations, which usually makes the history subtly illegal.
- * Whether each outcome is known does not change.
+ * Whether each outcome is known does not change, but the callers of these calls never give up.
  */
 export function confuse<Call>(random: Random, operations: readonly Operation<Call>[]): Operation<Call>[] {
   const confused = [...operations];
@@ -101,7 +100,7 @@ export function confuse<Call>(random: Random, operations: readonly Operation<Cal
     if (victim === undefined) continue;
     const isKnown = victim.completedAt !== undefined;
     const alike = operations.filter((other) => (other.completedAt !== undefined) === isKnown);
-    confused[at] = { ...victim, call: random.pick(alike).call };
+    confused[at] = { ...victim, abandonedAt: undefined, call: random.pick(alike).call };
   }
   return confused;
 }

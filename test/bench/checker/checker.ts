@@ -7,10 +7,12 @@ import { root } from "../../cli/cli-run.js";
 import { inDigits, median } from "../statistics.js";
 import { table } from "../table.js";
 import { writeHistory } from "./generated-history.js";
-import { faultRun, histories, USER_REGISTER } from "./histories.js";
+import { grid } from "./grid.js";
+import { faultRun, histories, type Measured } from "./histories.js";
 
 const USAGE = `npm run bench -- checker [options]
   --rounds 3          histories of each kind; the medians count
+  --seed 1            the seed of the first history of each kind
   --only TEXT         only the histories whose title contains this text
   --stale 50          how many histories with a stale read to try
   --baseline FOLDER   also run the checker of another built checkout`;
@@ -37,6 +39,7 @@ export function benchChecker(args: string[]): void {
     args,
     options: {
       rounds: { type: "string", default: "3" },
+      seed: { type: "string", default: "1" },
       only: { type: "string", default: "" },
       stale: { type: "string", default: "50" },
       baseline: { type: "string", multiple: true, default: [] },
@@ -50,15 +53,21 @@ export function benchChecker(args: string[]): void {
   const dir = mkdtempSync(join(tmpdir(), "quorate-checker-"));
   const [file, reporter] = [join(dir, "history.jsonl"), join(dir, "usage.cjs")];
   writeFileSync(reporter, USAGE_REPORTER);
-  const userModel = join(dir, "register.mjs");
-  writeFileSync(userModel, USER_REGISTER);
-  const check = (checkout: string, model: string, limitS: number) =>
-    measure([
+  const userModel = join(dir, "model.mjs");
+  const check = (
+    checkout: string,
+    { model, initial }: Pick<Measured, "model" | "initial">,
+    limitS: number,
+  ) => {
+    if (typeof model !== "string") writeFileSync(userModel, model.source);
+    return measure([
       ...["--require", reporter, join(checkout, "jepsen-style/dist/main.js"), "check", file],
-      ...["--model", model === "custom" ? userModel : model, "--time-limit", String(limitS)],
+      ...["--model", typeof model === "string" ? model : userModel, "--time-limit", String(limitS)],
+      ...(initial === undefined ? [] : ["--initial", JSON.stringify(initial)]),
     ]);
+  };
   let staleReads = "";
-  const seeds = Array.from({ length: Number(values.rounds) }, (_, round) => round + 1);
+  const seeds = Array.from({ length: Number(values.rounds) }, (_, round) => round + Number(values.seed));
   const checkouts = [root, ...values.baseline];
   const rows = [
     ["history", "verdict", "s", "CPU s", "peak MiB"],
@@ -68,7 +77,7 @@ export function benchChecker(args: string[]): void {
     ),
   ];
   try {
-    for (const { title, model, verdict, shape } of histories.filter((each) =>
+    for (const { title, verdict, shape, ...model } of [...histories, ...grid].filter((each) =>
       each.title.includes(values.only),
     )) {
       const rounds = seeds.map((seed) => {
@@ -89,8 +98,8 @@ export function benchChecker(args: string[]): void {
     }
     if (STALE_TITLE.includes(values.only) && Number(values.stale) > 0) {
       const runs = Array.from({ length: Number(values.stale) }, (_, seed) => {
-        writeHistory(file, seed + 1, faultRun("stale read"));
-        return check(root, "register", STALE_TIME_LIMIT_S);
+        writeHistory(file, seed + Number(values.seed), faultRun("stale read"));
+        return check(root, { model: "register" }, STALE_TIME_LIMIT_S);
       });
       const count = (verdict: string): number => runs.filter((run) => run.verdict === verdict).length;
       const slowest = inDigits(Math.max(...runs.map(({ cpuSeconds }) => cpuSeconds)));

@@ -1,12 +1,10 @@
-import type { ModelName } from "@quorate/jepsen-style";
 import type { Random } from "../../simulator/world/random.js";
 import type { Call, HistoryShape } from "./generated-history.js";
+import type { ObjectKind } from "./objects.js";
 
 /** A history to benchmark, and its expected verdict. */
-export interface Measured {
+export interface Measured extends Pick<ObjectKind, "model" | "initial"> {
   readonly title: string;
-  /** A built-in model, or `custom` for {@link USER_REGISTER}. */
-  readonly model: ModelName;
   readonly verdict: "ok" | "illegal";
   /** Creates a generator with fresh state. */
   readonly shape: () => HistoryShape;
@@ -38,7 +36,7 @@ function registers(
 }
 
 /** The module of a register as a user would write it. */
-export const USER_REGISTER = `export default {
+const USER_REGISTER = `export default {
   init: () => null,
   readOnly: ["read"],
   step(state, { f, input }) {
@@ -201,8 +199,8 @@ export const histories: readonly Measured[] = [
     verdict: "ok",
     shape: () => registers(1_000_000, 10_000, 10),
   },
-  ...(["register", "custom"] as const).flatMap((model): Measured[] => {
-    const title = `10,000 on ${model === "custom" ? "a user's" : "one"} register, 5 clients, 5 values, 5% timeouts`;
+  ...(["register", { source: USER_REGISTER }] as const).flatMap((model): Measured[] => {
+    const title = `10,000 on ${model === "register" ? "one" : "a user's"} register, 5 clients, 5 values, 5% timeouts`;
     return [
       { title, model, verdict: "ok", shape: () => faultRun() },
       { title: `${title}, lost key`, model, verdict: "illegal", shape: () => faultRun("lost key") },

@@ -1,0 +1,87 @@
+import { expect, it } from "vitest";
+import { checkLinearizability } from "../checkers/linearizability.js";
+import { customModel } from "./custom.js";
+
+const namesOf = (count) => Array.from({ length: count }, (_, n) => `e${n}`);
+
+/** Four clients add the names in rounds, and then one client asks a question. */
+function verdictOf(model, names, input, output) {
+  const calls = [
+    ...names.map((name) => ({ f: "add", input: name, output: null })),
+    { f: "ask", input, output },
+  ];
+  const operations = calls.map((call, id) => {
+    const invokedAt = call.f === "add" ? 8 * Math.floor(id / 4) + (id % 4) : 8 * id;
+    return { id, call: { ...call, key: "k" }, invokedAt, completedAt: invokedAt + 4 };
+  });
+  return checkLinearizability(customModel(model), operations, { partitionStepsMax: 500_000 }).kind;
+}
+
+const modelOf = (init, add, ask) => ({
+  init,
+  readOnly: ["ask"],
+  step: (state, operation) =>
+    operation.f === "add" ? { state: add(state, operation.input) } : ask(state, operation),
+});
+const setModel = (ask) =>
+  modelOf(
+    () => new Set(),
+    (set, name) => set.add(name),
+    ask,
+  );
+
+it.each([
+  ["a Set", setModel((state) => ({ state, output: state }))],
+  ["a Set that it sorts", setModel((state) => ({ state, output: [...state].sort() }))],
+  [
+    "a Map in an object",
+    modelOf(
+      () => ({ users: new Map() }),
+      ({ users }, name) => ({ users: new Map([...users, [name, { since: new Date(0) }]]) }),
+      (state) => ({ state, output: new Set(state.users.keys()) }),
+    ),
+  ],
+  [
+    "an object that it compares itself",
+    modelOf(
+      () => ({}),
+      (state, name) => ({ ...state, [name]: true }),
+      (state, { output }) =>
+        Object.keys(state).every((name) => output.includes(name)) ? { state } : undefined,
+    ),
+  ],
+])("decides concurrent adds for a model with %s", (_, model) => {
+  const names = namesOf(40).sort();
+  expect(verdictOf(model, names, null, names)).toBe("ok");
+  expect(verdictOf(model, names, null, names.slice(1))).toBe("illegal");
+});
+
+// These 12 adds have 13,824 orders, far more than are told apart at first.
+const names = namesOf(12);
+const lastOrder = [3, 2, 1, 0, 7, 6, 5, 4, 11, 10, 9, 8].map((at) => names[at]);
+const impossible = [4, 2, 1, 0, 7, 6, 5, 3, 11, 10, 9, 8].map((at) => names[at]);
+const answers = (answer) => setModel((state, { input }) => ({ state, output: answer([...state], input) }));
+
+it.each([
+  ["lists its entries", answers((list) => list), (order) => [null, order]],
+  ["joins its entries", answers((list) => list.join()), (order) => [null, order.join()]],
+  [
+    "tells whether an entry is the oldest",
+    answers((list, name) => list[0] === name),
+    (order) => [order[0], true],
+  ],
+  ["tells the place of an entry", answers((list, name) => list.indexOf(name)), (order) => [order[0], 0]],
+  [
+    "rejects all lists but its own",
+    setModel((state, { output }) => (String([...state]) === String(output) ? { state } : undefined)),
+    (order) => [null, order],
+  ],
+])("respects the order of a model that %s", (_, model, question) => {
+  expect(verdictOf(model, names, ...question(lastOrder))).toBe("ok");
+  expect(verdictOf(model, names, ...question(impossible))).toBe("illegal");
+});
+
+it("rejects a read-only function that changes the order, as the get of an LRU cache does", () => {
+  const cache = setModel((state, { input }) => ({ state: state.delete(input) && state.add(input) }));
+  expect(() => verdictOf(cache, ["a", "b"], "a", null)).toThrow("ask is listed in readOnly");
+});
