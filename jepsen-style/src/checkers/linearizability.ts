@@ -181,13 +181,22 @@ export function checkLinearizability<Call>(
 export function quickVerdict<Call>(
   model: Model<Call>,
   all: readonly Operation<Call>[],
+  { shouldStop, isMemoryFull, cacheWordsMax = CACHE_WORDS_MAX }: Omit<CheckOptions, "progress"> = {},
 ): Verdict<Call>["kind"] {
   const operations = model.prune(all);
   const isLegal = model.decide?.(operations);
   if (isLegal !== undefined) return isLegal ? "ok" : "illegal";
-  const steps = Math.max(QUICK_STEPS.min, QUICK_STEPS.perOperation * all.length);
-  const status = new CombinedSearch(model.compile(operations), operations).advance(steps, CACHE_WORDS_MAX);
-  return status === "open" ? "unknown" : status === "linearizable" ? "ok" : "illegal";
+  const search = new CombinedSearch(model.compile(operations), operations);
+  for (
+    let left = Math.max(QUICK_STEPS.min, QUICK_STEPS.perOperation * all.length);
+    left > 0;
+    left -= ROUND_STEPS_MAX
+  ) {
+    const status = search.advance(Math.min(left, ROUND_STEPS_MAX), search.memoryWords + ROUND_WORDS_MAX);
+    if (status !== "open") return status === "linearizable" ? "ok" : "illegal";
+    if (search.memoryWords > cacheWordsMax || isMemoryFull?.() || shouldStop?.()) break;
+  }
+  return "unknown";
 }
 
 /** Groups operations by partition. */

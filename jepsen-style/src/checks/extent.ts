@@ -1,4 +1,4 @@
-import { partition, quickVerdict, type Refutation } from "../checkers/linearizability.js";
+import { type CheckOptions, partition, quickVerdict, type Refutation } from "../checkers/linearizability.js";
 import type { Model, Operation } from "../models/model.js";
 import { count, type Extent } from "./report.js";
 
@@ -13,15 +13,16 @@ export function extentOf<Call>(
   model: Model<Call>,
   operations: readonly Operation<Call>[],
   { refutation, unchecked }: { readonly refutation: Refutation<Call>; readonly unchecked: readonly string[] },
-  shouldStop: (() => boolean) | undefined,
+  limits: Omit<CheckOptions, "progress">,
 ): Extent {
   const stopAt = performance.now() + SURVEY_MS_MAX;
+  const shouldStop = (): boolean => performance.now() > stopAt || limits.shouldStop?.() === true;
   const illegal = new Map([[refutation.partition, refutation.operations]]);
   const parts = unchecked.length === 0 ? undefined : partition(model, operations);
   let undecided = 0;
   for (const name of unchecked) {
     const own = parts?.get(name) ?? [];
-    const verdict = performance.now() > stopAt || shouldStop?.() ? "unknown" : quickVerdict(model, own);
+    const verdict = shouldStop() ? "unknown" : quickVerdict(model, own, { ...limits, shouldStop });
     if (verdict === "illegal") illegal.set(name, own);
     if (verdict === "unknown") undecided += 1;
   }

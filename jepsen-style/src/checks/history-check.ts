@@ -91,7 +91,7 @@ function examine(
         options.progress?.({ lines, decided, partitions, ...(search && { search }) });
       },
     });
-    const report = reportOf(request, model, history, verdict, refuted, options.shouldStop);
+    const report = reportOf(request, model, history, verdict, refuted, options);
     const stuck = report.undecided?.map((key) => searches.get(key)).find((search) => search !== undefined);
     if (stuck === undefined) return report;
     const own = model.prune(
@@ -108,7 +108,7 @@ function reportOf<Call>(
   history: History<Call>,
   verdict: Verdict<Call>,
   refuted: (findings: Findings) => void,
-  shouldStop: ReadingOptions["shouldStop"],
+  limits: HistoryCheckOptions,
 ): Findings {
   const { operations, originOf, indeterminate } = history;
   const { observations, unobserved } = observationsOf(model, operations);
@@ -141,7 +141,7 @@ function reportOf<Call>(
       });
       const counterexample = counterexampleOf(model, verdict.refutation, originOf);
       const drawing = drawCounterexample(counterexample, own.length);
-      const extent = extentOf(model, operations, verdict, shouldStop);
+      const extent = extentOf(model, operations, verdict, limits);
       const explanation = [
         `illegal: ${partition} is not linearizable`,
         ...drawing,

@@ -72,6 +72,11 @@ it.each([
   ],
   ["tells the place of an entry", answers((list, name) => list.indexOf(name)), (order) => [order[0], 0]],
   [
+    "tells whether an entry is the fifth",
+    answers((list, name) => list[4] === name),
+    (order) => [order[0] === "e3" ? "e7" : "e0", true],
+  ],
+  [
     "rejects all lists but its own",
     setModel((state, { output }) => (String([...state]) === String(output) ? { state } : undefined)),
     (order) => [null, order],

@@ -1,7 +1,14 @@
 import { inspect, isDeepStrictEqual } from "node:util";
 import type { ModelOperation, NondeterministicModel, StepResult, Transition } from "./custom-model.js";
-import { copyOf, decodeState, encodeState, isJsonState, rearranged } from "./custom-state.js";
-import { sorted, tellingOrders } from "./entry-orders.js";
+import {
+  type Arrangement,
+  copyOf,
+  decodeState,
+  encodeState,
+  isJsonState,
+  rearranged,
+} from "./custom-state.js";
+import { randomOrders, sorted, tellingOrders } from "./entry-orders.js";
 import type { Model } from "./model.js";
 import { isNotJson, outputNeeded } from "./not-json.js";
 import { modelOf } from "./object.js";
@@ -59,8 +66,15 @@ export function customModel(custom: NondeterministicModel, exactStates = EXACT_S
   const ordering = {
     exactStates,
     unordered: (set: string) => encodeSet(decodeSet(set).map((state) => rearranged(state, sorted))) ?? set,
-    matters: (set: string, call: CustomCall) =>
-      decodeSet(set).some((state) => orderMatters(state, call, (one) => transitionsOf(resultOf(one, call)))),
+    matters: (set: string, call: CustomCall, seed: number | undefined) => {
+      const orders = [
+        ...tellingOrders(call.input, call.output),
+        ...(seed === undefined ? [] : randomOrders(seed)),
+      ];
+      return decodeSet(set).some((state) =>
+        orderMatters(state, orders, (one) => transitionsOf(resultOf(one, call))),
+      );
+    },
   };
   const statesAfter = (calls: readonly CustomCall[]): string[] =>
     decodeSet(calls.reduce((state, call) => step(state, call) ?? state, initial));
@@ -112,10 +126,10 @@ function isSameState(a: string, b: string): boolean {
 /** Whether a call has other outputs or next states if the entries of the state are in another order. */
 function orderMatters(
   state: string,
-  { input, output }: CustomCall,
+  orders: readonly Arrangement[],
   transitionsFrom: (state: string) => readonly Transition<unknown>[],
 ): boolean {
-  const others = new Set(tellingOrders(input, output).map((arrange) => rearranged(state, arrange)));
+  const others = new Set(orders.map((arrange) => rearranged(state, arrange)));
   others.delete(state);
   const unordered = ({ state }: Transition<unknown>): string => rearranged(encodeState(state), sorted);
   try {

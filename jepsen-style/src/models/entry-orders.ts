@@ -16,6 +16,20 @@ export function tellingOrders(input: unknown, output: unknown): Arrangement[] {
   return [(entries) => entries.toReversed(), mentionedFirst, (entries) => mentionedFirst(entries).reverse()];
 }
 
+/** The number of random orders for each seed. */
+const SHUFFLES = 64;
+
+/** Orders without a pattern, which are the same in every check. */
+export function randomOrders(seed: number): Arrangement[] {
+  // The minimal standard generator of Park and Miller.
+  let random = seed + 1;
+  const next = (): number => {
+    random = (random * 48_271) % 2_147_483_647;
+    return random;
+  };
+  return Array.from({ length: SHUFFLES }, () => (entries) => sortedBy(entries, next));
+}
+
 function sortedBy<Entry>(entries: readonly Entry[], keyOf: (entry: Entry) => number | string): Entry[] {
   return entries
     .map((entry) => ({ entry, key: keyOf(entry) }))

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { StateGroups } from "./model.js";
 import type { TransitionTable } from "./transition-table.js";
 import type { Vocabulary } from "./vocabulary.js";
@@ -8,12 +9,18 @@ export interface Ordering<Call> {
   readonly exactStates: number;
   /** Returns a string that is equal for states that differ only in that order. */
   unordered(state: string): string;
-  /** Whether the call has another result in some other order of the state's entries. */
-  matters(state: string, call: Call): boolean;
+  /** Whether the call has another result in another order of the entries. A `seed` adds many random orders. */
+  matters(state: string, call: Call, seed: number | undefined): boolean;
 }
 
 /** Memory for a group besides its text, in 32-bit words: an entry in a map. */
 const GROUP_WORDS = 16;
+
+/** The number of states in which the operation that blocked the search is tested with random orders. */
+const SHUFFLED_STATES_MAX = 16;
+
+/** The work of testing one transition, in steps of a search. */
+const TEST_STEPS = 8;
 
 /** Groups the states that differ only in the order of their entries, until that order is found to matter. */
 export class UnorderedStates<Call> implements StateGroups {
@@ -26,7 +33,7 @@ export class UnorderedStates<Call> implements StateGroups {
   /** A group is numbered like its first state. */
   readonly #byText = new Map<string, number>();
   readonly #byState = new Map<number, number>();
-  #untested: ReturnType<TransitionTable["keys"]> | undefined;
+  #tests: Generator<boolean> | undefined;
   #isDissolved = false;
 
   constructor(
@@ -54,17 +61,27 @@ export class UnorderedStates<Call> implements StateGroups {
     return group;
   }
 
-  test(steps: number): ReturnType<StateGroups["test"]> {
+  test(steps: number, blocked: () => number | undefined): ReturnType<StateGroups["test"]> {
     if (this.#isDissolved || this.#byText.size === this.#byState.size) return "held";
-    // A skipped state may have led to orders that were never reached, so every transition is in doubt.
-    this.#untested ??= this.#transitions.keys();
-    for (let left = steps; left > 0; left--) {
-      const { done, value } = this.#untested.next();
+    this.#tests ??= this.#testAll(blocked());
+    for (let left = steps; left > 0; left -= TEST_STEPS) {
+      const { done, value: matters } = this.#tests.next();
       if (done) return "held";
-      const call = this.#calls[value[1]];
-      this.#isDissolved = call !== undefined && this.#ordering.matters(this.#states.textOf(value[0]), call);
-      if (this.#isDissolved) return "dissolved";
+      this.#isDissolved = matters;
+      if (matters) return "dissolved";
     }
     return "open";
+  }
+
+  /** A skipped state may have led to orders that were never reached, so every transition is in doubt. */
+  *#testAll(blocked: number | undefined): Generator<boolean> {
+    const suspect = blocked === undefined ? undefined : this.#calls[blocked];
+    let shuffled = 0;
+    for (const [state, op] of this.#transitions.keys()) {
+      const call = this.#calls[op];
+      if (call === undefined) continue;
+      const isSuspect = shuffled < SHUFFLED_STATES_MAX && isDeepStrictEqual(call, suspect);
+      yield this.#ordering.matters(this.#states.textOf(state), call, isSuspect ? shuffled++ : undefined);
+    }
   }
 }

@@ -63,12 +63,8 @@ export function renderReport({ title, verdict, reasons, facts, check, record }: 
   const nameOf = ({ process, invokeLine }: Origin): string => `${process} ${invokeLine}`;
   const labels = [
     ...(illegal?.counterexample.operations ?? []).map((one, at) => [nameOf(one), String(at + 1)]),
-    // Each anomaly numbers its own transactions, so only those of the first are labelled.
-    ...(anomalies ?? [])
-      .flatMap(({ transactions }, place) =>
-        transactions.map((one, at) => [nameOf(one), place === 0 ? `T${at + 1}` : ""]),
-      )
-      .reverse(),
+    // Transactions get no number, since each anomaly numbers its own.
+    ...(anomalies ?? []).flatMap(({ transactions }) => transactions.map((one) => [nameOf(one), ""])),
   ];
   // Only "<" needs escaping, since nothing else can close the script element.
   const data = {
