@@ -31,7 +31,8 @@ const ADVANCING_WORDS_MAX = 2 ** 26;
 export class Race {
   readonly #machine: Machine;
   readonly #spans: readonly Span[];
-  readonly #hasUnknown: boolean;
+  /** The number of operations with an unknown outcome. */
+  readonly #unknown: number;
   /** Undefined once it has failed, or if no caller gave up. */
   #prompt: Search | undefined;
   #search: Search | undefined;
@@ -42,7 +43,7 @@ export class Race {
   constructor(machine: Machine, spans: readonly Span[]) {
     this.#machine = machine;
     this.#spans = spans;
-    this.#hasUnknown = spans.some(({ completedAt }) => completedAt === undefined);
+    this.#unknown = spans.filter(({ completedAt }) => completedAt === undefined).length;
     if (spans.some(({ abandonedAt }) => abandonedAt !== undefined))
       this.#prompt = new Search(machine, spans, "prompt");
   }
@@ -54,7 +55,12 @@ export class Race {
 
   /** The number of operations with a known outcome in the longest valid order so far. */
   get explained(): number {
-    return Math.max(...[this.#search, this.#byInvocation, this.#sweeps].map((one) => one?.explained ?? 0));
+    // The prompt search counts operations with an unknown outcome too.
+    const prompt = (this.#prompt?.explained ?? 0) - this.#unknown;
+    return Math.max(
+      prompt,
+      ...[this.#search, this.#byInvocation, this.#sweeps].map((one) => one?.explained ?? 0),
+    );
   }
 
   /**
@@ -81,7 +87,7 @@ export class Race {
       this.#depthFirstWords() > (this.#isAdvancing(search) ? ADVANCING_WORDS_MAX : SEARCH_WORDS_MAX);
     const waits = isLarge && this.#sweeps?.status === "open";
     if (!waits && search.advance(steps, wordsMax) !== "open") return search;
-    if (!this.#hasUnknown || (!isLarge && search.work < headStart)) return undefined;
+    if (this.#unknown === 0 || (!isLarge && search.work < headStart)) return undefined;
     const work = Math.max(steps, search.work - before);
     this.#sweeps ??= new Sweeps(this.#machine, this.#spans);
     this.#sweeps.advanceTo(this.#sweeps.work + work);

@@ -137,8 +137,8 @@ export class Search {
   }
 
   /**
-   * Tries up to `steps` more candidates, but stops once it and the model's states take more memory than `wordsMax`, in 32-bit
-   * words.
+   * Tries up to `steps` more candidates, but stops once it and the model's states take more memory than
+   * `wordsMax`, in 32-bit words.
    */
   advance(steps: number, wordsMax = Number.POSITIVE_INFINITY): SearchStatus {
     const workMax = this.#work + steps;

@@ -9,10 +9,10 @@ const FUNCTIONS_SHOWN_MAX = 10;
 export interface Outcomes extends OutcomeTotals {
   /** The same counts for each function. */
   readonly functions: readonly FunctionOutcomes[];
-  /** The number of completed operations whose result depends on the state, such as reads. */
-  readonly observations: number;
   /** The number of operations that tried to change the state, and of those that succeeded. */
   readonly changes: Changes;
+  /** The number of completed operations whose result depends on the state, such as reads. */
+  readonly observations: number;
   /** The keys that no such operation observed; absent if there are none, and for a user's model. */
   readonly unobserved?: { readonly count: number; readonly example: string };
 }

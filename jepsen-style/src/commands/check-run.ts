@@ -123,8 +123,8 @@ function modelOf(name: string): ModelChoice {
 }
 
 /**
- * Copies the input to a file, since the check and the report each read it. Rejects with InputError if the input
- * does not end in time.
+ * Copies the input to a file, since the check and the report each read it. Rejects with InputError if the
+ * input does not end in time.
  */
 async function withCopy<Result>(
   stream: NodeJS.ReadableStream,

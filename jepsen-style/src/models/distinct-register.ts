@@ -12,25 +12,22 @@ type Call = { readonly f: "read" | "write"; readonly value: string } | { readonl
  * needs only one moment in it, outside all other zones.
  */
 export function decideRegister(operations: readonly Operation<Call>[], initial: string): boolean | undefined {
-  // The initial value comes first. Arrays of numbers are much faster here than an object for each value.
   const start = Number.NEGATIVE_INFINITY;
-  const values = new Map([[initial, 0]]);
-  const [writtenFrom, from, to] = [[start], [start], [start]];
+  const values = new Map<string, Zone & { readonly writtenFrom: number }>();
+  values.set(initial, { writtenFrom: start, from: start, to: start });
   for (const { call, invokedAt, completedAt = Number.POSITIVE_INFINITY } of operations) {
     if (call.f === "read") continue;
-    if (call.f === "cas" || values.set(call.value, from.length).size === from.length) return undefined;
-    writtenFrom.push(invokedAt);
-    from.push(completedAt);
-    to.push(invokedAt);
+    if (call.f === "cas" || values.has(call.value)) return undefined;
+    values.set(call.value, { writtenFrom: invokedAt, from: completedAt, to: invokedAt });
   }
   for (const { call, invokedAt, completedAt } of operations) {
     if (call.f !== "read" || completedAt === undefined) continue;
-    const value = values.get(call.value);
-    if (value === undefined || completedAt < (writtenFrom[value] ?? start)) return false;
-    from[value] = Math.min(from[value] ?? start, completedAt);
-    to[value] = Math.max(to[value] ?? start, invokedAt);
+    const zone = values.get(call.value);
+    if (zone === undefined || completedAt < zone.writtenFrom) return false;
+    zone.from = Math.min(zone.from, completedAt);
+    zone.to = Math.max(zone.to, invokedAt);
   }
-  const zones = from.map((first, value): Zone => ({ from: first, to: to[value] ?? start }));
+  const zones = [...values.values()];
   const held = new Zones(zones);
   return !held.hasOverlap && !zones.some(({ from, to }) => to <= from && held.contains(to, from));
 }

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StateGroups } from "./model.js";
-import type { TransitionTable } from "./transition-table.js";
 import type { Vocabulary } from "./vocabulary.js";
 
 /** How a model's states can be equal apart from the order of their entries. */
@@ -29,7 +28,8 @@ export class UnorderedStates<Call> implements StateGroups {
   readonly #ordering: Ordering<Call>;
   readonly #calls: readonly Call[];
   readonly #states: Vocabulary;
-  readonly #transitions: TransitionTable;
+  /** The transitions computed so far, by state times the number of calls, plus operation. */
+  readonly #transitions: ReadonlyMap<number, number>;
   /** A group is numbered like its first state. */
   readonly #byText = new Map<string, number>();
   readonly #byState = new Map<number, number>();
@@ -40,7 +40,7 @@ export class UnorderedStates<Call> implements StateGroups {
     ordering: Ordering<Call>,
     calls: readonly Call[],
     states: Vocabulary,
-    transitions: TransitionTable,
+    transitions: ReadonlyMap<number, number>,
   ) {
     this.#ordering = ordering;
     this.#calls = calls;
@@ -77,8 +77,10 @@ export class UnorderedStates<Call> implements StateGroups {
   *#testAll(blocked: number | undefined): Generator<boolean> {
     const suspect = blocked === undefined ? undefined : this.#calls[blocked];
     let shuffled = 0;
-    for (const [state, op] of this.#transitions.keys()) {
-      const call = this.#calls[op];
+    // The latest transitions are nearest to the failure.
+    for (const name of [...this.#transitions.keys()].reverse()) {
+      const state = Math.floor(name / this.#calls.length);
+      const call = this.#calls[name % this.#calls.length];
       if (call === undefined) continue;
       const isSuspect = shuffled < SHUFFLED_STATES_MAX && isDeepStrictEqual(call, suspect);
       yield this.#ordering.matters(this.#states.textOf(state), call, isSuspect ? shuffled++ : undefined);

@@ -1,6 +1,5 @@
 import { ILLEGAL, type Machine } from "./model.js";
 import { type Ordering, UnorderedStates } from "./state-groups.js";
-import { TransitionTable } from "./transition-table.js";
 import { Vocabulary } from "./vocabulary.js";
 
 /** The behaviour of an object, with states encoded as strings. Equal states must have equal strings. */
@@ -19,8 +18,11 @@ const CHARACTERS_PER_WORD = 2;
 /** Memory for a state besides its text, in 32-bit words: entries in a map and a list. */
 const STATE_WORDS = 32;
 
-/** Maximum number of states, just below the size limit of a Map. */
-const STATES_MAX = 2 ** 24 - 2 ** 20;
+/** Memory for a cached step, in 32-bit words: an entry in a map that may just have grown. */
+const STEP_WORDS = 24;
+
+/** Maximum number of cached transitions, just below the size limit of a Map. */
+const STEPS_MAX = 2 ** 24 - 2 ** 20;
 
 const UNCLASSIFIED = -1;
 
@@ -35,8 +37,7 @@ export function machineOf<Call>(
   const numberOf = (text: string): number => {
     const { size } = states;
     const state = states.numberOf(text);
-    if (state === size)
-      words += size < STATES_MAX ? STATE_WORDS + text.length / CHARACTERS_PER_WORD : Number.POSITIVE_INFINITY;
+    if (state === size) words += STATE_WORDS + text.length / CHARACTERS_PER_WORD;
     return state;
   };
 
@@ -53,7 +54,7 @@ export function machineOf<Call>(
     return classOfOp[op] ?? op;
   };
 
-  const transitions = new TransitionTable();
+  const transitions = new Map<number, number>();
   const groups = behaviour.ordering && new UnorderedStates(behaviour.ordering, calls, states, transitions);
   const readOnly = calls.map(readsOnly);
   return {
@@ -61,19 +62,20 @@ export function machineOf<Call>(
     unobserved: ILLEGAL,
     groups,
     step: (state, op) => {
-      const alike = classOf(op);
-      let next = transitions.get(state, alike);
+      const name = state * calls.length + classOf(op);
+      let next = transitions.get(name);
       if (next === undefined) {
         const call = calls[op];
         const before = states.textOf(state);
         const after = call === undefined ? undefined : behaviour.step(before, call);
         next = after === undefined ? ILLEGAL : after === before ? state : numberOf(after);
-        transitions.add(state, alike, next);
+        transitions.set(name, next);
+        words += transitions.size < STEPS_MAX ? STEP_WORDS : Number.POSITIVE_INFINITY;
       }
       return next;
     },
     readOnly: (op) => readOnly[op] === true,
     classOf,
-    memoryWords: () => words + transitions.words + (groups?.words ?? 0),
+    memoryWords: () => words + (groups?.words ?? 0),
   };
 }
