@@ -131,16 +131,12 @@ function orderMatters(
 ): boolean {
   const others = new Set(orders.map((arrange) => rearranged(state, arrange)));
   others.delete(state);
-  const unordered = ({ state }: Transition<unknown>): string => rearranged(encodeState(state), sorted);
   try {
-    const own = (others.size === 0 ? [] : transitionsFrom(state)).map((next) => ({
-      output: JSON.parse(jsonOf(next.output)),
-      state: unordered(next),
-    }));
-    const isOwn = (next: Transition<unknown>): boolean => {
-      const after = unordered(next);
-      return own.some(({ output, state }) => after === state && matches(next.output, output));
-    };
+    const own = others.size === 0 ? [] : transitionsFrom(state);
+    const outputs = own.map(({ output }): unknown => JSON.parse(jsonOf(output)));
+    // This comparison of states ignores the order of entries.
+    const isOwn = (next: Transition<unknown>): boolean =>
+      own.some(({ state }, at) => matches(next.output, outputs[at]) && isDeepStrictEqual(next.state, state));
     return [...others]
       .map(transitionsFrom)
       .some((theirs) => theirs.length !== own.length || !theirs.every(isOwn));
