@@ -1,5 +1,7 @@
 import { ILLEGAL, type Machine, type Model, type Operation } from "./model.js";
 import { describeMismatch } from "./outputs.js";
+import { countBefore } from "./sorted-list.js";
+import { occurring } from "./substrings.js";
 
 /** A call on a string that starts empty. */
 export type AppendCall =
@@ -40,11 +42,21 @@ function observedOutputs(operations: readonly Operation<AppendCall>[]): string[]
  * up to the next put would return a string that begins with x.
  */
 function prune(operations: readonly Operation<AppendCall>[]): Operation<AppendCall>[] {
+  if (operations.every(({ completedAt }) => completedAt !== undefined)) return [...operations];
+  const unknown = operations.filter(
+    ({ call, completedAt }) => completedAt === undefined && call.f === "append",
+  );
   const outputs = observedOutputs(operations);
+  // Most outputs are the beginning of the next one.
+  const longest = outputs.filter((output, at) => !outputs[at + 1]?.startsWith(output));
+  const contained = occurring(
+    unknown.map(({ call }) => call.value),
+    longest,
+  );
   return operations.filter(({ call, completedAt }) => {
     if (completedAt !== undefined) return true;
-    if (call.f === "append") return outputs.some((output) => output.includes(call.value));
-    return call.f === "put" && outputs.some((output) => output.startsWith(call.value));
+    if (call.f === "append") return contained.has(call.value);
+    return call.f === "put" && outputs[countBefore(outputs, call.value)]?.startsWith(call.value) === true;
   });
 }
 

@@ -6,7 +6,7 @@ import {
   type SetChanges,
   type SetOperation,
 } from "./set-changes.js";
-import { countBefore } from "./sorted-times.js";
+import { countBefore } from "./sorted-list.js";
 
 /** What the reads of a set prove. `undecided` means that some elements need a search. */
 export type SetAnalysis =

@@ -1,5 +1,5 @@
 import type { Operation } from "./model.js";
-import { countBefore } from "./sorted-times.js";
+import { countBefore } from "./sorted-list.js";
 
 /** An operation on a set. */
 export type SetOperation = Operation<

@@ -1,5 +1,5 @@
 import type { SetOperation } from "./set-changes.js";
-import { countBefore } from "./sorted-times.js";
+import { countBefore } from "./sorted-list.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
 
