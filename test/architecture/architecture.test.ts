@@ -67,9 +67,7 @@ describe("the architecture", () => {
   it("workspaces import only declared packages", () => {
     const declared = declaredPackages();
     // The examples of the checker run in the project of a user, who installs what they import.
-    const ours = sources.filter(
-      ({ path }) => path.includes("/") && !path.startsWith("jepsen-style/examples/"),
-    );
+    const ours = sources.filter(({ path }) => path.includes("/") && !path.includes("jepsen-style/examples/"));
     expect(shown(ours.flatMap((file) => dependencyViolations(file, declared)))).toEqual([]);
   });
 
