@@ -90,3 +90,11 @@ it("rejects a read-only function that changes the order, as the get of an LRU ca
   const cache = setModel((state, { input }) => ({ state: state.delete(input) && state.add(input) }));
   expect(() => verdictOf(cache, ["a", "b"], "a", null)).toThrow("ask is listed in readOnly");
 });
+
+it("compares an output by its toJSON, even if it is a collection", () => {
+  const model = setModel((state) => ({
+    state,
+    output: Object.assign(new Set(state), { toJSON: () => state.size }),
+  }));
+  expect([2, 3].map((size) => verdictOf(model, ["a", "b"], null, size))).toEqual(["ok", "illegal"]);
+});

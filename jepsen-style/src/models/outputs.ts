@@ -21,15 +21,17 @@ export function jsonOf(value: unknown): string {
 export function matches(expected: unknown, recorded: unknown): boolean {
   if (expected === recorded) return true;
   if (typeof expected === "string" || Number.isFinite(expected)) return false;
+  if (!isObject(expected) || "toJSON" in expected)
+    return isDeepStrictEqual(JSON.parse(jsonOf(expected) ?? "null"), recorded);
   if (expected instanceof Set || expected instanceof Map)
     return Array.isArray(recorded) && matchesInAnyOrder([...expected], recorded);
   if (Array.isArray(expected)) {
     const hasLength = Array.isArray(recorded) && recorded.length === expected.length;
     return hasLength && recorded.every((part, at) => matches(expected[at], part));
   }
-  const json: unknown = JSON.parse(jsonOf(expected) ?? "null");
+  const json: unknown = JSON.parse(jsonOf(expected));
   if (isDeepStrictEqual(json, recorded)) return true;
-  if (!isObject(expected) || !isObject(json) || !isObject(recorded) || "toJSON" in expected) return false;
+  if (!isObject(json) || !isObject(recorded)) return false;
   const names = Object.keys(json);
   if (Array.isArray(recorded) || names.length !== Object.keys(recorded).length) return false;
   return names.every((name) => name in recorded && matches(expected[name], recorded[name]));
