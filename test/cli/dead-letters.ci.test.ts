@@ -63,6 +63,16 @@ it("redrives and discards single letters, by name or by key", async () => {
   await queue.discard("all");
 });
 
+it("skips the reasons of letters whose keys were deleted", async () => {
+  const queue = await failed("/deleted", ["ann", "ben", "eva"]);
+  const [ann, ben] = (await queue.deadLetters()).letters;
+  await Promise.all([quorate.delete(ann.path), quorate.delete(ben.path)]);
+  const page = await queue.deadLetters({ limit: 1 });
+  expect(page).toMatchObject({ letters: [{ reason: "no eva" }], more: false });
+  expect((await cli(["doctor"], cluster)).stdout).toContain("the queue /deleted has 1 dead letter");
+  await queue.discard("all");
+});
+
 it("discards nothing but the letters of its own queue that are named", async () => {
   const queue = await failed("/guarded", ["ann"]);
   await quorate.put("/guarded/settings", "1");

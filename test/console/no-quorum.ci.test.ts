@@ -29,6 +29,9 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
     await page.getByText("still readable").waitFor();
     await page.getByText("Possibly stale").waitFor();
     expect(await violations(page)).toEqual([]);
+    await expect(site.quorate.listNames("/app", { timeoutMs: 2_000 })).rejects.toThrow();
+    await page.evaluate(() => location.assign("#/coordination/jobs"));
+    await page.getByText("There are no").waitFor();
     site.cluster.launch(1);
     await page.getByText("Possibly stale").waitFor({ state: "detached" });
     await page.getByRole("status").waitFor({ state: "detached" });

@@ -82,6 +82,14 @@ afterAll(async () => {
   await Promise.all(running);
 });
 
+it.each(["who -r", "cron ls", "service ls -r"])("%s says what the user may not read", async (command) => {
+  const as = { endpoints: site.cluster.endpoints, env: { QUORATE_TOKEN: tokens.subtree } };
+  const run = (path) => cli([...command.split(" "), path, "-o", "json"], as);
+  expect(await run("/other")).toMatchObject({ code: 8 });
+  expect(JSON.parse((await run("/")).stdout)).toMatchObject({ partial: true });
+  expect(JSON.parse((await run("/team-a")).stdout)).not.toHaveProperty("partial");
+});
+
 describe.runIf(program !== undefined)("the console", () => {
   const browser = openBrowser();
 

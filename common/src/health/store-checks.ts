@@ -69,9 +69,9 @@ export async function checkStore(reader: StoreReader): Promise<Finding[]> {
       findings.push(...checked.found);
       isAll &&= checked.isAll;
     }
-    return isAll ? findings : [...findings, incomplete("")];
+    return isAll ? findings : [...findings, incomplete];
   } catch (error) {
-    return [...findings, incomplete(`: ${error instanceof Error ? error.message : String(error)}`)];
+    return [...findings, failed(error instanceof Error ? error.message : String(error))];
   }
 }
 
@@ -99,24 +99,32 @@ async function deadLetterFindings(reader: StoreReader, queue: string): Promise<F
     keysOnly: true,
     limit: LETTERS_MAX,
   });
-  if (nodes.length === 0) return [];
+  const letters = nodes.filter(({ entry }) => entry !== undefined).length;
+  if (letters === 0) return [];
   return [
     {
       severity: "risky",
       check: "dead-letters",
       node: null,
-      problem: `the queue ${queue} has ${more ? "more than " : ""}${count(nodes.length, "dead letter")}`,
+      problem: `the queue ${queue} has ${more ? "more than " : ""}${count(letters, "dead letter")}`,
       advice: `\`quorate queue dead ${shellWord(queue)}\` shows why. Then retry them with \`quorate queue redrive\`, or delete them with \`quorate queue discard\`.`,
     },
   ];
 }
 
-function incomplete(why: string): Finding {
+const incomplete: Finding = {
+  severity: "note",
+  check: "work-search",
+  node: null,
+  problem: "only some of the keys were searched for jobs, dead letters and partitions",
+  advice: "`quorate cron ls` checks all jobs, and `quorate queue dead KEY` one queue.",
+};
+
+function failed(reason: string): Finding {
   return {
-    severity: "note",
-    check: "work-search",
-    node: null,
-    problem: `only some of the keys were searched for jobs, dead letters and partitions${why}`,
-    advice: "`quorate cron ls` checks all jobs, and `quorate queue dead KEY` one queue.",
+    ...incomplete,
+    severity: "risky",
+    problem: `jobs, dead letters and partitions could not be checked: ${reason}`,
+    advice: "Check again once the cause is gone.",
   };
 }

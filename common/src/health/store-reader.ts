@@ -13,7 +13,11 @@ export interface StoreReader {
       readonly after?: string;
     },
   ) => Promise<{
-    readonly nodes: readonly { readonly path: string; readonly childCount: number }[];
+    readonly nodes: readonly {
+      readonly path: string;
+      readonly entry?: unknown;
+      readonly childCount: number;
+    }[];
     readonly more: boolean;
     readonly revision: number;
   }>;

@@ -31,10 +31,14 @@ export async function readDeadLetters<Entry extends Stored>(
   page: Parameters<LetterStore<Entry>["list"]>[1],
 ): Promise<{ letters: { letter: Entry; reason: Entry | undefined }[]; more: boolean }> {
   const { nodes, more } = await store.list(paths.dead, page);
-  const letters = await eachLimited(
-    nodes.flatMap(({ entry }) => entry ?? []),
-    async (letter) => ({ letter, reason: await store.get(reasonOf(letter.path)) }),
-  );
+  const entries = nodes.flatMap(({ entry }) => entry ?? []);
+  // Deleting a letter's key leaves its reason behind, and the caller needs a letter to continue after.
+  if (more && entries.length === 0)
+    return await readDeadLetters(store, paths, { ...page, after: nodes.at(-1)?.path });
+  const letters = await eachLimited(entries, async (letter) => ({
+    letter,
+    reason: await store.get(reasonOf(letter.path)),
+  }));
   return { letters, more };
 }
 

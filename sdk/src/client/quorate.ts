@@ -118,7 +118,7 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   stat(path: string, options?: CallOptions): Promise<SubtreeStat>;
   /**
    * Lists the keys at any depth below a path, without their values. Unlike `list`, it skips those that the user
-   * may not list, instead of rejecting. Without a quorum, it reads the node's own state.
+   * may not list, instead of rejecting. The read is linearizable.
    */
   listNames(path: string, options?: ListNamesOptions): Promise<Names>;
   /** Quotas, which limit the size of subtrees. */

@@ -1,4 +1,4 @@
-import { grpcServiceDefinition, type Quota as QuotaMessage, SpaceService } from "@quorate/proto";
+import { Consistency, grpcServiceDefinition, type Quota as QuotaMessage, SpaceService } from "@quorate/proto";
 import type { UnaryCalls, UnaryRunner } from "../calls/unary-runner.js";
 import type { MutationOptions } from "../kv/options.js";
 import { fenceOf, int64, wirePath } from "../kv/request.js";
@@ -81,7 +81,12 @@ export async function listNames(
   path: string,
   { after = "", limit, ...options }: ListNamesOptions,
 ): Promise<Names> {
-  const page = { path: wirePath(path), after, limit: int64("limit", limit) };
+  const page = {
+    path: wirePath(path),
+    after,
+    limit: int64("limit", limit),
+    consistency: Consistency.LINEARIZABLE,
+  };
   const request = { $typeName: "quorate.v1.ListNamesRequest", ...page } as const;
   const { names, more, partial } = await unary.call(
     { method: service.listNames, request, mutation: false },

@@ -111,8 +111,9 @@ export function DeadLetters({ queue, count, changed }: DeadLettersProps) {
           close={() => setAction(undefined)}
         >
           <p>
-            {action.letters === "all" ? "Every dead letter of " : "This dead letter of "}
-            <code>{queue}</code> {action.verb === "Redrive" ? "is delivered again." : "is deleted."}
+            {action.letters === "all" ? "Every dead letter of " : "The dead letter "}
+            <code>{action.letters === "all" ? queue : action.letters.join(", ")}</code>{" "}
+            {action.verb === "Redrive" ? "is delivered again." : "is deleted."}
           </p>
         </Confirm>
       )}

@@ -15,6 +15,8 @@ export interface Draft {
   /** The line endings that the user selected; undefined to keep those of the base. */
   readonly ending: LineEnding | undefined;
   readonly language: Language;
+  /** Set once a merge has put conflict markers into the text. */
+  readonly hadConflicts?: true;
 }
 
 /** The value of an entry as text; undefined if it is binary. */
@@ -46,7 +48,10 @@ export function rebase(draft: Draft, current: Entry | undefined): Rebased | unde
   if (current === undefined || theirs === undefined) return undefined;
   const base = withLineFeeds(textIn(draft.base) ?? "");
   const { text, hasConflicts } = merge(draft.text, base, withLineFeeds(theirs));
-  return { draft: { ...draft, base: current, text }, hasConflicts };
+  return {
+    draft: { ...draft, base: current, text, ...(hasConflicts && { hadConflicts: true }) },
+    hasConflicts,
+  };
 }
 
 /** Whether saving the draft would change its base. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { firstMarkIn, isMarked, merge } from "./merge.js";
+import { firstConflictIn, isMarked, markerWarning, merge } from "./merge.js";
 
 /** Merges texts that have one character per line. */
 function merged(mine, base, theirs) {
@@ -24,8 +24,10 @@ it("marks merge conflicts, and detects unresolved markers", () => {
   const { text } = merge("A\nb\nX\nd\ne", "a\nb\nc\nd\ne", "a\nb\nY\nd\nE");
   expect(text).toBe("A\nb\n<<<<<<< yours\nX\n=======\nY\n>>>>>>> theirs\nd\nE");
   expect([isMarked(text, ""), isMarked("A\n=======\nE", "")]).toEqual([true, false]);
-  expect(firstMarkIn(text, "")).toBe(text.indexOf("<"));
-  expect([firstMarkIn("A\n=======\nE", ""), firstMarkIn("B\n=======", "A\n=======")]).toEqual([2, undefined]);
+  expect(firstConflictIn(text)).toBe(text.indexOf("<"));
+  expect(isMarked(text, "A\n=======\n".repeat(3))).toBe(true);
+  expect(markerWarning("A\n=======\nE", "")).toContain("left over");
+  expect(markerWarning("B\n=======", "A\n=======")).toBeUndefined();
 });
 
 it("keeps both sides of a long text, also if one side rewrote most of it", () => {

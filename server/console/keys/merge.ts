@@ -2,8 +2,6 @@ import { type Hunk, hunksBetween } from "./changes.js";
 
 const marks = { mine: "<<<<<<< yours", between: "=======", theirs: ">>>>>>> theirs" } as const;
 
-const markPattern = new RegExp(`${marks.mine}|${marks.theirs}|^${marks.between}$`, "gm");
-
 /** The result of a merge. It has both versions of the lines that conflict, between markers. */
 export interface Merged {
   readonly text: string;
@@ -47,12 +45,16 @@ export function isMarked(text: string, original: string): boolean {
   return [marks.mine, marks.theirs].some((mark) => text.includes(mark) && !original.includes(mark));
 }
 
-/** Returns where a text has its first conflict marker, if it has more markers than the `original`. */
-export function firstMarkIn(text: string, original: string): number | undefined {
-  const marksIn = (each: string): RegExpExecArray[] => [...each.matchAll(markPattern)];
-  const found = marksIn(text);
-  if (found.length <= marksIn(original).length) return undefined;
-  return (found.find(([mark]) => mark === marks.mine) ?? found[0])?.index;
+/** Returns where a text has its first conflict, or -1. */
+export function firstConflictIn(text: string): number {
+  return text.indexOf(marks.mine);
+}
+
+/** Warns if a text has more lines like the middle marker than the `original`. One may also underline a heading. */
+export function markerWarning(text: string, original: string): string | undefined {
+  const countIn = (each: string): number => each.split("\n").filter((line) => line === marks.between).length;
+  if (countIn(text) <= countIn(original)) return undefined;
+  return `The value has a new line of ${marks.between}, which may be left over from the conflict.`;
 }
 
 /** Groups the edits that overlap. Edits that only touch are independent unless one adds or removes lines. */

@@ -4,7 +4,7 @@ import { Select } from "../parts/select.js";
 import type { CodeEditor } from "./code-editor.js";
 import type { Draft } from "./draft.js";
 import { LineEndingField } from "./line-ending-field.js";
-import { firstMarkIn, isMarked } from "./merge.js";
+import { firstConflictIn, isMarked, markerWarning } from "./merge.js";
 import type { Language } from "./value.js";
 
 const languages: readonly (readonly [Language, string])[] = [
@@ -21,7 +21,7 @@ interface ValueFormProps {
   readonly hasChanges: boolean;
   readonly mustBeJson: boolean;
   readonly change: (edit: Partial<Omit<Draft, "base">>) => void;
-  /** Called with the syntax error, if there is one. */
+  /** Called with the syntax error or a similar problem, if there is one. */
   readonly review: (syntaxError: string | undefined) => void;
   readonly cancel: () => void;
 }
@@ -33,6 +33,7 @@ export function ValueForm(props: ValueFormProps) {
   const [editor, setEditor] = useState<CodeEditor | undefined>();
   const [syntaxError, setSyntaxError] = useState<string | undefined>();
   const [problem, setProblem] = useState<string | undefined>();
+  const hasConflicts = isMarked(text, original);
   const host = useRef<HTMLDivElement>(null);
   useEffect(() => {
     let created: CodeEditor | undefined;
@@ -50,8 +51,7 @@ export function ValueForm(props: ValueFormProps) {
           onProblem: setSyntaxError,
         });
         setEditor(created);
-        const conflictAt = firstMarkIn(text, original);
-        if (isMerged && conflictAt !== undefined) created.moveTo(conflictAt);
+        if (hasConflicts) created.moveTo(firstConflictIn(text));
         // Take the focus only if nothing has it: selecting a key that has a draft must leave the focus in the
         // tree.
         if (document.activeElement === document.body) created.focus();
@@ -71,9 +71,7 @@ export function ValueForm(props: ValueFormProps) {
       setProblem(messageOf(thrown));
     }
   };
-  // Only a merge leaves markers. A line like the middle one may also be typed, as under a heading.
-  const [isMerged] = useState(() => isMarked(text, original));
-  const hasConflicts = isMerged && firstMarkIn(text, original) !== undefined;
+  const warning = (): string | undefined => (draft.hadConflicts ? markerWarning(text, original) : undefined);
   return (
     <div class="editor">
       <div class="actions">
@@ -101,7 +99,7 @@ export function ValueForm(props: ValueFormProps) {
           type="button"
           class="main"
           disabled={hasConflicts || editor === undefined || !hasChanges}
-          onClick={() => review(editor?.problem(language))}
+          onClick={() => review(editor?.problem(language) ?? warning())}
         >
           Review changes…
         </button>

@@ -17,6 +17,7 @@ import { withClient } from "../../client/client.js";
 import { storeReader } from "../../client/store-reader.js";
 import { defineCommand } from "../../command.js";
 import { escapeLine } from "../../output/control-characters.js";
+import { reportOmissions } from "../../output/omissions.js";
 import { type Column, tableLines } from "../../output/table.js";
 
 const columns: readonly Column[] = [
@@ -50,6 +51,8 @@ export const cronLs = defineCommand({
       const { found: keys, isPartial } = await searchPaths(reader.names, path, jobOfRecord);
       return { ...(await eachPermitted(keys, (key) => readJob(reader, key))), isPartial };
     });
+    const partial = isPartial || !isAll;
+    if (partial) reportOmissions(terminal, "jobs", path, found.length);
     const nowMs = Date.now();
     const jobs = found.map((job) => ({ ...job, problems: jobProblems(job, nowMs) }));
     const text = (): string => {
@@ -62,9 +65,8 @@ export const cronLs = defineCommand({
       const below = remarks.length === 0 ? [] : ["", ...remarks.map(escapeLine)];
       return `${[...tableLines(columns, rows, terminal.columns), ...below].join("\n")}\n`;
     };
-    output.document({ path, jobs }, text, jobs);
-    if (!isAll || isPartial) terminal.error("quorate: the jobs that you may not read are left out");
-    else if (jobs.length === 0 && !output.structured)
+    output.document({ path, jobs, ...(partial && { partial }) }, text, jobs);
+    if (jobs.length === 0 && !output.structured)
       terminal.error(`quorate: there is no job at or below ${path}`);
   },
 });

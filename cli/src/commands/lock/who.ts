@@ -11,6 +11,7 @@ import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { valueLine } from "../../output/entry.js";
+import { reportOmissions } from "../../output/omissions.js";
 import { tableLines } from "../../output/table.js";
 import { contendersBelow } from "./contenders.js";
 import { lockKeyOf } from "./lock-name.js";
@@ -43,13 +44,13 @@ export const who = defineCommand({
     const { key: given = "/", consistency, filter } = argv;
     const key = argv.recursive ? withoutSlash(given) : await lockKeyOf(given, context, consistency);
     const isRecursive = argv.recursive || key === "/";
-    const { contenders, cells, total, hasUsers } = await withClient(
+    const { contenders, cells, total, hasUsers, partial } = await withClient(
       context,
       { session: "none" },
       async (client) => {
         const read = await (isRecursive ? contendersBelow : readContenders)(client, key, { consistency });
-        if ("isPartial" in read)
-          context.terminal.error("quorate: the locks that you may not read are left out");
+        const partial = "isPartial" in read;
+        if (partial) reportOmissions(context.terminal, "locks", key, read.contenders.length);
         const warning = isRecursive ? undefined : innerQueueWarning(key, read.contenders);
         if (warning !== undefined) context.terminal.error(`quorate: warning: ${warning}`);
         const queued = read.contenders.filter((each) => isSelected(context.prefix, each.key));
@@ -75,11 +76,13 @@ export const who = defineCommand({
           cells: timed.map((each) => [...cellsOf(each), timeCell(each)]),
           total: found.length,
           hasUsers,
+          partial,
         };
       },
     );
+    const document = { key, contenders, ...(partial && { partial }) };
     if (contenders.length === 0) {
-      if (context.output.structured) context.output.document({ key, contenders }, () => "", contenders);
+      if (context.output.structured) context.output.document(document, () => "", contenders);
       const none = isRecursive
         ? "no lock is held at or below this path"
         : "there is no holder; add --recursive to include the locks below it";
@@ -95,7 +98,7 @@ export const who = defineCommand({
       "TIME",
     ];
     const text = (): string => `${fittedLines(headings, cells, context.terminal.columns).join("\n")}\n`;
-    context.output.document({ key, contenders }, text, contenders);
+    context.output.document(document, text, contenders);
     if (contenders.some(({ clientDenied }) => clientDenied)) context.terminal.error(DENIED_NOTE);
   },
 });

@@ -9,6 +9,7 @@ import { withClient } from "../../client/client.js";
 import { storeReader } from "../../client/store-reader.js";
 import { defineCommand } from "../../command.js";
 import { instanceCells, instanceTable, type ListedInstance } from "../../output/instance-table.js";
+import { reportOmissions } from "../../output/omissions.js";
 import { listEntries } from "../keys/listing.js";
 
 /** `quorate service ls [SERVICE]`: lists the registered instances of one service or of all services. */
@@ -38,15 +39,13 @@ export const serviceList = defineCommand({
   async run(argv, context) {
     const { service = "/", filter } = argv;
     const isRecursive = argv.recursive || service === "/";
-    const all = await withClient(context, { session: "none" }, async (client) => {
+    const { all, partial } = await withClient(context, { session: "none" }, async (client) => {
       const found: { readonly instance: ListedInstance; readonly lease: number }[] = [];
       const services = isRecursive ? await servicesBelow(client, service) : { found: [service], isAll: true };
       const read = async (path: string) => ({ path, entries: await listEntries(client, path, {}) });
       const listed = isRecursive
         ? await eachPermitted(services.found, read)
         : { found: [await read(service)], isAll: true };
-      if (!services.isAll || !listed.isAll)
-        context.terminal.error("quorate: the services that you may not read are left out");
       for (const { path, entries } of listed.found) {
         for (const entry of entries) {
           const details = parseInstance(entry.text());
@@ -62,15 +61,17 @@ export const serviceList = defineCommand({
         client,
         found.map(({ lease }) => lease),
       );
-      return found.map(({ instance, lease }) => ({ ...instance, client: clients.get(lease) }));
+      const all = found.map(({ instance, lease }) => ({ ...instance, client: clients.get(lease) }));
+      return { all, partial: !services.isAll || !listed.isAll };
     });
+    if (partial) reportOmissions(context.terminal, "services", service, all.length);
     const instances = all.filter((instance) => matches(filter, instanceCells(instance)));
     const none =
       all.length > 0
         ? "no instance matches --filter"
         : `no instances ${isRecursive ? "below" : "of"} ${service}`;
     context.output.document(
-      { service, instances },
+      { service, instances, ...(partial && { partial }) },
       () =>
         `${instances.length === 0 ? none : instanceTable(instances, context.terminal.columns).join("\n")}\n`,
       instances,

@@ -9,7 +9,7 @@ import {
   type MessageShape,
   toJson,
 } from "@bufbuild/protobuf";
-import { codecOf, EntrySchema, ListRequestSchema } from "@quorate/proto";
+import { Consistency, codecOf, EntrySchema, ListRequestSchema } from "@quorate/proto";
 import { asBuffer, valueToBytes } from "../../codec/bytes.js";
 import { type Caller, nobody } from "../../operations/auth/callers.js";
 import type { Credentials } from "../../operations/auth/credentials.js";
@@ -86,7 +86,7 @@ export class ConsoleClient {
   readonly #retry: Retry;
   readonly #isLocal: boolean;
 
-  /** With `isLocal`, `get` and `list` read this node's state without contacting the leader. */
+  /** With `isLocal`, the calls that have a consistency read this node's state without contacting the leader. */
   constructor(
     backend: ConsoleBackend,
     caller: ConsoleCaller,
@@ -136,7 +136,8 @@ export class ConsoleClient {
     const row = calls.get(pathOfMethod(desc));
     const method = this.#backend.methods.get(desc);
     if (row === undefined || method === undefined) throw new Error(`${desc.name} is not served in process`);
-    const response = await this.#serve(row, create(desc.input, request), method);
+    const init = this.#isLocal ? { ...request, consistency: Consistency.SERIALIZABLE } : request;
+    const response = await this.#serve(row, create(desc.input, init), method);
     // Encode and decode the response to get an ordinary message: handlers return a compact form that only the
     // encoder understands (see `Written`).
     const bytes = codecOf<DescMessage>(desc.output).encode(response);

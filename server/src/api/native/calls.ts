@@ -55,7 +55,7 @@ const watches: Calls<typeof WatchService> = {
 
 const space: Calls<typeof SpaceService> = {
   stat: operationCalls.stat,
-  listNames: local(reads("user")),
+  listNames: { ...reads("user"), isLocal: isSerializable },
   setQuota: changes("user"),
   getQuota: reads("user"),
   listQuotas: reads("user"),

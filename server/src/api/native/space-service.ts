@@ -1,5 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import {
+  Consistency,
   GetQuotaResponseSchema,
   grpcServiceDefinition,
   ListNamesResponseSchema,
@@ -20,9 +21,6 @@ import type { ServiceServer } from "../grpc/guarded-server.js";
 import { allBound } from "./history-binding.js";
 import { grpcHandlers, type Method, type MethodList, methodList, type UnaryCall } from "./method.js";
 import { safeInteger, toFence, toList } from "./requests.js";
-
-/** How long the first page of `ListNames` waits for a quorum, in milliseconds. */
-const NAMES_QUORUM_WAIT_MS = 500;
 
 /** Registers the RPCs for subtree sizes and quotas on a gRPC server. */
 export function addSpaceService(
@@ -55,9 +53,8 @@ export function addSpaceService(
   const listNames: Method<typeof SpaceService.method.listNames> = async ({ request, caller }) => {
     const { path, after, limit } = request;
     const range = toList(create(ListRequestSchema, { path, after, limit, recursive: true }));
-    // Unless there is no quorum, the names include every acknowledged write.
-    if (after === "") await state.catchUp(NAMES_QUORUM_WAIT_MS);
-    const { entries, more, isPartial } = await state.afterApply((view) =>
+    const read = request.consistency === Consistency.SERIALIZABLE ? "afterApply" : "linearizableRead";
+    const { entries, more, isPartial } = await state[read]((view) =>
       permittedNames(view, state.auth, caller.user, range),
     );
     const names = entries.map(({ key, lease }) => ({ path: pathOf(key), leased: lease !== 0 }));

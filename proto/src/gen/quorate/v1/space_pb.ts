@@ -4,7 +4,7 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { Fence } from "./types_pb.js";
+import type { Consistency, Fence } from "./types_pb.js";
 import { file_quorate_v1_types } from "./types_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/space.proto.
  */
 export const file_quorate_v1_space: GenFile = /*@__PURE__*/
-  fileDesc("ChZxdW9yYXRlL3YxL3NwYWNlLnByb3RvEgpxdW9yYXRlLnYxIlcKBVF1b3RhEgwKBHBhdGgYASABKAkSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDEgwKBGtleXMYBCABKAMSDQoFYnl0ZXMYBSABKAMiPgoQTGlzdE5hbWVzUmVxdWVzdBIMCgRwYXRoGAEgASgJEg0KBWFmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgDIlYKEUxpc3ROYW1lc1Jlc3BvbnNlEiIKBW5hbWVzGAEgAygLMhMucXVvcmF0ZS52MS5LZXlOYW1lEgwKBG1vcmUYAiABKAgSDwoHcGFydGlhbBgDIAEoCCInCgdLZXlOYW1lEgwKBHBhdGgYASABKAkSDgoGbGVhc2VkGAIgASgIIhsKC1N0YXRSZXF1ZXN0EgwKBHBhdGgYASABKAkijQEKDFN0YXRSZXNwb25zZRIQCghyZXZpc2lvbhgBIAEoAxIMCgRrZXlzGAIgASgDEg0KBWJ5dGVzGAMgASgDEiAKBXF1b3RhGAQgASgLMhEucXVvcmF0ZS52MS5RdW90YRITCgtzcGFjZV9ieXRlcxgFIAEoAxIXCg9zcGFjZV9ieXRlc19tYXgYBiABKAMiZgoPU2V0UXVvdGFSZXF1ZXN0EgwKBHBhdGgYASABKAkSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDEiAKBWZlbmNlGAQgASgLMhEucXVvcmF0ZS52MS5GZW5jZSJGChBTZXRRdW90YVJlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgDEiAKBXF1b3RhGAIgASgLMhEucXVvcmF0ZS52MS5RdW90YSIfCg9HZXRRdW90YVJlcXVlc3QSDAoEcGF0aBgBIAEoCSI0ChBHZXRRdW90YVJlc3BvbnNlEiAKBXF1b3RhGAEgASgLMhEucXVvcmF0ZS52MS5RdW90YSITChFMaXN0UXVvdGFzUmVxdWVzdCI3ChJMaXN0UXVvdGFzUmVzcG9uc2USIQoGcXVvdGFzGAEgAygLMhEucXVvcmF0ZS52MS5RdW90YTLuAgoMU3BhY2VTZXJ2aWNlEjkKBFN0YXQSFy5xdW9yYXRlLnYxLlN0YXRSZXF1ZXN0GhgucXVvcmF0ZS52MS5TdGF0UmVzcG9uc2USSAoJTGlzdE5hbWVzEhwucXVvcmF0ZS52MS5MaXN0TmFtZXNSZXF1ZXN0Gh0ucXVvcmF0ZS52MS5MaXN0TmFtZXNSZXNwb25zZRJFCghTZXRRdW90YRIbLnF1b3JhdGUudjEuU2V0UXVvdGFSZXF1ZXN0GhwucXVvcmF0ZS52MS5TZXRRdW90YVJlc3BvbnNlEkUKCEdldFF1b3RhEhsucXVvcmF0ZS52MS5HZXRRdW90YVJlcXVlc3QaHC5xdW9yYXRlLnYxLkdldFF1b3RhUmVzcG9uc2USSwoKTGlzdFF1b3RhcxIdLnF1b3JhdGUudjEuTGlzdFF1b3Rhc1JlcXVlc3QaHi5xdW9yYXRlLnYxLkxpc3RRdW90YXNSZXNwb25zZWIGcHJvdG8z", [file_quorate_v1_types]);
+  fileDesc("ChZxdW9yYXRlL3YxL3NwYWNlLnByb3RvEgpxdW9yYXRlLnYxIlcKBVF1b3RhEgwKBHBhdGgYASABKAkSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDEgwKBGtleXMYBCABKAMSDQoFYnl0ZXMYBSABKAMibAoQTGlzdE5hbWVzUmVxdWVzdBIMCgRwYXRoGAEgASgJEg0KBWFmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgDEiwKC2NvbnNpc3RlbmN5GAQgASgOMhcucXVvcmF0ZS52MS5Db25zaXN0ZW5jeSJWChFMaXN0TmFtZXNSZXNwb25zZRIiCgVuYW1lcxgBIAMoCzITLnF1b3JhdGUudjEuS2V5TmFtZRIMCgRtb3JlGAIgASgIEg8KB3BhcnRpYWwYAyABKAgiJwoHS2V5TmFtZRIMCgRwYXRoGAEgASgJEg4KBmxlYXNlZBgCIAEoCCIbCgtTdGF0UmVxdWVzdBIMCgRwYXRoGAEgASgJIo0BCgxTdGF0UmVzcG9uc2USEAoIcmV2aXNpb24YASABKAMSDAoEa2V5cxgCIAEoAxINCgVieXRlcxgDIAEoAxIgCgVxdW90YRgEIAEoCzIRLnF1b3JhdGUudjEuUXVvdGESEwoLc3BhY2VfYnl0ZXMYBSABKAMSFwoPc3BhY2VfYnl0ZXNfbWF4GAYgASgDImYKD1NldFF1b3RhUmVxdWVzdBIMCgRwYXRoGAEgASgJEhAKCGtleXNfbWF4GAIgASgDEhEKCWJ5dGVzX21heBgDIAEoAxIgCgVmZW5jZRgEIAEoCzIRLnF1b3JhdGUudjEuRmVuY2UiRgoQU2V0UXVvdGFSZXNwb25zZRIQCghyZXZpc2lvbhgBIAEoAxIgCgVxdW90YRgCIAEoCzIRLnF1b3JhdGUudjEuUXVvdGEiHwoPR2V0UXVvdGFSZXF1ZXN0EgwKBHBhdGgYASABKAkiNAoQR2V0UXVvdGFSZXNwb25zZRIgCgVxdW90YRgBIAEoCzIRLnF1b3JhdGUudjEuUXVvdGEiEwoRTGlzdFF1b3Rhc1JlcXVlc3QiNwoSTGlzdFF1b3Rhc1Jlc3BvbnNlEiEKBnF1b3RhcxgBIAMoCzIRLnF1b3JhdGUudjEuUXVvdGEy7gIKDFNwYWNlU2VydmljZRI5CgRTdGF0EhcucXVvcmF0ZS52MS5TdGF0UmVxdWVzdBoYLnF1b3JhdGUudjEuU3RhdFJlc3BvbnNlEkgKCUxpc3ROYW1lcxIcLnF1b3JhdGUudjEuTGlzdE5hbWVzUmVxdWVzdBodLnF1b3JhdGUudjEuTGlzdE5hbWVzUmVzcG9uc2USRQoIU2V0UXVvdGESGy5xdW9yYXRlLnYxLlNldFF1b3RhUmVxdWVzdBocLnF1b3JhdGUudjEuU2V0UXVvdGFSZXNwb25zZRJFCghHZXRRdW90YRIbLnF1b3JhdGUudjEuR2V0UXVvdGFSZXF1ZXN0GhwucXVvcmF0ZS52MS5HZXRRdW90YVJlc3BvbnNlEksKCkxpc3RRdW90YXMSHS5xdW9yYXRlLnYxLkxpc3RRdW90YXNSZXF1ZXN0Gh4ucXVvcmF0ZS52MS5MaXN0UXVvdGFzUmVzcG9uc2ViBnByb3RvMw", [file_quorate_v1_types]);
 
 /**
  * The limits of a subtree. A put or transaction that would exceed them is rejected with ERROR_CODE_QUOTA_EXCEEDED.
@@ -88,6 +88,13 @@ export type ListNamesRequest = Message<"quorate.v1.ListNamesRequest"> & {
    * @generated from field: int64 limit = 3;
    */
   limit: bigint;
+
+  /**
+   * Linearizable by default.
+   *
+   * @generated from field: quorate.v1.Consistency consistency = 4;
+   */
+  consistency: Consistency;
 };
 
 /**
@@ -385,8 +392,7 @@ export const SpaceService: GenService<{
     output: typeof StatResponseSchema;
   },
   /**
-   * Lists the keys below a directory that the caller may list, and skips the others. If no quorum responds
-   * promptly, it reads the node's own state.
+   * Lists the keys below a directory that the caller may list, and skips the others.
    *
    * @generated from rpc quorate.v1.SpaceService.ListNames
    */

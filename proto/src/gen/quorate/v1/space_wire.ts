@@ -63,6 +63,9 @@ export function readQuota(r: WireReader, end: number): Quota {
 
 export function writeListNamesRequest(w: WireWriter, m: Written<ListNamesRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.consistency !== 0) {
+    w.uint32(m.consistency, 32);
+  }
   if (m.limit != 0) {
     w.int64(m.limit, 24);
   }
@@ -80,6 +83,7 @@ export function readListNamesRequest(r: WireReader, end: number): ListNamesReque
     path: "",
     after: "",
     limit: 0n,
+    consistency: 0,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -91,6 +95,9 @@ export function readListNamesRequest(r: WireReader, end: number): ListNamesReque
         break;
       case 24:
         m.limit = r.int64();
+        break;
+      case 32:
+        m.consistency = r.uint32();
         break;
       default:
         r.leave();
