@@ -40,7 +40,7 @@ export class CombinedSearch {
     this.#winner ??= this.#race.advance(steps, wordsMax);
     if (this.#winner === undefined) return "open";
     if (this.#winner.status === "linearizable") return "linearizable";
-    const outcome = this.#machine.groups?.test(steps, () => this.longest?.blocked) ?? "held";
+    const outcome = this.#machine.groups?.test(steps) ?? "held";
     if (outcome !== "dissolved") return outcome === "held" ? "illegal" : "open";
     this.#race = new Race(this.#machine, this.#spans);
     this.#winner = undefined;

@@ -1,9 +1,10 @@
 import { type CheckOptions, partition, quickVerdict, type Refutation } from "../checkers/linearizability.js";
+import { ModelError } from "../models/custom.js";
 import type { Model, Operation } from "../models/model.js";
 import { count, type Extent } from "./report.js";
 
-/** How long the other keys are checked after a violation, in milliseconds. The rest stay undecided. */
-const SURVEY_MS_MAX = 10_000;
+/** The time for the other keys after a violation, in milliseconds: a second, and more for a long history. */
+const surveyMs = (operations: number): number => Math.min(10_000, 1_000 + operations / 50);
 
 /** The most keys or elements that the summary names. */
 const NAMES_SHOWN_MAX = 5;
@@ -15,19 +16,29 @@ export function extentOf<Call>(
   { refutation, unchecked }: { readonly refutation: Refutation<Call>; readonly unchecked: readonly string[] },
   limits: Omit<CheckOptions, "progress">,
 ): Extent {
-  const stopAt = performance.now() + SURVEY_MS_MAX;
+  const stopAt = performance.now() + surveyMs(operations.length);
   const shouldStop = (): boolean => performance.now() > stopAt || limits.shouldStop?.() === true;
   const illegal = new Map([[refutation.partition, refutation.operations]]);
   const parts = unchecked.length === 0 ? undefined : partition(model, operations);
   let undecided = 0;
   for (const name of unchecked) {
     const own = parts?.get(name) ?? [];
-    const verdict = shouldStop() ? "unknown" : quickVerdict(model, own, { ...limits, shouldStop });
+    const verdict = shouldStop() ? "unknown" : verdictOf(model, own, { ...limits, shouldStop });
     if (verdict === "illegal") illegal.set(name, own);
     if (verdict === "unknown") undecided += 1;
   }
   const elements = [...illegal.values()].flatMap((own) => model.parts?.wrong?.(own) ?? []);
   return { illegal: [...illegal.keys()], undecided, elements };
+}
+
+/** A model that fails on another key must not cost the violation that was found. */
+function verdictOf<Call>(...args: Parameters<typeof quickVerdict<Call>>): ReturnType<typeof quickVerdict> {
+  try {
+    return quickVerdict(...args);
+  } catch (error) {
+    if (error instanceof ModelError) return "unknown";
+    throw error;
+  }
 }
 
 /** Formats a line for the keys, unless there is only one, and a line for the elements, if any are known. */

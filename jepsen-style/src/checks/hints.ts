@@ -74,7 +74,7 @@ export function adviceFor(
     ...(distinct === undefined ? [] : [`${distinct}: such a history needs no search`]),
     ...(model.name === "custom"
       ? [
-          "list read-only functions in readOnly, keep the model's state small, and return a Set or Map, not a list, if its order does not matter",
+          "list read-only functions in readOnly, keep the model's state small, and set unordered: true if no result depends on the order of the entries in its sets, maps and objects",
         ]
       : []),
     "a higher time or memory limit helps only if the number of explained operations was still growing",

@@ -125,3 +125,12 @@ it("a long check reports its progress, and an undecided one what would make it d
   expect(explanation).toContain("a valid order explains 40 of 41 completed operations; up to 40 run at once");
   expect(explanation).toContain("hint: use at most 5 clients for each key");
 });
+
+it("reports a violation although the model fails on another key", () => {
+  const events = ["a", "b"].flatMap((key) => [
+    { process: 0, type: "invoke", f: "read", key, value: key },
+    { process: 0, type: "ok", f: "read", key, value: 1 },
+  ]);
+  const step = (state, { input }) => ({ state, output: input === "a" ? 0 : state[0].id });
+  expect(check(events, { init: () => [], step })).toMatchObject({ verdict: "illegal" });
+});

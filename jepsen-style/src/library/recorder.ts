@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { InputError, invalidArgument } from "../checks/input-error.js";
 import { MachineClock } from "../history/machine-clock.js";
 import { recordable } from "../models/not-json.js";
@@ -31,7 +32,7 @@ export class Recorder {
   readonly #idle: number[] = [];
   readonly #clock = new MachineClock();
   #processes = 0;
-  #file: RecordingFile | undefined;
+  readonly #file: RecordingFile | undefined;
   /** Set once a line could not be written. The file is complete only as long as no further call begins. */
   #writeError: Error | undefined;
 
@@ -45,7 +46,7 @@ export class Recorder {
       throw new InputError(
         `${file} exists: delete the files of an earlier test, and give each start of a process its own file`,
       );
-    this.#file = new RecordingFile(file, "wx");
+    this.#file = new RecordingFile(file);
   }
 
   /** The history so far, in JSON Lines. Reports refer to these line numbers. */
@@ -87,18 +88,10 @@ export class Recorder {
     this.#add({ process: "nemesis", type: "info", f: name, value });
   }
 
-  /**
-   * Writes the history for `quorate-jepsen check`. A recorder without the option `file` also appends its later
-   * calls there, until it saves to another file.
-   */
+  /** Writes the history so far, for `quorate-jepsen check`. */
   async save(path: string): Promise<void> {
     if (this.#writeError === undefined && this.#file?.isAt(path)) return;
-    const saved = new RecordingFile(path, "w");
-    if (this.#lines.length > 0) saved.append(this.#lines.join("\n"));
-    if (this.#options.file !== undefined) return saved.close();
-    this.#file?.close();
-    this.#file = saved;
-    this.#writeError = undefined;
+    await writeFile(path, this.#lines.map((line) => `${line}\n`).join(""));
   }
 
   #add(event: object): void {

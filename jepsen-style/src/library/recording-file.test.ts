@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
@@ -35,16 +35,12 @@ it("refuses the file of an earlier process, and leaves it as it is", async () =>
   expect(linesOf("a")).toEqual(recorder.lines);
 });
 
-it("keeps a saved file complete, also after it was saved again or renamed", async () => {
-  const recorder = new Recorder();
-  for (const input of [1, 2]) {
-    await recorder.save(path("new"));
-    await write(recorder, input);
-    await recorder.save(path("new"));
-    renameSync(path("new"), path("a"));
-    await write(recorder, input);
-    expect(linesOf("a")).toEqual(recorder.lines);
-  }
+it("saves over the history of another recorder", async () => {
+  const [a, b] = [new Recorder(), new Recorder()];
+  await Promise.all([write(a, 1), write(b, 2)]);
+  for (const recorder of [a, b, a]) await recorder.save(path("a"));
+  await write(b, 3);
+  expect(linesOf("a")).toEqual(a.lines);
 });
 
 it("saves a copy without leaving its own file", async () => {

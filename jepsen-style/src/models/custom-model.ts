@@ -33,6 +33,11 @@ export interface CustomModel<State = unknown, Input = unknown, Result = Transiti
   step(state: State, operation: ModelOperation<Input>): Result;
   /** The functions that never change the state. Listing them gives faster checks and shorter reports. */
   readonly readOnly?: readonly string[];
+  /**
+   * Promises that no result depends on the order of the entries in a Set, Map or object of the state, although
+   * `step` iterates over them. A violation is then found much sooner.
+   */
+  readonly unordered?: boolean;
 }
 
 /** A custom model whose `step` can return any {@link StepResult}, such as several next states. */

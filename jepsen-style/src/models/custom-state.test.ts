@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
-import { decodeState, encodeState, rearranged } from "./custom-state.js";
-import { sorted } from "./entry-orders.js";
+import { decodeState, encodeState, sortedState } from "./custom-state.js";
 
 class Account {
   balance = 1;
@@ -27,7 +26,7 @@ const STATES = [
     new Map([[{ a: new Set([-0.5, 1n]) }, [new Date(2)]]]),
   ],
 ];
-const unordered = (state) => rearranged(encodeState(state), sorted);
+const unordered = (state) => sortedState(encodeState(state), "all");
 
 it.each(STATES.map((state) => [state]))("copies %o as structuredClone does", (state) => {
   expect(decodeState(encodeState(state))).toStrictEqual(structuredClone(state));

@@ -12,9 +12,6 @@ type Tagged =
   | readonly ["Number" | "BigInt" | "Date", string]
   | readonly ["Undefined"];
 
-/** Puts the elements of a Set, or the entries of a Map or an object, into a new order. */
-export type Arrangement = <Entry>(entries: Entry[]) => Entry[];
-
 /**
  * Encodes what `structuredClone` would copy of a state, including the order of its entries. Different states
  * get different strings.
@@ -39,17 +36,26 @@ export function isJsonState(text: string): boolean {
   return text.startsWith(JSON_PREFIX);
 }
 
-/** Changes the order of the entries in all sets, maps and objects of an encoded state. */
-export function rearranged(text: string, arrange: Arrangement): string {
+/** Sorts the fields of the objects in an encoded state, and with `all` also the entries of sets and maps. */
+export function sortedState(text: string, which: "objects" | "all"): string {
   if (!isJsonState(text) || !text.includes("{")) return text;
   const visit = (node: unknown): unknown => {
     if (typeof node !== "object" || node === null) return node;
     if (Array.isArray(node)) return node.map(visit);
     const tag = tagOf(node);
-    if (tag === undefined) return Object.fromEntries(arrange(Object.entries(mapValues(node, visit))));
-    return tag[0] === "Set" || tag[0] === "Map" ? { [TAG]: [tag[0], arrange(tag[1].map(visit))] } : node;
+    if (tag === undefined) return Object.fromEntries(sorted(Object.entries(mapValues(node, visit))));
+    if (tag[0] !== "Set" && tag[0] !== "Map") return node;
+    const entries = tag[1].map(visit);
+    return { [TAG]: [tag[0], which === "all" ? sorted(entries) : entries] };
   };
   return JSON_PREFIX + JSON.stringify(visit(JSON.parse(text.slice(JSON_PREFIX.length))));
+}
+
+function sorted<Entry>(entries: readonly Entry[]): Entry[] {
+  return entries
+    .map((entry) => ({ entry, key: JSON.stringify(entry) }))
+    .sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key)))
+    .map(({ entry }) => entry);
 }
 
 /** Copies a value that consists only of JSON. */

@@ -23,6 +23,8 @@ const modelOf = (init, add, ask) => ({
   step: (state, operation) =>
     operation.f === "add" ? { state: add(state, operation.input) } : ask(state, operation),
 });
+const unordered = (model) => ({ ...model, unordered: true });
+const unorderedModelOf = (...parts) => unordered(modelOf(...parts));
 const setModel = (ask) =>
   modelOf(
     () => new Set(),
@@ -32,10 +34,18 @@ const setModel = (ask) =>
 
 it.each([
   ["a Set", setModel((state) => ({ state, output: state }))],
-  ["a Set that it sorts", setModel((state) => ({ state, output: [...state].sort() }))],
+  ["a Set that it sorts", unordered(setModel((state) => ({ state, output: [...state].sort() })))],
+  [
+    "a Map and an object that it modifies",
+    modelOf(
+      () => ({ users: new Map(), ages: {} }),
+      ({ users, ages }, name) => ({ users: users.set(name, 1n), ages: Object.assign(ages, { [name]: 1 }) }),
+      (state, { output }) => (output.length === state.users.size ? { state } : undefined),
+    ),
+  ],
   [
     "a Map in an object",
-    modelOf(
+    unorderedModelOf(
       () => ({ users: new Map() }),
       ({ users }, name) => ({ users: new Map([...users, [name, { since: new Date(0) }]]) }),
       (state) => ({ state, output: new Set(state.users.keys()) }),
@@ -43,7 +53,7 @@ it.each([
   ],
   [
     "an object that it compares itself",
-    modelOf(
+    unorderedModelOf(
       () => ({}),
       (state, name) => ({ ...state, [name]: true }),
       (state, { output }) =>
@@ -81,6 +91,26 @@ it.each([
     setModel((state, { output }) => (String([...state]) === String(output) ? { state } : undefined)),
     (order) => [null, order],
   ],
+  ["compares a digest", answers((list, digest) => list.join() === digest), (order) => [order.join(), true]],
+  [
+    "lists a clone",
+    setModel((state) => ({ state, output: [...structuredClone(state)] })),
+    (order) => [null, order],
+  ],
+  [
+    "lists its entries in toJSON",
+    setModel((state) => ({ state, output: { toJSON: () => [...state] } })),
+    (order) => [null, order],
+  ],
+  [
+    "compares the JSON of an object in a Map",
+    modelOf(
+      () => new Map([["all", {}]]),
+      (state, name) => state.set("all", Object.assign(state.get("all"), { [name]: 1 })),
+      (state, { output }) => (JSON.stringify(state.get("all")) === output ? { state } : undefined),
+    ),
+    (order) => [null, JSON.stringify(Object.fromEntries(order.map((name) => [name, 1])))],
+  ],
 ])("respects the order of a model that %s", (_, model, question) => {
   expect(verdictOf(model, names, ...question(lastOrder))).toBe("ok");
   expect(verdictOf(model, names, ...question(impossible))).toBe("illegal");
@@ -89,6 +119,15 @@ it.each([
 it("rejects a read-only function that changes the order, as the get of an LRU cache does", () => {
   const cache = setModel((state, { input }) => ({ state: state.delete(input) && state.add(input) }));
   expect(() => verdictOf(cache, ["a", "b"], "a", null)).toThrow("ask is listed in readOnly");
+});
+
+it("lets a read-only function return a record with its fields in another order", () => {
+  const model = modelOf(
+    () => ({ version: 0, value: null }),
+    ({ version }, value) => ({ version: version + 1, value }),
+    ({ value, version }) => ({ state: { value, version }, output: version }),
+  );
+  expect(verdictOf(model, ["a", "b"], null, 2)).toBe("ok");
 });
 
 it("compares an output by its toJSON, even if it is a collection", () => {

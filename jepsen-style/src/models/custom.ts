@@ -1,17 +1,10 @@
 import { inspect, isDeepStrictEqual } from "node:util";
 import type { ModelOperation, NondeterministicModel, StepResult, Transition } from "./custom-model.js";
-import {
-  type Arrangement,
-  copyOf,
-  decodeState,
-  encodeState,
-  isJsonState,
-  rearranged,
-} from "./custom-state.js";
-import { randomOrders, sorted, tellingOrders } from "./entry-orders.js";
+import { copyOf, decodeState, encodeState, isJsonState, sortedState } from "./custom-state.js";
 import type { Model } from "./model.js";
 import { isNotJson, outputNeeded } from "./not-json.js";
 import { modelOf } from "./object.js";
+import { mayUseOrder } from "./order-use.js";
 import { describeMismatch, jsonOf, matches } from "./outputs.js";
 
 export type CustomCall = ModelOperation & { readonly key: string };
@@ -34,8 +27,10 @@ export function customModel(custom: NondeterministicModel, exactStates = EXACT_S
   /** The functions whose results the model has compared or rejected. */
   const checked = new Set<string>();
   const describe = (call: CustomCall): string => describeCall(call, checked.has(call.f));
-  const resultOf = (before: string, { f, input, output }: CustomCall): StepResult<unknown> =>
-    custom.step(decodeState(before), { f, input: copyOf(input), output: copyOf(output) });
+  const resultIn = (state: unknown, { f, input, output }: CustomCall): StepResult<unknown> =>
+    custom.step(state, { f, input: copyOf(input), output: copyOf(output) });
+  const resultOf = (before: string, call: CustomCall): StepResult<unknown> =>
+    resultIn(decodeState(before), call);
   const apply = (before: string, call: CustomCall): string[] => {
     const { f, output } = call;
     const transitions = transitionsOf(resultOf(before, call));
@@ -51,7 +46,7 @@ export function customModel(custom: NondeterministicModel, exactStates = EXACT_S
       const after = encodeState(next.state);
       if (readsOnly(call) && !isSameState(before, after))
         throw new Error(`${f} is listed in readOnly, but changed the state or the order of its entries`);
-      states.push(after);
+      states.push(readsOnly(call) ? before : after);
     }
     return states;
   };
@@ -65,16 +60,12 @@ export function customModel(custom: NondeterministicModel, exactStates = EXACT_S
   };
   const ordering = {
     exactStates,
-    unordered: (set: string) => encodeSet(decodeSet(set).map((state) => rearranged(state, sorted))) ?? set,
-    matters: (set: string, call: CustomCall, seed: number | undefined) => {
-      const orders = [
-        ...tellingOrders(call.input, call.output),
-        ...(seed === undefined ? [] : randomOrders(seed)),
-      ];
-      return decodeSet(set).some((state) =>
-        orderMatters(state, orders, (one) => transitionsOf(resultOf(one, call))),
-      );
-    },
+    unordered: (set: string) => encodeSet(decodeSet(set).map((state) => sortedState(state, "all"))) ?? set,
+    mayMatter: (set: string, call: CustomCall) =>
+      custom.unordered !== true &&
+      decodeSet(set).some(
+        (state) => !isJsonState(state) || mayUseOrder(decodeState(state), (each) => resultIn(each, call)),
+      ),
   };
   const statesAfter = (calls: readonly CustomCall[]): string[] =>
     decodeSet(calls.reduce((state, call) => step(state, call) ?? state, initial));
@@ -119,31 +110,11 @@ function hasOutput(transition: Transition<unknown>): boolean {
   return "output" in transition;
 }
 
+/** A record may be built with its fields in another order, but a Set or Map that is reordered has changed. */
 function isSameState(a: string, b: string): boolean {
-  return a === b || (!isJsonState(a) && isDeepStrictEqual(decodeState(a), decodeState(b)));
-}
-
-/** Whether a call has other outputs or next states if the entries of the state are in another order. */
-function orderMatters(
-  state: string,
-  orders: readonly Arrangement[],
-  transitionsFrom: (state: string) => readonly Transition<unknown>[],
-): boolean {
-  const others = new Set(orders.map((arrange) => rearranged(state, arrange)));
-  others.delete(state);
-  try {
-    const own = others.size === 0 ? [] : transitionsFrom(state);
-    const outputs = own.map(({ output }): unknown => JSON.parse(jsonOf(output)));
-    // This comparison of states ignores the order of entries.
-    const isOwn = (next: Transition<unknown>): boolean =>
-      own.some(({ state }, at) => matches(next.output, outputs[at]) && isDeepStrictEqual(next.state, state));
-    return [...others]
-      .map(transitionsFrom)
-      .some((theirs) => theirs.length !== own.length || !theirs.every(isOwn));
-  } catch {
-    // The model relies on an order that its own steps maintain.
-    return true;
-  }
+  if (a === b) return true;
+  if (!isJsonState(a)) return isDeepStrictEqual(decodeState(a), decodeState(b));
+  return sortedState(a, "objects") === sortedState(b, "objects");
 }
 
 /** The first character of a set of states. No encoded state begins with it. */

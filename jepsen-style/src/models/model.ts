@@ -59,11 +59,8 @@ export interface Machine {
 export interface StateGroups {
   /** The group of a state. */
   of(state: number): number;
-  /**
-   * Continues the test for up to `steps` of work. `blocked` returns the operation at which the search failed.
-   * After `dissolved`, each state is a group of its own.
-   */
-  test(steps: number, blocked: () => number | undefined): "open" | "held" | "dissolved";
+  /** Continues the test for up to `steps` of work. After `dissolved`, each state is a group of its own. */
+  test(steps: number): "open" | "held" | "dissolved";
 }
 
 /**

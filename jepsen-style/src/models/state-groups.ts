@@ -1,27 +1,23 @@
-import { isDeepStrictEqual } from "node:util";
 import type { StateGroups } from "./model.js";
 import type { Vocabulary } from "./vocabulary.js";
 
 /** How a model's states can be equal apart from the order of their entries. */
 export interface Ordering<Call> {
-  /** The number of states that are told apart even so. A short history then depends on no assumption. */
+  /** The number of states that are told apart even so, which spares a short history the work of grouping. */
   readonly exactStates: number;
   /** Returns a string that is equal for states that differ only in that order. */
   unordered(state: string): string;
-  /** Whether the call has another result in another order of the entries. A `seed` adds many random orders. */
-  matters(state: string, call: Call, seed: number | undefined): boolean;
+  /** False only if the call has the same result in every order of the entries. */
+  mayMatter(state: string, call: Call): boolean;
 }
 
 /** Memory for a group besides its text, in 32-bit words: an entry in a map. */
 const GROUP_WORDS = 16;
 
-/** The number of states in which the operation that blocked the search is tested with random orders. */
-const SHUFFLED_STATES_MAX = 16;
-
 /** The work of testing one transition, in steps of a search. */
 const TEST_STEPS = 8;
 
-/** Groups the states that differ only in the order of their entries, until that order is found to matter. */
+/** Groups the states that differ only in the order of their entries, until that order may matter. */
 export class UnorderedStates<Call> implements StateGroups {
   /** The memory in use, in 32-bit words. */
   words = 0;
@@ -61,9 +57,9 @@ export class UnorderedStates<Call> implements StateGroups {
     return group;
   }
 
-  test(steps: number, blocked: () => number | undefined): ReturnType<StateGroups["test"]> {
+  test(steps: number): ReturnType<StateGroups["test"]> {
     if (this.#isDissolved || this.#byText.size === this.#byState.size) return "held";
-    this.#tests ??= this.#testAll(blocked());
+    this.#tests ??= this.#testAll();
     for (let left = steps; left > 0; left -= TEST_STEPS) {
       const { done, value: matters } = this.#tests.next();
       if (done) return "held";
@@ -74,16 +70,12 @@ export class UnorderedStates<Call> implements StateGroups {
   }
 
   /** A skipped state may have led to orders that were never reached, so every transition is in doubt. */
-  *#testAll(blocked: number | undefined): Generator<boolean> {
-    const suspect = blocked === undefined ? undefined : this.#calls[blocked];
-    let shuffled = 0;
+  *#testAll(): Generator<boolean> {
     // The latest transitions are nearest to the failure.
     for (const name of [...this.#transitions.keys()].reverse()) {
       const state = Math.floor(name / this.#calls.length);
       const call = this.#calls[name % this.#calls.length];
-      if (call === undefined) continue;
-      const isSuspect = shuffled < SHUFFLED_STATES_MAX && isDeepStrictEqual(call, suspect);
-      yield this.#ordering.matters(this.#states.textOf(state), call, isSuspect ? shuffled++ : undefined);
+      if (call !== undefined) yield this.#ordering.mayMatter(this.#states.textOf(state), call);
     }
   }
 }

@@ -50,10 +50,7 @@ export function verdictsOf<Call>(model: Model<Call>, all: readonly Operation<Cal
   const run = (name: string, search: (machine: Machine) => Verdict | undefined): void => {
     const machine = model.compile(operations);
     let verdict = search(machine);
-    if (
-      verdict === "illegal" &&
-      machine.groups?.test(Number.POSITIVE_INFINITY, () => undefined) === "dissolved"
-    )
+    if (verdict === "illegal" && machine.groups?.test(Number.POSITIVE_INFINITY) === "dissolved")
       verdict = search(machine);
     if (verdict !== undefined) verdicts.set(name, verdict);
   };

@@ -48,6 +48,7 @@ export const CUSTOM_REFERENCES: Readonly<Record<string, Reference<CustomCall>>> 
   "custom-object": referenceOf<object>(
     {
       init: () => ({}),
+      unordered: true,
       step: (state, { f, input }) =>
         f === "put" ? { state: { ...state, [input]: true } } : { state, output: Object.keys(state).sort() },
     },
