@@ -10,6 +10,7 @@ import {
   trace,
 } from "@opentelemetry/api";
 import { QuorateError } from "../errors/quorate-error.js";
+import { storedReason } from "../errors/thrown-text.js";
 
 /** Where calls are reported. */
 export interface Instruments {
@@ -36,7 +37,8 @@ export class CallSpan implements Context {
   /** Undefined until the span starts or ends. */
   #current: Context | undefined;
 
-  constructor(instruments: Instruments, name: string, path: () => string | undefined) {
+  /** With `isRoot`, the span begins a trace of its own. */
+  constructor(instruments: Instruments, name: string, path: () => string | undefined, isRoot: boolean) {
     this.#instruments = instruments;
     this.#about = { "db.system.name": "quorate", "db.operation.name": name };
     this.#name = name;
@@ -44,7 +46,7 @@ export class CallSpan implements Context {
     // Look through other calls, or calls that each start the next would form an endless chain.
     let active = context.active();
     while (active instanceof CallSpan && active.#current !== undefined) active = active.#current;
-    this.#outer = active;
+    this.#outer = isRoot ? trace.deleteSpan(active) : active;
   }
 
   getValue(key: symbol): unknown {
@@ -106,7 +108,8 @@ export class CallSpan implements Context {
 
   #fail(error: unknown): never {
     const type = error instanceof QuorateError ? error.code : error instanceof Error ? error.name : "_OTHER";
-    const message = error instanceof Error ? error.message : String(error);
+    // The message of an application's error may quote a value.
+    const message = error instanceof QuorateError ? error.message : storedReason(error);
     this.#span?.setStatus({ code: SpanStatusCode.ERROR, message });
     this.end({ "error.type": type });
     throw error;

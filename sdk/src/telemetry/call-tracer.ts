@@ -69,13 +69,19 @@ export class CallTracer {
     let isLocal = false;
     return function (...given) {
       if (isLocal) return tracer.trace(method.apply(this, given));
-      const newSpan = (): CallSpan => new CallSpan(tracer.#instruments, name, () => pathOf(this, given));
+      const newSpan = (): CallSpan =>
+        new CallSpan(tracer.#instruments, name, () => pathOf(this, given), endless !== undefined);
       const spanOfRun = endless === "each run" ? newSpan : undefined;
       const passed = given.map((each) => (isMethod(each) ? tracer.#wrapCallback(each, spanOfRun) : each));
       if (endless !== undefined) return method.apply(this, passed);
       const span = newSpan();
       const result = span.run(() => method.apply(this, passed));
-      if (result instanceof Promise) return span.follow(result).then((value) => tracer.trace(value));
+      if (result instanceof Promise) {
+        const followed = span.follow(result).then((value) => tracer.trace(value));
+        // Its transaction reports the failure, so the application need not await it.
+        if (name === "tx.get") followed.catch(() => undefined);
+        return followed;
+      }
       if (isObject(result) && Symbol.asyncIterator in result) return followIteration(result, span);
       span.end();
       isLocal = true;

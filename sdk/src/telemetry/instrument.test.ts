@@ -152,7 +152,12 @@ it("gives each delivery of a consumer a trace, which includes its writes", async
   await mail.send("a");
   await mail.send("b");
   spans.reset();
-  await mail.consume(() => client.put("/sent", "1"), { countMax: 2 });
+  const atStart = trace.setSpanContext(context.active(), {
+    traceId: "1".repeat(32),
+    spanId: "1".repeat(16),
+    traceFlags: 1,
+  });
+  await context.with(atStart, () => mail.consume(() => client.put("/sent", "1"), { countMax: 2 }));
   const named = (wanted: string) => finished().filter(({ name }) => name === wanted);
   const runs = named("queue.consume").map((span) => span.spanContext());
   expect(new Set(runs.map(({ traceId }) => traceId)).size).toBe(2);
@@ -172,6 +177,23 @@ it("makes a call the parent of its function's spans, but not of what it leaves r
   const at = (path: string) => finished().findLast(({ attributes }) => attributes["quorate.path"] === path);
   expect(at("/inside")?.parentSpanContext).toEqual(at("/lock")?.spanContext());
   expect(at("/later")?.parentSpanContext).toBeUndefined();
+});
+
+it("does not report the message of an application's error, which may quote a value", async () => {
+  await expect(client.withLock("/lock", () => JSON.parse("secret"))).rejects.toThrow("secret");
+  expect(finished().at(-1)?.status.message).toBe("SyntaxError");
+});
+
+it("causes no unhandled rejection for a read of a transaction that nobody awaits", async () => {
+  const stop = new AbortController();
+  const reading = async (tx) => {
+    const [a, b] = [tx.get("/a"), tx.get("/b")];
+    stop.abort();
+    return [await a, await b];
+  };
+  await expect(client.transact(reading, { signal: stop.signal })).rejects.toMatchObject({
+    code: "CANCELLED",
+  });
 });
 
 it("still tells an async function from a synchronous one", async () => {

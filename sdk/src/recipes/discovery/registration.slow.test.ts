@@ -415,6 +415,19 @@ it("recreates a key whose recreation and second delete were compacted before its
   expect(signal.aborted).toBe(false);
 });
 
+it("an update that is no longer awaited does not undo another", async () => {
+  const node = await startNode();
+  const registration = await (await open(node)).register(service, "a:80");
+  const stop = new AbortController();
+  const first = registration.update({ weight: 0 });
+  const second = registration.update({ load: 5 }, { signal: stop.signal });
+  stop.abort();
+  await expect(second).rejects.toMatchObject({ code: "CANCELLED" });
+  await first;
+  const [{ text }] = node.store.entries.values();
+  expect(JSON.parse(text)).toMatchObject({ weight: 0, load: 5 });
+});
+
 describe("the fence of a registration", () => {
   const primary = { id: "primary" };
 

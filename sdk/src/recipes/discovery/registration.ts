@@ -126,17 +126,20 @@ export class Registration extends Handle implements AsyncDisposable {
   /**
    * Updates the instance's details; omitted fields are unchanged. Resolves once the change is written, which
    * may have to wait for a new session, without a limit by default. Rejects with the server's error, or with the
-   * reason of the registration's `signal`. An update that fails, times out or is cancelled is undone.
+   * reason of the registration's `signal`. A rejected update is undone. A timeout or `signal` ends only the wait.
    */
   async update(...args: [update: InstanceUpdate, options?: CallOptions]): Promise<void> {
     const [update, options] = registrationCalls.update(...args);
-    const action = `update ${this.path}: not written`;
+    const action = `update ${this.path}: not confirmed`;
     throwIfAborted(action, options.signal);
     this.#publish(update);
+    await within(this.#written(), action, options, Number.POSITIVE_INFINITY, () => this.#key.lastError);
+  }
+
+  async #written(): Promise<void> {
     const published = this.#details;
     try {
-      const written = inCall("update", this.#key.written());
-      await within(written, action, options, Number.POSITIVE_INFINITY, () => this.#key.lastError);
+      await inCall("update", this.#key.written());
       this.#accepted = published;
     } catch (error) {
       // Revert a rejected update, so that later updates do not include its fields. An update made in the
