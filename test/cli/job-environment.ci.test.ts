@@ -110,6 +110,30 @@ describe.runIf(isInstalled("script"))("on a terminal, a job with redirected inpu
     expect(await holder.ended).toMatchObject({ code: 0, output: expect.stringContaining("sesame, rows") });
   });
 
+  it("gets no descriptor of quorate or its guardian", async () => {
+    const list = (prefix) =>
+      start(`${prefix} sh -c 'ls /proc/$$/fd; true' </dev/null`, { onTerminal: true }).ended;
+    expect(await list(`${QUORATE} lock /job --`)).toEqual(await list(""));
+  });
+
+  it.for(["SIGSTOP", "SIGKILL", "SIGINT"])(
+    "ends in a group of its own when the terminal's gets %s",
+    async (signal) => {
+      const job = `timeout 600 sh -c 'echo "step $$ "; exec sleep 600'`;
+      const line = `trap : INT; echo pid $$; ${QUORATE} lock /${signal} --ttl 4s -- ${job} </dev/null`;
+      const holder = start(`trap "" HUP; ${line}`, { onTerminal: true });
+      const [group, step] = (await holder.prints(/pid (\d+)\s+step (\d+) /)).slice(1).map(Number);
+      onTestFinished(() => {
+        for (const pid of [step, -group]) if (isAlive(Math.abs(pid))) process.kill(pid, "SIGKILL");
+      });
+      // The second guardian starts after the job.
+      await sleep(2_000);
+      process.kill(-group, signal);
+      await client.withLock(`/${signal}`, () => undefined);
+      await eventually(() => !isAlive(step), "the step to end");
+    },
+  );
+
   it("gets Ctrl-C once, and a SIGINT that is sent to quorate alone", async () => {
     writeFileSync(
       join(folder, "signals.cjs"),

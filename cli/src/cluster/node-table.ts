@@ -17,7 +17,7 @@ const columns: readonly Column[] = [
   { heading: "REVISION", align: "right" },
   { heading: "APPLIED", align: "right", optional: true },
   { heading: "HISTORY", align: "left", optional: true },
-  { heading: "VERSION", align: "left" },
+  { heading: "VERSION", align: "left", optional: "last" },
 ];
 
 /** Formats the nodes as a table, highlighting the leader and unreachable nodes. */

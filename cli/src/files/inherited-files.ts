@@ -1,6 +1,8 @@
 import { constants, existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 
 const STDERR = 2;
+/** Node.js sets the flag on all descriptors below this one, also in a guardian, whose channel follows them. */
+const LOW_DESCRIPTORS = 16;
 const O_CLOEXEC = 0o2000000;
 
 interface OpenFile {
@@ -30,11 +32,13 @@ export function inheritedFiles(): readonly OpenFile[] | undefined {
 }
 
 /**
- * The inherited descriptors that a child gets only if they are passed to it. A socket may be a connection of
- * this process, so it counts only as a copy of a standard stream.
+ * The inherited descriptors that a child gets only if they are passed to it. Node.js uses up the free ones below
+ * `LOW_DESCRIPTORS` as it starts, so none of them is a file that the program has opened. A socket counts only as a
+ * copy of a standard stream.
  */
 export function descriptorsForChildren(): number[] {
   return (inheritedFiles() ?? [])
+    .filter(({ fd }) => fd < LOW_DESCRIPTORS)
     .filter(({ target }) => !target.startsWith("socket:") || [0, 1, STDERR].map(targetOf).includes(target))
     .map(({ fd }) => fd);
 }

@@ -12,8 +12,8 @@ export interface Column {
   readonly heading: string;
   /** Cell alignment. Numbers are right-aligned. */
   readonly align: "left" | "right";
-  /** Whether the column may be dropped if the table is too wide. The last such column is dropped first. */
-  readonly optional?: true;
+  /** Whether the column may be dropped if the table is too wide: from right to left, and a "last" one last. */
+  readonly optional?: true | "last";
 }
 
 /**
@@ -28,7 +28,8 @@ export function tableLines(
   const all = [columns.map((column) => column.heading), ...rows.map((row) => row.map(escapeLine))];
   const shown = columns.map((column, at) => ({ ...column, ...measured(all.map((row) => row[at] ?? "")) }));
   for (;;) {
-    const spare = shown.findLastIndex(({ optional }) => optional);
+    const first = shown.findLastIndex(({ optional }) => optional === true);
+    const spare = first >= 0 ? first : shown.findIndex(({ optional }) => optional === "last");
     if (spare < 0 || all.every((_, row) => lineWidth(shown, row) <= widthMax)) break;
     shown.splice(spare, 1);
   }

@@ -26,18 +26,19 @@ export function startProgram(
   onProblem: (problem: StartProblem) => void,
 ): ChildProcess | undefined {
   const report = (error: unknown): void => onProblem(problemOf(error));
-  let stdin: number | undefined;
+  const stdin = input === undefined ? "inherit" : (openInput(input) ?? "pipe");
   try {
-    if (input !== undefined) stdin = openInput(input);
-    const stdio = [stdin ?? "inherit", "inherit", "inherit", ...furtherStdio(descriptors)] as const;
+    const stdio = [stdin, "inherit", "inherit", ...furtherStdio(descriptors)] as const;
     // Node.js emits some errors, such as ENOENT, and throws the others.
     const child = spawn(program, args, { ...options, stdio: [...stdio] }).once("error", report);
+    // A program need not read its stdin.
+    child.stdin?.on("error", () => undefined).end(input);
     return child.pid === undefined ? undefined : child;
   } catch (error) {
     report(error);
     return undefined;
   } finally {
-    if (stdin !== undefined) closeSync(stdin);
+    if (typeof stdin === "number") closeSync(stdin);
   }
 }
 
@@ -58,19 +59,17 @@ function problemOf(error: unknown): StartProblem {
 
 /**
  * Opens a file without a name that contains `input`. Node.js's pipes are sockets, which a program cannot open
- * as /dev/stdin. /dev/shm keeps the input off the disk, and is writable also in a read-only container.
+ * as /dev/stdin. /dev/shm keeps the input off the disk. Returns undefined if no directory is writable.
  */
-function openInput(input: string | Uint8Array): number {
-  try {
-    return unlinkedFile("/dev/shm", input);
-  } catch {
-    // Not every system has it.
+function openInput(input: string | Uint8Array): number | undefined {
+  for (const directory of ["/dev/shm", tmpdir()]) {
+    try {
+      return unlinkedFile(directory, input);
+    } catch {
+      // It is missing, full or read-only.
+    }
   }
-  try {
-    return unlinkedFile(tmpdir(), input);
-  } catch (error) {
-    throw new Error(`cannot store its input in ${tmpdir()}: ${problemOf(error).reason}; set TMPDIR`);
-  }
+  return undefined;
 }
 
 function unlinkedFile(directory: string, content: string | Uint8Array): number {

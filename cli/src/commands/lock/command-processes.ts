@@ -39,8 +39,13 @@ export class CommandProcesses {
   /** The identities of those that were reported because they cannot be signalled. */
   readonly #reported = new Set<string>();
 
+  /** A process in the session and the group in which the command started. */
+  readonly #callerPid: number;
+  #caller: ProcessRow | undefined;
+
   /** `marker` is the name of that variable, or undefined if the command leads a session. */
-  constructor(pid: number, marker: string | undefined) {
+  constructor(pid: number, marker: string | undefined, callerPid = process.pid) {
+    this.#callerPid = callerPid;
     this.#pid = pid;
     this.#marker = marker;
     this.#target = marker === undefined ? -pid : pid;
@@ -54,10 +59,19 @@ export class CommandProcesses {
     else send(this.#target, signal);
   }
 
+  /** Signals the processes that have left the terminal's group, as `timeout` does. */
+  signalOtherGroups(signal: NodeJS.Signals): void {
+    for (const { pid, group } of this.#find()) if (group !== this.#caller?.group) send(pid, signal);
+  }
+
+  /** Whether the command or one of its descendants still runs, even one that /proc hides. */
+  isAnyRunning(): boolean {
+    return this.#find().some(({ isZombie }) => !isZombie) || (this.#target < 0 && isHidden(this.#target));
+  }
+
   /** Resolves once the command and its descendants have ended, including those that cannot be signalled. */
   async untilGone(): Promise<void> {
-    for (let ms = POLL_MS; this.#find().some(({ isZombie }) => !isZombie); ms += POLL_MS)
-      await sleep(Math.min(ms, POLL_MAX_MS));
+    for (let ms = POLL_MS; this.isAnyRunning(); ms += POLL_MS) await sleep(Math.min(ms, POLL_MAX_MS));
   }
 
   #kill(): void {
@@ -87,7 +101,8 @@ export class CommandProcesses {
 
   #find(): ProcessRow[] {
     const rows = processTable();
-    const own = rows.find(({ pid }) => pid === process.pid);
+    this.#caller ??= rows.find(({ pid }) => pid === this.#callerPid);
+    const own = this.#caller;
     const isMember = (row: ProcessRow): boolean => {
       if (this.#marker === undefined) return Number(row.session ?? row.group) === this.#pid;
       if (own?.session === undefined || row.session !== own.session) return false;
@@ -110,6 +125,11 @@ export class CommandProcesses {
 function isForeignOrphan(row: ProcessRow, own: ProcessRow, rows: readonly ProcessRow[]): boolean {
   if (row.group !== own.group || row.startTicks <= own.startTicks || !isForbidden(row.pid)) return false;
   return row.parent === 1 || !rows.some(({ pid, session }) => pid === row.parent && session === own.session);
+}
+
+/** Whether a process group, given as for kill(2), has only members that this process can neither see nor signal. */
+function isHidden(target: number): boolean {
+  return isForbidden(target) && !processTable().some(({ group }) => group === -target);
 }
 
 function isForbidden(pid: number): boolean {

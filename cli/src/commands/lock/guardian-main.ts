@@ -7,13 +7,21 @@ import "@quorate/common/debugger-signal";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { startProgram } from "../../programs/start-program.js";
 import { forwardedSignals, isEndingSignal, terminalSignals } from "../../signals/signals.js";
-import { type GuardianMessage, type GuardianOrder, type Job, machineTimeMs } from "./guardian-message.js";
+import {
+  type GuardianMessage,
+  type GuardianOrder,
+  type Job,
+  machineTimeMs,
+  type WatchedJob,
+} from "./guardian-message.js";
 
 /** The descriptors above stderr that each command inherits. */
 const descriptors = process.argv.slice(2).map(Number);
 
 /** The command that is running. */
 let current: Supervision | undefined;
+/** Moves the deadline of the command that this process only watches. */
+let postponeWatched: ((deadlineMs: number) => void) | undefined;
 
 function sendToParent(message: GuardianMessage): void {
   if (process.connected) process.send?.(message, () => undefined);
@@ -69,14 +77,15 @@ class Supervision {
     if (this.#job.onTerminal && terminalSignals.has(signal)) this.#received.push(signal);
   }
 
-  /** Signals the command, unless it shares a process group with this process, and that has got the signal. */
+  /** Signals the command, except for those of its processes that have got the signal from the terminal. */
   forward(signal: NodeJS.Signals): void {
     this.#isEnding ||= isEndingSignal(signal);
     // The event loop delivers this process's own signals after the messages of the same iteration.
     setImmediate(() => {
       const index = this.#received.indexOf(signal);
-      if (index >= 0) this.#received.splice(index, 1);
-      else this.#processes?.signal(signal);
+      if (index < 0) return this.#processes?.signal(signal);
+      this.#received.splice(index, 1);
+      this.#processes?.signalOtherGroups(signal);
     });
   }
 
@@ -118,12 +127,40 @@ class Supervision {
   }
 }
 
+/**
+ * On a terminal, Ctrl-Z and `kill -9 %1` also hit the command's guardian, but not a step in a process group of its
+ * own. So a second guardian, outside the terminal's session, kills what is left when the lock may expire.
+ */
+function watch({ pid, marker, callerPid, graceMs, deadlineMs }: WatchedJob): void {
+  const processes = new CommandProcesses(pid, marker, callerPid);
+  if (!processes.isAnyRunning()) process.exit(0);
+  let timer: NodeJS.Timeout | undefined;
+  const kill = (): void => {
+    if (processes.isAnyRunning()) processes.signal("SIGKILL");
+    process.exit(0);
+  };
+  postponeWatched = (atMs) => {
+    clearTimeout(timer);
+    timer = setTimeout(kill, Math.max(0, atMs + graceMs - machineTimeMs()));
+  };
+  postponeWatched(deadlineMs);
+  process.off("disconnect", onDisconnect).once("disconnect", () => processes.untilGone().then(kill));
+}
+
+function onDisconnect(): void {
+  if (current === undefined) process.exit(0);
+  current.stop("SIGTERM");
+}
+
 /** An order that crosses the end of its command arrives before the next `start`, and has no effect. */
 function obey(order: GuardianOrder): void {
   switch (order.kind) {
     case "start":
       current = new Supervision(order.job);
       current.start();
+      return;
+    case "watch":
+      watch(order.job);
       return;
     case "forward":
       current?.forward(order.signal);
@@ -133,6 +170,7 @@ function obey(order: GuardianOrder): void {
       return;
     case "postpone":
       current?.setDeadline(order.deadlineMs);
+      postponeWatched?.(order.deadlineMs);
       return;
   }
 }
@@ -141,5 +179,5 @@ function obey(order: GuardianOrder): void {
 // leave the command unsupervised.
 for (const signal of forwardedSignals) process.on(signal, () => current?.noteSignal(signal));
 if (!process.connected) process.exit(0);
-process.once("disconnect", () => (current === undefined ? process.exit(0) : current.stop("SIGTERM")));
+process.once("disconnect", onDisconnect);
 process.on("message", obey);

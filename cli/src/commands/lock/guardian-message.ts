@@ -22,10 +22,20 @@ export interface Job {
   readonly deadlineMs: number;
 }
 
+/** A command on a terminal that another guardian runs. */
+export interface WatchedJob extends Pick<Job, "graceMs" | "deadlineMs"> {
+  readonly pid: number;
+  readonly marker: string;
+  /** The process of `quorate`. */
+  readonly callerPid: number;
+}
+
 /** A message to the guardian process. */
 export type GuardianOrder =
   /** Starts a command. The previous one must have ended. */
   | { readonly kind: "start"; readonly job: Job }
+  /** Kills that command one grace period after its deadline, and does nothing else. */
+  | { readonly kind: "watch"; readonly job: WatchedJob }
   /** Signals the command, which decides whether to end. */
   | { readonly kind: "forward"; readonly signal: NodeJS.Signals }
   /** Signals the command, and kills it after the grace period. */

@@ -25,6 +25,12 @@ export function startGuardian(program: URL, stdin: "inherit" | "ignore", onTermi
   });
 }
 
+/** Starts a guardian that only watches a command, and shares neither a session nor a file with it. */
+export function startWatcher(program: URL): ChildProcess {
+  const stdio = ["ignore", "ignore", "ignore", "ipc"] as const;
+  return fork(fileURLToPath(program), [], { stdio: [...stdio], execArgv: [], detached: true });
+}
+
 /** Returns a guardian for a command in the background. Starting one costs more than many commands do. */
 export function borrowGuardian(program: URL): ChildProcess {
   const guardian = [...idle.keys()].findLast(({ connected }) => connected);

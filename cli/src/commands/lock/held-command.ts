@@ -6,7 +6,7 @@ import { endingSignalOf, forwardedSignals, isEndingSignal } from "../../signals/
 import { CommandProcesses } from "./command-processes.js";
 import { EarlyStop, type SessionOwner } from "./early-stop.js";
 import type { GuardianMessage, GuardianOrder } from "./guardian-message.js";
-import { borrowGuardian, dismissGuardian, returnGuardian, startGuardian } from "./guardians.js";
+import { borrowGuardian, dismissGuardian, returnGuardian, startGuardian, startWatcher } from "./guardians.js";
 import type { JobTimes } from "./hold-options.js";
 
 /** How a command is attached to this process. */
@@ -84,7 +84,7 @@ export async function runHeldCommand(held: HeldCommand, guardian = guardianUrl):
     if (stoppedBy !== undefined) return { exitCode: signalExitCode(stoppedBy), loss: undefined };
 
     guarded = new GuardedCommand(held, onTerminal, early.deadlineMs, guardian);
-    early.onPostponed = () => guarded?.send({ kind: "postpone", deadlineMs: early.deadlineMs });
+    early.onPostponed = () => guarded?.postpone(early.deadlineMs);
     const code = await guarded.ended;
     return { exitCode: code, loss: lost.reason ?? (guarded.wasOverdue ? early.reason : undefined) };
   } finally {
@@ -101,6 +101,9 @@ class GuardedCommand {
   /** Whether the guardian has stopped the command at its deadline. */
   wasOverdue = false;
   readonly #guardian: ChildProcess;
+  /** The second guardian of a command on a terminal. */
+  #watcher: ChildProcess | undefined;
+  #deadlineMs: number;
   /** Whether the command has ended, after which the guardian may be running another. */
   #isReleased = false;
   /** Set once the command has started. */
@@ -113,14 +116,28 @@ class GuardedCommand {
     guardian: URL,
   ) {
     const [program] = command;
+    this.#deadlineMs = deadlineMs;
     const isBackground = attachment.kind === "background";
     this.#guardian = isBackground ? borrowGuardian(guardian) : startGuardian(guardian, "inherit", onTerminal);
     this.ended = new Promise((resolve, reject) => {
       const onMessage = (message: GuardianMessage): void => {
         switch (message.kind) {
-          case "started":
-            this.#processes = new CommandProcesses(message.pid, message.marker);
+          case "started": {
+            const { pid, marker } = message;
+            this.#processes = new CommandProcesses(pid, marker);
+            if (marker === undefined) return;
+            const job = {
+              pid,
+              marker,
+              callerPid: process.pid,
+              graceMs: times.killGraceMs,
+              deadlineMs: this.#deadlineMs,
+            };
+            // If it cannot start, the first guardian still supervises the command.
+            this.#watcher = startWatcher(guardian).on("error", () => undefined);
+            this.#watcher.send({ kind: "watch", job } satisfies GuardianOrder, () => undefined);
             return;
+          }
           case "failed":
             release();
             reject(startFailure(program, message.code, message.reason));
@@ -141,6 +158,7 @@ class GuardedCommand {
       const onClose = async (code: number | null): Promise<void> => {
         this.#processes?.signal("SIGKILL");
         await this.#processes?.untilGone();
+        this.#watcher?.kill("SIGKILL");
         const words =
           code !== null && this.#processes === undefined
             ? "its supervisor process could not start; if quorate was upgraded or moved, restart it"
@@ -149,6 +167,7 @@ class GuardedCommand {
       };
       const release = (): void => {
         this.#isReleased = true;
+        this.#watcher?.kill("SIGKILL");
         this.#guardian.off("message", onMessage).off("error", onError).off("close", onClose);
         if (isBackground) returnGuardian(this.#guardian);
         else dismissGuardian(this.#guardian);
@@ -160,6 +179,13 @@ class GuardedCommand {
       kind: "start",
       job: { command, env, input, onTerminal, graceMs: times.killGraceMs, deadlineMs },
     });
+  }
+
+  postpone(deadlineMs: number): void {
+    this.#deadlineMs = deadlineMs;
+    const order = { kind: "postpone", deadlineMs } as const;
+    this.send(order);
+    this.#watcher?.send(order, () => undefined);
   }
 
   /** Sends an order to the guardian. If that has exited, `ended` reports it. */
