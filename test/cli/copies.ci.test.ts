@@ -242,7 +242,7 @@ it("has a row for each command that writes keys, unless it writes only new value
   ];
   const others = [
     ...["keys/edit.ts", "keys/put.ts", "keys/ttl.tsx", "lock/once.ts", "lock/unlock.ts", "txn/clause.ts"],
-    "coordination/release-lock.tsx",
+    ...["coordination/release-lock.tsx", "coordination/dead-letters.tsx", "coordination/run-job.tsx"],
     // An etcd cluster's keys arrive with its leases.
     ...["etcd/mirror.ts", "etcd/rewriting-target.ts", "etcd/store-side.ts"],
   ];

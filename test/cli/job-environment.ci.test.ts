@@ -126,8 +126,6 @@ describe.runIf(isInstalled("script"))("on a terminal, a job with redirected inpu
       onTestFinished(() => {
         for (const pid of [step, -group]) if (isAlive(Math.abs(pid))) process.kill(pid, "SIGKILL");
       });
-      // The second guardian starts after the job.
-      await sleep(2_000);
       process.kill(-group, signal);
       await client.withLock(`/${signal}`, () => undefined);
       await eventually(() => !isAlive(step), "the step to end");

@@ -55,14 +55,14 @@ describe("after a restart of all nodes of a cluster from init", () => {
 
   afterAll(() => stack.disposeAsync());
 
-  it("cron ls tells a user of one subtree to name it, and leaves out jobs that may only be listed", async () => {
+  it("cron ls finds the jobs of a user of one subtree, and fails if they may only be listed", async () => {
     await using shop = await connectAs("shop", "reports");
     shop.everyCron("/shop/job", "0 3 29 2 *", () => undefined).catch(() => undefined);
     await eventually(async () => (await as("pager", "cron", "ls", "/shop")).stdout.includes("/shop/job"));
-    expect((await as("pager", "cron", "ls")).stderr).toContain("quorate cron ls PATH");
+    expect((await as("pager", "cron", "ls")).stdout).toContain("/shop/job");
     expect(await as("stranger", "cron", "ls", "/shop")).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining("left out"),
+      code: 8,
+      stderr: expect.stringContaining("you may not read all of it"),
     });
   });
 

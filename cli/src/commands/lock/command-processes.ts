@@ -30,10 +30,10 @@ interface ProcessRow {
  * inherited variable tells them apart. Where there is no /proc, a process group stands in for the session.
  */
 export class CommandProcesses {
-  readonly #pid: number;
+  readonly #pid: number | undefined;
   readonly #marker: string | undefined;
   /** The argument of kill(2) for the command: its process group, if it has its own. */
-  readonly #target: number;
+  readonly #target: number | undefined;
   /** The identities found so far. A child stays known after its parent has exited. */
   readonly #known = new Set<string>();
   /** The identities of those that were reported because they cannot be signalled. */
@@ -44,11 +44,11 @@ export class CommandProcesses {
   #caller: ProcessRow | undefined;
 
   /** `marker` is the name of that variable, or undefined if the command leads a session. */
-  constructor(pid: number, marker: string | undefined, callerPid = process.pid) {
+  constructor(pid: number | undefined, marker: string | undefined, callerPid = process.pid) {
     this.#callerPid = callerPid;
     this.#pid = pid;
     this.#marker = marker;
-    this.#target = marker === undefined ? -pid : pid;
+    this.#target = marker === undefined && pid !== undefined ? -pid : pid;
   }
 
   /** Signals the command. SIGTERM and SIGKILL reach its descendants too, as do a terminal's own signals there. */
@@ -66,12 +66,18 @@ export class CommandProcesses {
 
   /** Whether the command or one of its descendants still runs, even one that /proc hides. */
   isAnyRunning(): boolean {
-    return this.#find().some(({ isZombie }) => !isZombie) || (this.#target < 0 && isHidden(this.#target));
+    return this.#find().some(({ isZombie }) => !isZombie) || this.#isGroupHidden();
   }
 
   /** Resolves once the command and its descendants have ended, including those that cannot be signalled. */
   async untilGone(): Promise<void> {
     for (let ms = POLL_MS; this.isAnyRunning(); ms += POLL_MS) await sleep(Math.min(ms, POLL_MAX_MS));
+  }
+
+  /** Whether the command's own group has only members that this process can neither see nor signal. */
+  #isGroupHidden(): boolean {
+    if (this.#marker !== undefined || this.#target === undefined) return false;
+    return isForbidden(this.#target) && !processTable().some(({ group }) => group === this.#pid);
   }
 
   #kill(): void {
@@ -111,7 +117,7 @@ export class CommandProcesses {
     const others = rows.filter((row) => this.#known.has(row.identity) || isMember(row));
     const found = new Set(others.map(({ pid }) => pid));
     // During a long wait, an unrelated process may get the command's PID.
-    if (this.#known.size === 0) found.add(this.#pid);
+    if (this.#known.size === 0 && this.#pid !== undefined) found.add(this.#pid);
     for (const each of found) for (const { pid, parent } of rows) if (parent === each) found.add(pid);
     for (const { pid, identity } of rows) if (found.has(pid)) this.#known.add(identity);
     return rows.filter(({ pid }) => found.has(pid));
@@ -127,11 +133,6 @@ function isForeignOrphan(row: ProcessRow, own: ProcessRow, rows: readonly Proces
   return row.parent === 1 || !rows.some(({ pid, session }) => pid === row.parent && session === own.session);
 }
 
-/** Whether a process group, given as for kill(2), has only members that this process can neither see nor signal. */
-function isHidden(target: number): boolean {
-  return isForbidden(target) && !processTable().some(({ group }) => group === -target);
-}
-
 function isForbidden(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -141,9 +142,9 @@ function isForbidden(pid: number): boolean {
   }
 }
 
-function send(pid: number, signal: NodeJS.Signals): void {
+function send(pid: number | undefined, signal: NodeJS.Signals): void {
   try {
-    process.kill(pid, signal);
+    if (pid !== undefined) process.kill(pid, signal);
   } catch {
     // The process has already exited, or belongs to another user.
   }

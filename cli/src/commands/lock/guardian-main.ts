@@ -20,8 +20,8 @@ const descriptors = process.argv.slice(2).map(Number);
 
 /** The command that is running. */
 let current: Supervision | undefined;
-/** Moves the deadline of the command that this process only watches. */
-let postponeWatched: ((deadlineMs: number) => void) | undefined;
+/** The command that this process only watches. */
+let watched: Watch | undefined;
 
 function sendToParent(message: GuardianMessage): void {
   if (process.connected) process.send?.(message, () => undefined);
@@ -45,13 +45,13 @@ class Supervision {
   }
 
   start(): void {
-    const { command, env, input, onTerminal, deadlineMs } = this.#job;
+    const { command, env, input, marker, deadlineMs } = this.#job;
+    const onTerminal = marker !== undefined;
     if (machineTimeMs() >= deadlineMs) {
       sendToParent({ kind: "overdue" });
       this.#finish({ kind: "ended", code: null, signal: "SIGTERM" });
       return;
     }
-    const marker = onTerminal ? `QUORATE_GUARDIAN_${process.pid}_${Date.now()}` : undefined;
     const options = {
       input,
       descriptors,
@@ -62,7 +62,7 @@ class Supervision {
     if (child?.pid === undefined) return;
     this.#processes = new CommandProcesses(child.pid, marker);
     // Send the PID immediately: `quorate` needs it to kill the command if this process is killed.
-    sendToParent({ kind: "started", pid: child.pid, marker });
+    sendToParent({ kind: "started", pid: child.pid });
     this.setDeadline(deadlineMs);
     child.once("exit", async (code, signal) => {
       // Ctrl-C may end the command before this process has noticed that signal.
@@ -74,7 +74,7 @@ class Supervision {
 
   noteSignal(signal: NodeJS.Signals): void {
     this.#isEnding ||= isEndingSignal(signal);
-    if (this.#job.onTerminal && terminalSignals.has(signal)) this.#received.push(signal);
+    if (this.#job.marker !== undefined && terminalSignals.has(signal)) this.#received.push(signal);
   }
 
   /** Signals the command, except for those of its processes that have got the signal from the terminal. */
@@ -131,25 +131,36 @@ class Supervision {
  * On a terminal, Ctrl-Z and `kill -9 %1` also hit the command's guardian, but not a step in a process group of its
  * own. So a second guardian, outside the terminal's session, kills what is left when the lock may expire.
  */
-function watch({ pid, marker, callerPid, graceMs, deadlineMs }: WatchedJob): void {
-  const processes = new CommandProcesses(pid, marker, callerPid);
-  if (!processes.isAnyRunning()) process.exit(0);
-  let timer: NodeJS.Timeout | undefined;
-  const kill = (): void => {
-    if (processes.isAnyRunning()) processes.signal("SIGKILL");
-    process.exit(0);
-  };
-  postponeWatched = (atMs) => {
-    clearTimeout(timer);
-    timer = setTimeout(kill, Math.max(0, atMs + graceMs - machineTimeMs()));
-  };
-  postponeWatched(deadlineMs);
-  process.off("disconnect", onDisconnect).once("disconnect", () => processes.untilGone().then(kill));
+class Watch {
+  readonly processes: CommandProcesses;
+  readonly #graceMs: number;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor({ pid, marker, callerPid, graceMs, deadlineMs }: WatchedJob) {
+    this.processes = new CommandProcesses(pid, marker, callerPid);
+    // The first search learns the session, while `quorate` still runs.
+    this.processes.isAnyRunning();
+    this.#graceMs = graceMs;
+    this.setDeadline(deadlineMs);
+  }
+
+  setDeadline(atMs: number): void {
+    this.cancel();
+    const kill = (): void => {
+      if (this.processes.isAnyRunning()) this.processes.signal("SIGKILL");
+    };
+    this.#timer = setTimeout(kill, Math.max(0, atMs + this.#graceMs - machineTimeMs()));
+  }
+
+  cancel(): void {
+    clearTimeout(this.#timer);
+  }
 }
 
-function onDisconnect(): void {
-  if (current === undefined) process.exit(0);
-  current.stop("SIGTERM");
+async function onDisconnect(): Promise<void> {
+  if (current !== undefined) return current.stop("SIGTERM");
+  await watched?.processes.untilGone();
+  process.exit(0);
 }
 
 /** An order that crosses the end of its command arrives before the next `start`, and has no effect. */
@@ -160,7 +171,8 @@ function obey(order: GuardianOrder): void {
       current.start();
       return;
     case "watch":
-      watch(order.job);
+      watched?.cancel();
+      watched = new Watch(order.job);
       return;
     case "forward":
       current?.forward(order.signal);
@@ -170,7 +182,7 @@ function obey(order: GuardianOrder): void {
       return;
     case "postpone":
       current?.setDeadline(order.deadlineMs);
-      postponeWatched?.(order.deadlineMs);
+      watched?.setDeadline(order.deadlineMs);
       return;
   }
 }

@@ -1,6 +1,6 @@
 /** A message from the guardian process (see guardian-main.ts) to its parent. */
 export type GuardianMessage =
-  | { readonly kind: "started"; readonly pid: number; readonly marker: string | undefined }
+  | { readonly kind: "started"; readonly pid: number }
   /** The command could not be started. `code` is the system error code, such as ENOENT. */
   | { readonly kind: "failed"; readonly code: string; readonly reason: string }
   | { readonly kind: "ended"; readonly code: number | null; readonly signal: NodeJS.Signals | null }
@@ -14,8 +14,11 @@ export interface Job {
   readonly env: Readonly<Record<string, string>>;
   /** The command's stdin. If undefined, it inherits that of the guardian. */
   readonly input: Uint8Array | undefined;
-  /** Whether the command stays in the terminal's foreground group. Otherwise it gets its own session. */
-  readonly onTerminal: boolean;
+  /**
+   * Set if the command stays in the terminal's foreground group: the name of a variable that marks its processes.
+   * Otherwise it gets its own session.
+   */
+  readonly marker: string | undefined;
   /** The time between SIGTERM and SIGKILL. */
   readonly graceMs: number;
   /** When the command is stopped, as a time of {@link machineTimeMs}. */
@@ -24,7 +27,8 @@ export interface Job {
 
 /** A command on a terminal that another guardian runs. */
 export interface WatchedJob extends Pick<Job, "graceMs" | "deadlineMs"> {
-  readonly pid: number;
+  /** Undefined until the command has started. The order is then repeated. */
+  readonly pid: number | undefined;
   readonly marker: string;
   /** The process of `quorate`. */
   readonly callerPid: number;

@@ -117,27 +117,25 @@ class GuardedCommand {
   ) {
     const [program] = command;
     this.#deadlineMs = deadlineMs;
+    const graceMs = times.killGraceMs;
+    const marker = onTerminal ? `QUORATE_GUARDIAN_${process.pid}_${Date.now()}` : undefined;
+    const watch = (pid: number | undefined): void => {
+      if (marker === undefined) return;
+      const job = { pid, marker, callerPid: process.pid, graceMs, deadlineMs: this.#deadlineMs };
+      // If it cannot start, the first guardian still supervises the command.
+      this.#watcher ??= startWatcher(guardian).on("error", () => undefined);
+      this.#watcher.send({ kind: "watch", job } satisfies GuardianOrder, () => undefined);
+    };
+    watch(undefined);
     const isBackground = attachment.kind === "background";
     this.#guardian = isBackground ? borrowGuardian(guardian) : startGuardian(guardian, "inherit", onTerminal);
     this.ended = new Promise((resolve, reject) => {
       const onMessage = (message: GuardianMessage): void => {
         switch (message.kind) {
-          case "started": {
-            const { pid, marker } = message;
-            this.#processes = new CommandProcesses(pid, marker);
-            if (marker === undefined) return;
-            const job = {
-              pid,
-              marker,
-              callerPid: process.pid,
-              graceMs: times.killGraceMs,
-              deadlineMs: this.#deadlineMs,
-            };
-            // If it cannot start, the first guardian still supervises the command.
-            this.#watcher = startWatcher(guardian).on("error", () => undefined);
-            this.#watcher.send({ kind: "watch", job } satisfies GuardianOrder, () => undefined);
+          case "started":
+            this.#processes = new CommandProcesses(message.pid, marker);
+            watch(message.pid);
             return;
-          }
           case "failed":
             release();
             reject(startFailure(program, message.code, message.reason));
@@ -177,7 +175,7 @@ class GuardedCommand {
     const input = isBackground ? attachment.input : undefined;
     this.send({
       kind: "start",
-      job: { command, env, input, onTerminal, graceMs: times.killGraceMs, deadlineMs },
+      job: { command, env, input, marker, graceMs, deadlineMs },
     });
   }
 
