@@ -132,6 +132,25 @@ describe.runIf(isInstalled("script"))("on a terminal, a job with redirected inpu
     },
   );
 
+  it("ends soon after its group is killed, also without its variables, and leaves its daemon", async () => {
+    writeFileSync(
+      join(folder, "steps.sh"),
+      `setsid -w sh -c 'sleep 600 </dev/null >/dev/null 2>&1 & echo "daemon $! "; sleep 2'
+      env -i PATH="$PATH" timeout 600 sh -c 'echo "step $$ "; exec sleep 600'; true`,
+    );
+    const line = `trap "" HUP; echo pid $$; ${QUORATE} lock /steps --ttl 4s -- sh steps.sh </dev/null`;
+    const printed = await start(line, { onTerminal: true }).prints(/pid (\d+)\s+daemon (\d+) \s+step (\d+) /);
+    const [group, daemon, step] = printed.slice(1).map(Number);
+    onTestFinished(() => {
+      for (const pid of [daemon, step].filter(isAlive)) process.kill(pid, "SIGKILL");
+    });
+    // The second guardian looks for new steps at each renewal, and the lock lasts only if there is one.
+    await sleep(5_000);
+    process.kill(-group, "SIGKILL");
+    await eventually(() => !isAlive(step), "the step to end");
+    expect(isAlive(daemon)).toBe(true);
+  });
+
   it("gets Ctrl-C once, and a SIGINT that is sent to quorate alone", async () => {
     writeFileSync(
       join(folder, "signals.cjs"),

@@ -26,7 +26,7 @@ const STATES = [
     new Map([[{ a: new Set([-0.5, 1n]) }, [new Date(2)]]]),
   ],
 ];
-const unordered = (state) => sortedState(encodeState(state), "all");
+const unordered = (state) => sortedState(encodeState(state));
 
 it.each(STATES.map((state) => [state]))("copies %o as structuredClone does", (state) => {
   expect(decodeState(encodeState(state))).toStrictEqual(structuredClone(state));

@@ -36,17 +36,15 @@ export function isJsonState(text: string): boolean {
   return text.startsWith(JSON_PREFIX);
 }
 
-/** Sorts the fields of the objects in an encoded state, and with `all` also the entries of sets and maps. */
-export function sortedState(text: string, which: "objects" | "all"): string {
+/** Sorts the entries of all sets, maps and objects in an encoded state. */
+export function sortedState(text: string): string {
   if (!isJsonState(text) || !text.includes("{")) return text;
   const visit = (node: unknown): unknown => {
     if (typeof node !== "object" || node === null) return node;
     if (Array.isArray(node)) return node.map(visit);
     const tag = tagOf(node);
     if (tag === undefined) return Object.fromEntries(sorted(Object.entries(mapValues(node, visit))));
-    if (tag[0] !== "Set" && tag[0] !== "Map") return node;
-    const entries = tag[1].map(visit);
-    return { [TAG]: [tag[0], which === "all" ? sorted(entries) : entries] };
+    return tag[0] === "Set" || tag[0] === "Map" ? { [TAG]: [tag[0], sorted(tag[1].map(visit))] } : node;
   };
   return JSON_PREFIX + JSON.stringify(visit(JSON.parse(text.slice(JSON_PREFIX.length))));
 }

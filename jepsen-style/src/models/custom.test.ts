@@ -1,4 +1,5 @@
-import { expect, it } from "vitest";
+import { inspect } from "node:util";
+import { assert, expect, it } from "vitest";
 import { checkLinearizability } from "../checkers/linearizability.js";
 import { customModel } from "./custom.js";
 
@@ -98,6 +99,27 @@ it.each([
     (order) => [null, order],
   ],
   [
+    "catches the errors of a draft",
+    setModel((state, { input }) => {
+      try {
+        return String([...structuredClone(state)]) === input ? { state, output: "done" } : assert.fail();
+      } catch {
+        return { state, output: "aborted" };
+      }
+    }),
+    (order) => [String(order), "done"],
+  ],
+  [
+    "compares what inspect prints",
+    setModel((state, { input }) => ({ state, output: inspect(state) === input })),
+    (order) => [inspect(new Set(order)), true],
+  ],
+  [
+    "returns its Set from toJSON",
+    setModel((state) => ({ state, output: { toJSON: () => state } })),
+    (order) => [null, order],
+  ],
+  [
     "lists its entries in toJSON",
     setModel((state) => ({ state, output: { toJSON: () => [...state] } })),
     (order) => [null, order],
@@ -119,15 +141,6 @@ it.each([
 it("rejects a read-only function that changes the order, as the get of an LRU cache does", () => {
   const cache = setModel((state, { input }) => ({ state: state.delete(input) && state.add(input) }));
   expect(() => verdictOf(cache, ["a", "b"], "a", null)).toThrow("ask is listed in readOnly");
-});
-
-it("lets a read-only function return a record with its fields in another order", () => {
-  const model = modelOf(
-    () => ({ version: 0, value: null }),
-    ({ version }, value) => ({ version: version + 1, value }),
-    ({ value, version }) => ({ state: { value, version }, output: version }),
-  );
-  expect(verdictOf(model, ["a", "b"], null, 2)).toBe("ok");
 });
 
 it("compares an output by its toJSON, even if it is a collection", () => {

@@ -45,8 +45,10 @@ export function customModel(custom: NondeterministicModel, exactStates = EXACT_S
       if (output !== undefined && hasOutput(next) && !matches(next.output, output)) continue;
       const after = encodeState(next.state);
       if (readsOnly(call) && !isSameState(before, after))
-        throw new Error(`${f} is listed in readOnly, but changed the state or the order of its entries`);
-      states.push(readsOnly(call) ? before : after);
+        throw new Error(
+          `${f} is listed in readOnly, but changed the state or the order of its entries: return the state as it was given, or remove ${f} from the list`,
+        );
+      states.push(after);
     }
     return states;
   };
@@ -60,11 +62,16 @@ export function customModel(custom: NondeterministicModel, exactStates = EXACT_S
   };
   const ordering = {
     exactStates,
-    unordered: (set: string) => encodeSet(decodeSet(set).map((state) => sortedState(state, "all"))) ?? set,
+    unordered: (set: string) => encodeSet(decodeSet(set).map((state) => sortedState(state))) ?? set,
     mayMatter: (set: string, call: CustomCall) =>
       custom.unordered !== true &&
       decodeSet(set).some(
-        (state) => !isJsonState(state) || mayUseOrder(decodeState(state), (each) => resultIn(each, call)),
+        (state) =>
+          !isJsonState(state) ||
+          mayUseOrder(
+            () => decodeState(state),
+            (each) => resultIn(each, call),
+          ),
       ),
   };
   const statesAfter = (calls: readonly CustomCall[]): string[] =>
@@ -110,11 +117,8 @@ function hasOutput(transition: Transition<unknown>): boolean {
   return "output" in transition;
 }
 
-/** A record may be built with its fields in another order, but a Set or Map that is reordered has changed. */
 function isSameState(a: string, b: string): boolean {
-  if (a === b) return true;
-  if (!isJsonState(a)) return isDeepStrictEqual(decodeState(a), decodeState(b));
-  return sortedState(a, "objects") === sortedState(b, "objects");
+  return a === b || (!isJsonState(a) && isDeepStrictEqual(decodeState(a), decodeState(b)));
 }
 
 /** The first character of a set of states. No encoded state begins with it. */

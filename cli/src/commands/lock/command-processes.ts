@@ -64,6 +64,12 @@ export class CommandProcesses {
     for (const { pid, group } of this.#find()) if (group !== this.#caller?.group) send(pid, signal);
   }
 
+  /** Remembers the command's current processes, which may lose their parent and the variable, but not its daemons. */
+  remember(): void {
+    for (const { identity, session } of this.#find())
+      if (session !== this.#caller?.session) this.#known.delete(identity);
+  }
+
   /** Whether the command or one of its descendants still runs, even one that /proc hides. */
   isAnyRunning(): boolean {
     return this.#find().some(({ isZombie }) => !isZombie) || this.#isGroupHidden();

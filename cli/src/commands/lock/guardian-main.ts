@@ -129,25 +129,27 @@ class Supervision {
 
 /**
  * On a terminal, Ctrl-Z and `kill -9 %1` also hit the command's guardian, but not a step in a process group of its
- * own. So a second guardian, outside the terminal's session, kills what is left when the lock may expire.
+ * own. So a second guardian, outside the terminal's session, kills what is left when the lock may expire, or
+ * `quorate` is gone.
  */
 class Watch {
-  readonly processes: CommandProcesses;
+  readonly #processes: CommandProcesses;
   readonly #graceMs: number;
+  #deadlineMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
   constructor({ pid, marker, callerPid, graceMs, deadlineMs }: WatchedJob) {
-    this.processes = new CommandProcesses(pid, marker, callerPid);
-    // The first search learns the session, while `quorate` still runs.
-    this.processes.isAnyRunning();
+    this.#processes = new CommandProcesses(pid, marker, callerPid);
     this.#graceMs = graceMs;
     this.setDeadline(deadlineMs);
   }
 
   setDeadline(atMs: number): void {
+    this.#deadlineMs = atMs;
+    this.#processes.remember();
     this.cancel();
     const kill = (): void => {
-      if (this.processes.isAnyRunning()) this.processes.signal("SIGKILL");
+      if (this.#processes.isAnyRunning()) this.#processes.signal("SIGKILL");
     };
     this.#timer = setTimeout(kill, Math.max(0, atMs + this.#graceMs - machineTimeMs()));
   }
@@ -155,11 +157,17 @@ class Watch {
   cancel(): void {
     clearTimeout(this.#timer);
   }
+
+  /** Begins the grace period, and resolves once the command is gone. */
+  async stop(): Promise<void> {
+    this.setDeadline(Math.min(this.#deadlineMs, machineTimeMs()));
+    await this.#processes.untilGone();
+  }
 }
 
 async function onDisconnect(): Promise<void> {
   if (current !== undefined) return current.stop("SIGTERM");
-  await watched?.processes.untilGone();
+  await watched?.stop();
   process.exit(0);
 }
 

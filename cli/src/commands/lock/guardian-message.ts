@@ -38,7 +38,7 @@ export interface WatchedJob extends Pick<Job, "graceMs" | "deadlineMs"> {
 export type GuardianOrder =
   /** Starts a command. The previous one must have ended. */
   | { readonly kind: "start"; readonly job: Job }
-  /** Kills that command one grace period after its deadline, and does nothing else. */
+  /** Kills that command one grace period after its deadline or the end of `quorate`, and does nothing else. */
   | { readonly kind: "watch"; readonly job: WatchedJob }
   /** Signals the command, which decides whether to end. */
   | { readonly kind: "forward"; readonly signal: NodeJS.Signals }
