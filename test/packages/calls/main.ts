@@ -24,7 +24,7 @@ const ignored = [
   /^QuorateProvider\.events$/,
   /^fenceGate\.transaction\(callback\)/,
   // Members that only other parts of the SDK use.
-  /^(?:CacheIndex\.take|Held\.giveUp|Lease\.end|Transaction\.(?:end|spec))$/,
+  /^(?:CacheIndex\.take|Held\.release|Lease\.end|Transaction\.(?:end|spec))$/,
   /^Watcher\.(?:tryRestart|created?|end|events|initial|progress|served|acquired|setHistory|unserved)$/,
 ];
 
