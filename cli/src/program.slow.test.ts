@@ -113,6 +113,7 @@ describe("the command line", () => {
           revision: null,
           appliedIndex: null,
           history: null,
+          version: null,
           diskLow: null,
           memoryLow: null,
           problem: "connection refused: nothing is listening on that port",

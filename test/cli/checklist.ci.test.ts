@@ -21,7 +21,7 @@ it("doctor repeats the log's warning about an open port as a note, but only to a
 
   const { code, stdout } = await run("doctor");
   expect(stdout).toContain(`note     n1: ${problem}`);
-  expect(stdout.match(/backups are not configured/g)).toHaveLength(1);
+  expect(stdout).not.toContain("backups are not configured");
   expect(onFastMachine(code, stdout).code).toBe(0);
 
   const { token } = JSON.parse((await run("auth", "enable", "--output", "json")).stdout);

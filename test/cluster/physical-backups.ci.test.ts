@@ -110,12 +110,14 @@ it.each(["kill", "shutDown"] as const)(
   },
 );
 
-it("a snapshot requires an administrator until deleted users are compacted from the history", async () => {
+it("a snapshot of an open cluster requires its administrator, and lacks compacted users", async () => {
   await using own = await LocalCluster.start({ nodes: 1 });
   await using anyone = await own.connect({ session: false });
   await anyone.auth.setUser("former", []);
   await anyone.auth.setPassword("former", "a password that is used elsewhere");
   await anyone.auth.deleteUser("former");
+  await anyone.auth.setRole("admins", { administrator: true });
+  await anyone.auth.setUser("ann", ["admins"]);
   await expect(bytesOf(anyone.saveSnapshot())).rejects.toThrow(PermissionDenied);
 
   await own.shutDown(0);
@@ -123,6 +125,7 @@ it("a snapshot requires an administrator until deleted users are compacted from 
   await own.waitForLeader();
   await expect(bytesOf(anyone.saveSnapshot())).rejects.toThrow(PermissionDenied);
 
+  await anyone.auth.deleteUser("ann");
   // This compacts all earlier revisions.
   await anyone.raiseRevision(1_000);
   const pieces: Uint8Array[] = [];

@@ -35,7 +35,7 @@ function maskedTutorial(text: string): string {
     .replace(/on \S+ \(PID \d+\).*/g, "on a host")
     .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, "time")
     .replace(/\(n\d leads\)/g, "(a node leads)")
-    .replace(/(?:leader|follower)(?: +\d+){3} +[0-9a-f]{16}/g, "running");
+    .replace(/(?:leader|follower)(?: +\d+){3} +[0-9a-f]{16} +\S+/g, "running");
 }
 
 it("the tutorial quotes the programs that the package contains", () => {
