@@ -13,7 +13,7 @@ it("doctor repeats the log's warning about an open port as a note, but only to a
   await cluster.shutDown(0);
   await using node = new ServerRun([
     ...withFlags(cluster.flags(0), { "client-listen": open, "client-advertise": endpoint }),
-    "--insecure",
+    ...["--insecure", "--backup-dir", "null"],
   ]);
   const problem = `anyone who can reach ${open} can read and write everything`;
   await node.says(new RegExp(problem));
@@ -21,7 +21,7 @@ it("doctor repeats the log's warning about an open port as a note, but only to a
 
   const { code, stdout } = await run("doctor");
   expect(stdout).toContain(`note     n1: ${problem}`);
-  expect(stdout).not.toContain("backups are not configured");
+  expect(stdout.match(/backups are not configured/g)).toHaveLength(1);
   expect(onFastMachine(code, stdout).code).toBe(0);
 
   const { token } = JSON.parse((await run("auth", "enable", "--output", "json")).stdout);
