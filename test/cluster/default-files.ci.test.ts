@@ -157,7 +157,8 @@ describe.runIf(SmallDisk.isPossible)("on a small disk", () => {
     await using cluster = await LocalCluster.start({ nodes: 1, flags });
     await using client = await cluster.connect();
     for (let at = 0; at < 24; at++) await client.put(`/large/${at}`, randomBytes(MiB));
-    await eventually(() => existsSync(shared), "the directory");
+    // A backup in progress would take from the space that is left below.
+    await eventually(() => cluster.log(0).includes("made a backup"), "the first backup");
     const others = [1, 2].map((day) => backup("a", day).replace("backups", "../shared"));
     const left = leave([...others, "audit.log.1"], 9 * MiB);
     const pieces = client.saveSnapshot();
