@@ -156,8 +156,8 @@ describe.runIf(SmallDisk.isPossible)("on a small disk", () => {
     const flags = ["--data-dir", data, ...reserve, "--backup-dir", shared];
     await using cluster = await LocalCluster.start({ nodes: 1, flags });
     await using client = await cluster.connect();
-    for (let at = 0; at < 24; at++) await client.put(`/large/${at}`, randomBytes(MiB));
-    // A backup in progress would take from the space that is left below.
+    // These values compress well, because the disk has no room for a backup of their full size.
+    for (let at = 0; at < 24; at++) await client.put(`/large/${at}`, Buffer.alloc(MiB));
     await eventually(() => cluster.log(0).includes("made a backup"), "the first backup");
     const others = [1, 2].map((day) => backup("a", day).replace("backups", "../shared"));
     const left = leave([...others, "audit.log.1"], 9 * MiB);
