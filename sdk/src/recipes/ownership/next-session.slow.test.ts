@@ -23,7 +23,8 @@ it("long-running recipes resume after an outage in which too many calls waited f
   const cron = client.everyCron("/cron", "0 0 1 1 *", () => undefined, { signal });
   const running = [leading, cron].map((recipe) => recipe.catch((error) => ended.push(error)));
   await using registration = await client.register("/services/api", "127.0.0.1:1");
-  const sessionKeys = (): number => [...node.store.entries.keys()].filter((path) => path !== "/cron").length;
+  const sessionKeys = (): number =>
+    [...node.store.entries.values()].filter(({ lease }) => lease !== 0).length;
   await eventually(() => sessionKeys() === 3);
 
   const rejected = new Set<string>();

@@ -133,7 +133,7 @@ const expected = {
     stop: "aborted | applied | FENCED | resolves undefined | - | -",
     close: "aborted | applied | CLOSED | resolves undefined | - | -",
     "stop past drainMs": "aborted | FENCED | FENCED | resolves undefined | - | FENCED",
-    "close past drainMs": "aborted | applied | CLOSED | resolves undefined | - | -",
+    "close past drainMs": "aborted | applied | CLOSED | resolves undefined | - | FENCED",
     holdMaxMs: NO_OPTION,
   },
   consume: {
@@ -201,9 +201,10 @@ describe.each(Object.keys(recipes))("the function of %s", (name) => {
     const call = settledAs(start(client, work, { signal: stop.signal, ...options }));
     const { signal, owned } = await began.opened;
     await act({ node, client, stop, signal });
-    if (name === "partitions" && ending.startsWith("stop")) {
-      await untilAborted(ending === "stop" ? signal : owned.signal);
-    }
+    // A partition's signal is aborted at once, and the worker warns `drainMs` later.
+    if (name === "partitions" && ending === "stop") await untilAborted(signal);
+    if (name === "partitions" && ending.endsWith("drainMs"))
+      await eventually(() => warnings.codes().length > 0);
     mayEnd.open();
     const inside = await ended.opened;
 
