@@ -253,6 +253,7 @@ describe("a lock", () => {
     const owner = await open(node, { sessionTtlMs: 1_000 });
     const waiter = await open(node);
     const lock = await owner.lock("/l");
+    const { sessionId } = owner;
     const waits = waiter.lock("/l");
     await eventually(() => queue(node).length === 2);
     node.onOperation = (operation) =>
@@ -261,7 +262,9 @@ describe("a lock", () => {
     node.onOperation = () => ({ kind: "serve" });
     await using next = await waits;
     expect(next.token).toBeGreaterThan(lock.token);
-    expect(owner.state).toBe("connected");
+    // The delete may be answered before the first renewal is.
+    await eventually(() => owner.state === "connected");
+    expect(owner.sessionId).toBe(sessionId);
     await lock.release();
     expect(queue(node)).toEqual([next.path]);
   });
