@@ -30,7 +30,7 @@ const cli = {
   input: {
     main: "main.js",
     // Entry points that run as child processes. They must be in the same folder as the file that spawns them.
-    "guardian-main": "commands/lock/guardian-main.js",
+    "guardian-process": "commands/lock/guardian-process.js",
     "follow-parent": "commands/dev/follow-parent.js",
     // The protobuf library, loaded only for the rare messages that the generated codecs cannot handle.
     protobuf: "protobuf.js",

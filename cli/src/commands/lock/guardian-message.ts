@@ -1,4 +1,4 @@
-/** A message from the guardian process (see guardian-main.ts) to its parent. */
+/** A message from the guardian process (see guardian-process.ts) to its parent. */
 export type GuardianMessage =
   | { readonly kind: "started"; readonly pid: number }
   /** The command could not be started. `code` is the system error code, such as ENOENT. */

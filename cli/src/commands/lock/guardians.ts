@@ -13,7 +13,7 @@ const descriptors = descriptorsForChildren();
 const idle = new Map<ChildProcess, NodeJS.Timeout>();
 
 /**
- * Starts a guardian process (see guardian-main.ts). Without a terminal it gets its own process group, so that it
+ * Starts a guardian process (see guardian-process.ts). Without a terminal it gets its own process group, so that it
  * survives a signal to this process's group and can stop the command.
  */
 export function startGuardian(program: URL, stdin: "inherit" | "ignore", onTerminal: boolean): ChildProcess {

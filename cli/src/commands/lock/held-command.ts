@@ -41,7 +41,7 @@ export interface HeldOutcome {
  * A process that has waited for its lock may find another release's file here. Rename the file when its
  * messages change, so that such a process fails, instead of holding the lock without a job.
  */
-const guardianUrl = new URL("./guardian-main.js", import.meta.url);
+const guardianUrl = new URL("./guardian-process.js", import.meta.url);
 
 /**
  * Runs a command under an ownership. Resolves only after the command exits, so that the caller never releases
