@@ -62,7 +62,7 @@ export function customModel(custom: NondeterministicModel, exactStates = EXACT_S
   };
   const ordering = {
     exactStates,
-    unordered: (set: string) => encodeSet(decodeSet(set).map((state) => sortedState(state))) ?? set,
+    unordered: (set: string) => encodeSet(decodeSet(set).map(sortedState)) ?? set,
     mayMatter: (set: string, call: CustomCall) =>
       custom.unordered !== true &&
       decodeSet(set).some(

@@ -42,7 +42,7 @@ export interface SetChanges {
   readonly isPartial: boolean;
 }
 
-const NEVER = Number.POSITIVE_INFINITY;
+export const NEVER = Number.POSITIVE_INFINITY;
 
 /**
  * Works out which changes came before each read. That is clear for an element that is never removed. It is

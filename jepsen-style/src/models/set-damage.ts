@@ -1,7 +1,5 @@
-import type { SetOperation } from "./set-changes.js";
+import { NEVER, type SetOperation } from "./set-changes.js";
 import { countBefore } from "./sorted-list.js";
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** What the history says about when an element was in the set. */
 interface Lifetime {

@@ -4,7 +4,7 @@ import { encodeSnapshotFile, snapshotBytes } from "@quorate/common/backup/snapsh
 import type { Node } from "../node/node.js";
 import { RequestError } from "../operations/errors.js";
 import { StateReader } from "../operations/state-reader.js";
-import { TLS_FILE } from "../storage/data-directory.js";
+import { COPY_FILES, TLS_FILE } from "../storage/data-directory.js";
 import { removeDatabase } from "../storage/database-files.js";
 import { CopyUnavailable, NotEnoughSpace } from "../storage/errors.js";
 import { readPieces } from "../storage/file-pieces.js";
@@ -42,7 +42,7 @@ export class PhysicalBackups {
   constructor(parts: PhysicalBackupsParts) {
     this.#parts = parts;
     this.#state = new StateReader(parts.node);
-    this.#file = join(parts.directory, "backup.db");
+    this.#file = join(parts.directory, COPY_FILES.backup);
     if (existsSync(this.#file)) removeDatabase(this.#file);
   }
 

@@ -7,14 +7,13 @@ import { BackupFolder } from "../backup/backup-folder.js";
 import { recoveryBytes } from "../node/maintenance/disk-space.js";
 import { rotatedFiles } from "../observability/audit-log.js";
 import type { ServerOptions } from "../options/server-options.js";
+import { COPY_FILES } from "../storage/data-directory.js";
 import { freeBytesOf } from "../storage/free-space.js";
 
 /** Bytes to keep free for the node's own files, which grow in steps, and also between two checks. */
 const HEADROOM_BYTES = 67_108_864;
 /** Files that take fewer bytes together are kept, because deleting them would not help. */
 const WORTHWHILE_BYTES = 8_388_608;
-/** The files into which a node copies its state, or receives another's. */
-const COPIES = ["backup.db", "outgoing.db", "incoming.db"];
 /** Milliseconds that a start waits to learn which disk a directory is on. A remote one may hang. */
 const LOCATE_WAIT_MS = 1_000;
 
@@ -80,7 +79,8 @@ export class DiskCleanup {
   #copyBytes(incomingBytes: number): number {
     const sizeOf = (name: string): number =>
       statSync(join(this.#options.dataDir, name), { throwIfNoEntry: false })?.size ?? 0;
-    return Math.max(0, Math.max(sizeOf("state.db"), incomingBytes) - Math.max(...COPIES.map(sizeOf)));
+    const copiedBytes = Math.max(...Object.values(COPY_FILES).map(sizeOf));
+    return Math.max(0, Math.max(sizeOf("state.db"), incomingBytes) - copiedBytes);
   }
 
   async #deleteOldest(incomingBytes: number): Promise<void> {

@@ -35,6 +35,8 @@ export interface DataDirectory {
 
 /** The file that records where a restore or recovery took the directory's data from. */
 export const RECOVERY_FILE = "recovered.json";
+/** The files into which a node copies its state, or receives another's. */
+export const COPY_FILES = { backup: "backup.db", incoming: "incoming.db", outgoing: "outgoing.db" } as const;
 /** Exists in a directory whose data has been served with TLS between the nodes. */
 export const TLS_FILE = "needs-tls.txt";
 /** The subdirectory with a complete new data directory, while its files replace the old ones. */
@@ -104,8 +106,8 @@ export function openDataDirectory(path: string): DataDirectory {
     hasLog,
     lockFile: join(path, "lock"),
     stateFile,
-    incomingFile: join(path, "incoming.db"),
-    outgoingFile: join(path, "outgoing.db"),
+    incomingFile: join(path, COPY_FILES.incoming),
+    outgoingFile: join(path, COPY_FILES.outgoing),
   };
 }
 

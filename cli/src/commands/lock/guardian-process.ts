@@ -7,13 +7,8 @@ import "@quorate/common/debugger-signal";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { startProgram } from "../../programs/start-program.js";
 import { forwardedSignals, isEndingSignal, terminalSignals } from "../../signals/signals.js";
-import {
-  type GuardianMessage,
-  type GuardianOrder,
-  type Job,
-  machineTimeMs,
-  type WatchedJob,
-} from "./guardian-message.js";
+import { type GuardianMessage, type GuardianOrder, type Job, machineTimeMs } from "./guardian-message.js";
+import { JobWatch } from "./job-watch.js";
 
 /** The descriptors above stderr that each command inherits. */
 const descriptors = process.argv.slice(2).map(Number);
@@ -21,7 +16,7 @@ const descriptors = process.argv.slice(2).map(Number);
 /** The command that is running. */
 let current: Supervision | undefined;
 /** The command that this process only watches. */
-let watched: Watch | undefined;
+let watched: JobWatch | undefined;
 
 function sendToParent(message: GuardianMessage): void {
   if (process.connected) process.send?.(message, () => undefined);
@@ -127,44 +122,6 @@ class Supervision {
   }
 }
 
-/**
- * On a terminal, Ctrl-Z and `kill -9 %1` also hit the command's guardian, but not a step in a process group of its
- * own. So a second guardian, outside the terminal's session, kills what is left when the lock may expire, or
- * `quorate` is gone.
- */
-class Watch {
-  readonly #processes: CommandProcesses;
-  readonly #graceMs: number;
-  #deadlineMs = 0;
-  #timer: NodeJS.Timeout | undefined;
-
-  constructor({ pid, marker, callerPid, graceMs, deadlineMs }: WatchedJob) {
-    this.#processes = new CommandProcesses(pid, marker, callerPid);
-    this.#graceMs = graceMs;
-    this.setDeadline(deadlineMs);
-  }
-
-  setDeadline(atMs: number): void {
-    this.#deadlineMs = atMs;
-    this.#processes.remember();
-    this.cancel();
-    const kill = (): void => {
-      if (this.#processes.isAnyRunning()) this.#processes.signal("SIGKILL");
-    };
-    this.#timer = setTimeout(kill, Math.max(0, atMs + this.#graceMs - machineTimeMs()));
-  }
-
-  cancel(): void {
-    clearTimeout(this.#timer);
-  }
-
-  /** Begins the grace period, and resolves once the command is gone. */
-  async stop(): Promise<void> {
-    this.setDeadline(Math.min(this.#deadlineMs, machineTimeMs()));
-    await this.#processes.untilGone();
-  }
-}
-
 async function onDisconnect(): Promise<void> {
   if (current !== undefined) return current.stop("SIGTERM");
   await watched?.stop();
@@ -180,7 +137,7 @@ function obey(order: GuardianOrder): void {
       return;
     case "watch":
       watched?.cancel();
-      watched = new Watch(order.job);
+      watched = new JobWatch(order.job);
       return;
     case "forward":
       current?.forward(order.signal);

@@ -27,8 +27,11 @@ export function startGuardian(program: URL, stdin: "inherit" | "ignore", onTermi
 
 /** Starts a guardian that only watches a command, and shares neither a session nor a file with it. */
 export function startWatcher(program: URL): ChildProcess {
-  const stdio = ["ignore", "ignore", "ignore", "ipc"] as const;
-  return fork(fileURLToPath(program), [], { stdio: [...stdio], execArgv: [], detached: true });
+  return fork(fileURLToPath(program), [], {
+    stdio: ["ignore", "ignore", "ignore", "ipc"],
+    execArgv: [],
+    detached: true,
+  });
 }
 
 /** Returns a guardian for a command in the background. Starting one costs more than many commands do. */

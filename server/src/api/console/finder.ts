@@ -67,7 +67,10 @@ export class Finder {
     return this.#allowed(right, found);
   }
 
-  /** Finds the directories that the user may read, and that contain a leased key which `isWanted` accepts. A search by name does not know its lease. */
+  /**
+   * Finds the directories that the user may read, and that contain a leased key which `isWanted` accepts. A search
+   * by name does not know its lease.
+   */
   async findLeased(isWanted: (path: string, lease: LeaseId | undefined) => boolean): Promise<string[]> {
     const match = (path: string, isLeased: boolean, lease?: LeaseId) =>
       isLeased && isWanted(path, lease) ? directoryOf(path) : undefined;
