@@ -18,6 +18,14 @@ export function median(values: readonly number[]): number {
   );
 }
 
+/**
+ * Whether a warm-up has done its work: its last two slices were hardly faster than the two before them.
+ * `rates` has the rate of each slice so far.
+ */
+export function isSteady(rates: readonly number[]): boolean {
+  return rates.length >= 4 && Math.max(...rates.slice(-2)) <= 1.05 * Math.max(...rates.slice(-4, -2));
+}
+
 /** Summarizes latencies given in microseconds. */
 export function latenciesOf(micros: readonly number[]): Latencies {
   const sorted = Float64Array.from(micros).sort();

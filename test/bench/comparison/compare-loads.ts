@@ -1,4 +1,5 @@
 import type { Unsupported } from "../drivers/driver.js";
+import { isSteady } from "../statistics.js";
 import { type Case, type CaseName, cases } from "./cases.js";
 import type { Contender } from "./contender.js";
 import { LoadGenerator, type Run } from "./measure.js";
@@ -11,7 +12,7 @@ const WARM_UP = 10_000;
 const WARM_UP_EACH = 100;
 /** Time limit for the warm-up, in case a system is very slow. */
 const WARM_UP_MS_MAX = 20_000;
-const WARM_UP_SLICE_MS = { cold: 1_000, warm: 100 };
+const WARM_UP_SLICE_MS = { cold: 500, warm: 100 };
 const COLD = { rounds: 3, count: 500 };
 
 const unsupported: Unsupported = { unmeasured: "no equivalent in this system or its load generator" };
@@ -50,22 +51,21 @@ export async function compareLoads(
 }
 
 /**
- * Gives each system at least `count` operations, in alternating slices. A system that has reached the count
- * still gets short slices, because a process that was idle for a minute is slow again.
+ * Gives each system at least `count` operations, in alternating slices, and goes on until its rate is steady. A
+ * system that is warm still gets short slices, because a process that was idle for a minute is slow again.
  */
 async function warmUpAll(entrants: readonly Entrant[], count: number, revisions: number): Promise<void> {
-  const done = new Map<Entrant, number>();
+  const all = entrants.map((entrant) => ({ entrant, done: 0, rates: [] as number[], isWarm: false }));
   for (let spentMs = 0; spentMs < WARM_UP_MS_MAX; spentMs += WARM_UP_SLICE_MS.cold) {
     let areAllWarm = true;
-    for (const entrant of entrants) {
-      await entrant.attempt(async (load) => {
-        const before = done.get(entrant) ?? 0;
-        const { acknowledged } = await load.run(
-          { ms: WARM_UP_SLICE_MS[before < count ? "cold" : "warm"] },
-          revisions,
-        );
-        done.set(entrant, before + acknowledged);
-        if (before + acknowledged < count) areAllWarm = false;
+    for (const each of all) {
+      await each.entrant.attempt(async (load) => {
+        const ms = WARM_UP_SLICE_MS[each.isWarm ? "warm" : "cold"];
+        const { acknowledged, perSecond } = await load.run({ ms }, revisions);
+        each.done += acknowledged;
+        each.rates.push(perSecond);
+        each.isWarm ||= each.done >= count && isSteady(each.rates);
+        areAllWarm &&= each.isWarm;
       });
     }
     if (areAllWarm) return;

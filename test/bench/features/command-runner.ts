@@ -62,6 +62,8 @@ export class CommandRunner implements Runner<CommandName> {
         writeFileSync(this.#file, lines.join(""));
         return this.#loading(keys, ["import", this.#file]);
       }
+      case "snapshot-save":
+        return this.#saving(keys, ["snapshot", "save", this.#file]);
       case "backup-create":
         return this.#saving(keys, ["backup", "create", this.#file]);
       case "backup-restore": {
@@ -79,9 +81,10 @@ export class CommandRunner implements Runner<CommandName> {
         return this.#listing(keys, KEY_NAME, [...get, "--keys-only"]);
       case "export":
         return this.#listing(keys, '"value":', [...get, "-w", "json"]);
-      case "backup-create":
+      case "snapshot-save":
         return this.#saving(keys, ["snapshot", "save", this.#file]);
-      // etcdctl cannot load a file into a running cluster.
+      // etcdctl has no logical backup, and cannot load a file into a running cluster.
+      case "backup-create":
       case "import":
       case "backup-restore":
         return undefined;

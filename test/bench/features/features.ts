@@ -27,8 +27,8 @@ const recipeNames = Object.keys(recipes) as RecipeName[];
 const commandNames = Object.keys(commands) as CommandName[];
 const names = [...recipeNames, ...commandNames];
 
-/** Before the first recipe, each cluster and load generator runs this row for longer than a row's warm-up. */
-const FIRST_WARM_UP = { rows: rowsOf("mutex", "small", []), times: 10 };
+/** Before the first recipe, each cluster and load generator runs this row for that many slices. */
+const FIRST_WARM_UP = { rows: rowsOf("mutex", "small", []), times: 20 };
 
 const USAGE = `npm run bench -- features [options]
   --peers etcd        compare Quorate with etcd; by default it is measured alone
@@ -38,7 +38,7 @@ const USAGE = `npm run bench -- features [options]
   --scale 1,10        multiply the amount of data; with several factors, also show how the cost grows
   --rounds 5          alternating slices of each system; by default 5, and 3 runs of a command
   --seconds 0.3       length of a slice
-  --warm-up 1         seconds before each row of a recipe; ${FIRST_WARM_UP.times} times as long before the first
+  --warm-up 0.5       length of the slices before a row of a recipe, which repeat until the rate is steady
 
 Cases:
 ${names.map((name) => `  ${name.padEnd(20)}${features[name].title}`).join("\n")}
@@ -61,7 +61,7 @@ export async function benchFeatures(args: string[]): Promise<void> {
       scale: { type: "string", default: "1" },
       rounds: { type: "string" },
       seconds: { type: "string", default: "0.3" },
-      "warm-up": { type: "string", default: "1" },
+      "warm-up": { type: "string", default: "0.5" },
       help: { type: "boolean", default: false },
     },
   });

@@ -33,17 +33,16 @@ const sizes = (small: number, large: number, clients = 1) => ({
 });
 const rate = { unit: "/s", ...sizes(0, 0, 20) } as const;
 const recipe = { ...rate, aim: { beside: "etcd", small: 0.8, large: 2 } } as const;
-const discovery = {
-  unit: "ms",
-  data: "instances",
-  ...sizes(100, 1_000, 100),
-  aim: { beside: "etcd", small: 1, large: 1 },
-} as const;
+const call = { ...rate, aim: { beside: "etcd", small: 1, large: 1 } } as const;
+const write = { ...rate, aim: { beside: "etcd", small: 1, large: 1.5 } } as const;
+const discovery = { ...call, unit: "ms", data: "instances", ...sizes(100, 1_000, 100) } as const;
 const command = { unit: "ms", data: "keys", ...sizes(10_000, 100_000) } as const;
 const bulkWrite = { ...command, aim: { beside: "baseline", large: 3 } } as const;
 
 /** The calls of the SDK, in run order. `load/recipes.ts` and `load/etcd-recipes.go` implement them. */
 export const recipes = {
+  put: { ...write, title: "put" },
+  get: { ...call, title: "linearizable get", isRead: true },
   mutex: { ...rate, title: "mutex: lock, release" },
   election: { ...recipe, title: "election: campaign, resign" },
   "read-lock": { ...recipe, title: "read lock: lock, release" },
@@ -51,11 +50,11 @@ export const recipes = {
   semaphore: { ...rate, title: "semaphore of 5: acquire, release" },
   "detached-lock": { ...recipe, title: "detached lock: lock, release" },
   "lock-all": { ...recipe, title: "several locks: lock, release", data: "locks", ...sizes(5, 5, 20) },
-  "queue-send": { ...recipe, title: "queue: send" },
+  "queue-send": { ...write, title: "queue: send" },
   "queue-receive": { ...recipe, title: "queue: receive, ack", data: "messages", ...sizes(1_000, 1_000, 20) },
-  transact: { ...recipe, title: "transact: increment one key" },
+  transact: { ...call, title: "transact: increment one key" },
   config: {
-    ...recipe,
+    ...call,
     title: "configuration: a change reaches all",
     data: "settings",
     ...sizes(100, 1_000, 100),
@@ -72,6 +71,7 @@ export const commands = {
   ls: { ...command, title: "`ls`" },
   export: { ...command, title: "`export`" },
   import: { ...bulkWrite, title: "`import`" },
+  "snapshot-save": { ...command, title: "`snapshot save`" },
   "backup-create": { ...command, title: "`backup create`" },
   "backup-restore": { ...bulkWrite, title: "`backup restore`" },
 } as const satisfies Readonly<Record<string, Feature>>;

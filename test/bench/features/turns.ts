@@ -1,9 +1,12 @@
 import type { Outcome } from "../comparison/outcome.js";
 import type { Unsupported } from "../drivers/driver.js";
+import { isSteady } from "../statistics.js";
 import type { FeatureName, Row } from "./rows.js";
 
 /** The outcome of a system that lacks a feature. Any other reason for an unmeasured row is a failure. */
 export const NO_EQUIVALENT: Unsupported = { unmeasured: "no equivalent" };
+
+const WARM_UP_SLICES_MAX = 20;
 
 /** Runs rows on one system, one row at a time. */
 export interface Runner<Name extends FeatureName> extends AsyncDisposable {
@@ -21,7 +24,7 @@ export interface OpenRow {
 }
 
 export interface Timing {
-  /** The time for which each system runs a row before it is measured; 0 for no warm-up. */
+  /** The length of the slices that warm each system up until its rate is steady; 0 for no warm-up. */
   readonly warmUpMs: number;
   readonly rounds: number;
   readonly sliceMs: number;
@@ -29,6 +32,7 @@ export interface Timing {
 
 interface Entrant {
   readonly client: string;
+  readonly warmUpRates: number[];
   readonly runs: number[];
   readonly row?: OpenRow | undefined;
   failure?: string;
@@ -45,7 +49,7 @@ export async function inTurns<Name extends FeatureName>(
 ): Promise<Outcome<number>[]> {
   const entrants: Entrant[] = [];
   for (const runner of runners) {
-    const entrant = { client: runner.client, runs: [] };
+    const entrant = { client: runner.client, warmUpRates: [], runs: [] };
     entrants.push(
       await runner.open(row).then(
         (opened) => ({ ...entrant, row: opened }),
@@ -53,21 +57,27 @@ export async function inTurns<Name extends FeatureName>(
       ),
     );
   }
-  const turn = async (step: (row: OpenRow, runs: number[]) => unknown, order = entrants): Promise<void> => {
+  const turn = async (step: (row: OpenRow, entrant: Entrant) => unknown, order = entrants): Promise<void> => {
     for (const entrant of order) {
       if (entrant.row === undefined || entrant.failure !== undefined) continue;
       try {
-        await step(entrant.row, entrant.runs);
+        await step(entrant.row, entrant);
       } catch (error) {
         entrant.failure = String(error);
       }
     }
   };
-  if (warmUpMs > 0) await turn((opened) => opened.measure(warmUpMs));
+  for (let slice = 0; warmUpMs > 0 && slice < WARM_UP_SLICES_MAX; slice++) {
+    const cold = entrants.filter(({ warmUpRates }) => !isSteady(warmUpRates));
+    await turn(
+      async (opened, { warmUpRates }) => warmUpRates.push(1 / (await opened.measure(warmUpMs))),
+      cold,
+    );
+  }
   for (let round = 0; round < rounds; round++) {
     // Alternate the order, because a system's background work spills into the next slice.
     const order = round % 2 === 0 ? entrants : entrants.toReversed();
-    await turn(async (opened, runs) => runs.push(await opened.measure(sliceMs)), order);
+    await turn(async (opened, { runs }) => runs.push(await opened.measure(sliceMs)), order);
   }
   await turn((opened) => opened.close?.());
   return entrants.map(({ client, runs, row: opened, failure }) => {

@@ -9,6 +9,7 @@ import (
 	"math"
 	"os"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -25,6 +26,8 @@ const (
 	detachedTTLSeconds = 60
 	putTTLSeconds      = 36_000
 	documentCount      = 10
+	versionsKept       = 20
+	versionsDirectory  = "/.versions/"
 	fillInFlight       = 50
 )
 
@@ -172,6 +175,9 @@ func transact(s setting) *recipeLoad {
 // NewWatchChannel of the package endpoints does, but like the SDK it returns only when the watch exists.
 func mirror[T any](until context.Context, session *concurrency.Session, path string, keys int, onChange func(map[string]T)) {
 	values := map[string]T{}
+	// As in the SDK, the versions of a configuration are kept, and not decoded.
+	versions := map[string][]byte{}
+	isVersion := func(key []byte) bool { return strings.HasPrefix(string(key), path+versionsDirectory) }
 	decode := func(key, text []byte) {
 		var decoded T
 		check(json.Unmarshal(text, &decoded))
@@ -180,7 +186,11 @@ func mirror[T any](until context.Context, session *concurrency.Session, path str
 	client, prefix := session.Client(), clientv3.WithPrefix()
 	initial := must(client.Get(until, path+"/", prefix))
 	for _, entry := range initial.Kvs {
-		decode(entry.Key, entry.Value)
+		if isVersion(entry.Key) {
+			versions[string(entry.Key)] = entry.Value
+		} else {
+			decode(entry.Key, entry.Value)
+		}
 	}
 	expect(len(values), keys)
 	from := clientv3.WithRev(initial.Header.Revision + 1)
@@ -189,8 +199,14 @@ func mirror[T any](until context.Context, session *concurrency.Session, path str
 	go func() {
 		for response := range changes {
 			for _, event := range response.Events {
-				decode(event.Kv.Key, event.Kv.Value)
-				onChange(values)
+				if event.Type == clientv3.EventTypeDelete {
+					delete(versions, string(event.Kv.Key))
+				} else if isVersion(event.Kv.Key) {
+					versions[string(event.Kv.Key)] = event.Kv.Value
+				} else {
+					decode(event.Kv.Key, event.Kv.Value)
+					onChange(values)
+				}
 			}
 		}
 	}()
@@ -201,9 +217,25 @@ type document struct {
 	Settings map[string]string `json:"settings"`
 }
 
+// config publishes as the SDK does: if no document has changed meanwhile, it writes one, saves all of them
+// as a version, and deletes the oldest version.
 func config(s setting) *recipeLoad {
+	documents, revisions, published := map[string]document{}, map[string]int64{}, 0
+	versionKey := func(number int) string { return fmt.Sprint(s.path, versionsDirectory, number) }
 	publish := func(key string, content document) {
-		must(s.admin.Put(ctx, key, string(must(json.Marshal(content)))))
+		documents[key] = content
+		published++
+		var unchanged []clientv3.Cmp
+		for each := range documents {
+			unchanged = append(unchanged, clientv3.Compare(clientv3.ModRevision(each), "=", revisions[each]))
+		}
+		outcome := must(s.admin.Txn(ctx).If(unchanged...).Then(
+			clientv3.OpPut(key, string(must(json.Marshal(content)))),
+			clientv3.OpPut(versionKey(published), string(must(json.Marshal(documents)))),
+			clientv3.OpDelete(versionKey(published-versionsKept)),
+		).Commit())
+		expect(outcome.Succeeded, true)
+		revisions[key] = outcome.Header.Revision
 	}
 	settings := map[string]string{}
 	for i := 0; i*documentCount < s.data; i++ {
@@ -284,6 +316,13 @@ func putTTL(s setting) *recipeLoad {
 // setUp returns nil for a recipe that etcd lacks.
 func setUp(name string, s setting) *recipeLoad {
 	switch name {
+	case "put":
+		return s.each(func(session *concurrency.Session) { must(session.Client().Put(ctx, s.path+"/key", value)) })
+	case "get":
+		must(s.admin.Put(ctx, s.path+"/key", value))
+		return s.each(func(session *concurrency.Session) {
+			expect(len(must(session.Client().Get(ctx, s.path+"/key")).Kvs), 1)
+		})
 	case "mutex":
 		return s.each(func(session *concurrency.Session) {
 			mutex := concurrency.NewMutex(session, s.path)

@@ -205,6 +205,11 @@ const instanceChange: SetUp = async (setting) => {
 
 /** Quorate's side of each recipe. `etcd-recipes.go` does the same work. */
 export const recipeLoads: Readonly<Record<RecipeName, SetUp>> = {
+  put: ({ clients, path }) => each(clients, (client) => client.put(`${path}/key`, VALUE)),
+  get: async ({ admin, clients, path }) => {
+    await admin.put(`${path}/key`, VALUE);
+    return each(clients, async (client) => assert.ok(await client.get(`${path}/key`)));
+  },
   mutex: locking((client, key) => client.lock(key)),
   election: ({ clients, path }) =>
     each(clients, async (client) => (await client.campaign(path, "name")).resign()),
