@@ -146,11 +146,12 @@ const values = {
 
   /**
    * The interval between state flushes, each followed by a background sync, and the number of changes or
-   * bytes that triggers an earlier flush. Encoding that much takes a millisecond or two.
+   * bytes that triggers an earlier flush. Each flush rewrites the row of every session that has written, so
+   * that number of changes is well above the size of a usual fleet.
    */
   flushIntervalMs: 500,
-  flushChangesMax: 2_048,
-  flushBytesMax: 2_097_152,
+  flushChangesMax: 8_192,
+  flushBytesMax: 4_194_304,
   /** Older results that a flush rewrites for each interval by which the next is delayed: about 1 MB. */
   flushResultsPerInterval: 16_384,
   /** Maximum number of intervals by which they delay a flush, and with it the trimming of the log. */

@@ -54,6 +54,27 @@ it("counts as durable only what was written before a complete sync", async () =>
   }
 });
 
+it("writes a session's row for few of the puts of a fleet that takes turns", async () => {
+  const { store, machine, flusher, endWrite } = slowFlusher();
+  const apply = (commands) => machine.apply(machine.appliedIndex + 1, 1, commands).results;
+  const sessions = apply(
+    Array(1_000).fill(sessionless({ kind: "grant", ttlMs: 1e4, lease: 0, session: true })),
+  );
+  machine.takeDelta();
+  const written = vi.spyOn(store, "writeInSteps");
+  const rounds = 20;
+  for (let sequence = 1; sequence <= rounds; sequence += 1) {
+    apply(
+      sessions.map(({ lease }) => ({ sessionId: lease, sequence, lowestPending: sequence, body: put("/a") })),
+    );
+    flusher.flushIfDue();
+    for (let turn = 0; turn < 50; turn += 1) await endWrite();
+  }
+  const rows = written.mock.calls.flatMap(([{ leases }]) => leases).length;
+  expect(rows).toBeGreaterThan(0);
+  expect(rows).toBeLessThan((rounds * sessions.length) / 4);
+});
+
 it.each([
   ["changes", put("/a"), 4],
   ["leases", { kind: "grant", ttlMs: 60_000, lease: 0, session: false }, 4],
