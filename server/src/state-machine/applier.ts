@@ -167,7 +167,7 @@ export class Applier {
     // Cap the acknowledgement at this mutation's sequence number, because the client still needs its result.
     this.#leases.acknowledge(lease, session, Math.min(command.lowestPending, sequence));
     const kept = session.results.get(sequence);
-    if (kept !== undefined) return kept;
+    if (kept !== undefined) return kept.result;
     if (command.body.kind === "acknowledge") return unapplied();
     const full = session.fullness(this.#limits.current.sessionResultBytesMax);
     if (full !== undefined) {

@@ -24,7 +24,7 @@ export const stateMutations: readonly Mutation[] = [
     name: "retried-mutation-applied-twice",
     wrong: "a mutation that was applied is applied again when it is retried",
     violates: ["EO"],
-    edits: [{ file: applier, find: "    if (kept !== undefined) return kept;\n", replace: "" }],
+    edits: [{ file: applier, find: "    if (kept !== undefined) return kept.result;\n", replace: "" }],
   },
   {
     name: "definite-failure-of-pending-entry",

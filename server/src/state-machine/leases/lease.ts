@@ -14,7 +14,7 @@ import { IdTable } from "./id-table.js";
 import { LeaseAliases } from "./lease-aliases.js";
 import type { LeaseId } from "./lease-id.js";
 import { OwnerShares } from "./owner-shares.js";
-import { Session } from "./session.js";
+import { type KeptResult, Session } from "./session.js";
 import type { SharedEntries } from "./shared-entries.js";
 import { type Queued, TimerQueue } from "./timer-queue.js";
 
@@ -342,7 +342,7 @@ export class LeaseTable {
     this.#withoutDeadline.delete(lease.id);
     this.#byDeadline.remove(lease);
     if (lease.session !== undefined) {
-      for (const [sequence, result] of lease.session.results) this.#removeResult(lease, sequence, result);
+      for (const kept of lease.session.results.values()) this.#removeResult(kept);
     }
     lease.dirty = false;
     if (lease.isStored) this.#removed.push(lease.id);
@@ -369,7 +369,7 @@ export class LeaseTable {
   acknowledge(lease: Lease, session: Session, lowestPending: number): void {
     if (lowestPending <= session.lowestPending) return;
     const before = session.resultBytes;
-    session.acknowledge(lowestPending, (sequence, result) => this.#removeResult(lease, sequence, result));
+    session.acknowledge(lowestPending, this.#removeResult);
     this.#countResults(lease, session.resultBytes - before);
     this.#hash.remove(lease.hashA, lease.hashB);
     this.#addHash(lease);
@@ -390,11 +390,9 @@ export class LeaseTable {
   /** Keeps the result of a session's mutation. */
   keep(lease: Lease, session: Session, sequence: number, result: Result): void {
     const before = session.resultBytes;
-    session.keep(sequence, result);
+    this.#addResult(lease, session, sequence, result);
     this.deltaBytes += session.resultBytes - before;
     this.#countResults(lease, session.resultBytes - before);
-    this.#digestResult(lease, sequence, result);
-    this.#hash.add(this.#digest.a, this.#digest.b);
     this.#touch(lease);
   }
 
@@ -438,13 +436,10 @@ export class LeaseTable {
       lease.isStored = true;
       this.#add(lease);
       if (session !== undefined && image.session !== undefined) {
-        const results = image.session.results.map(([at, result]) => [at, entries.shared(result)] as const);
-        session.restore(image.session.lowestPending, results);
+        for (const [at, result] of image.session.results)
+          this.#addResult(lease, session, at, entries.shared(result));
+        session.restored(image.session.lowestPending);
         this.#countResults(lease, session.resultBytes);
-        for (const [sequence, result] of session.results) {
-          this.#digestResult(lease, sequence, result);
-          this.#hash.add(this.#digest.a, this.#digest.b);
-        }
       }
       this.#addHash(lease);
     }
@@ -504,18 +499,17 @@ export class LeaseTable {
     this.#hash.add(digest.a, digest.b);
   }
 
-  #removeResult(lease: Lease, sequence: number, result: Result): void {
-    this.#digestResult(lease, sequence, result);
-    this.#hash.remove(this.#digest.a, this.#digest.b);
-  }
+  readonly #removeResult = ({ hashA, hashB }: KeptResult): void => this.#hash.remove(hashA, hashB);
 
-  #digestResult(lease: Lease, sequence: number, result: Result): void {
+  #addResult(lease: Lease, session: Session, sequence: number, result: Result): void {
     const digest = this.#digest;
     digest.start(RESULT_TAG);
     digest.leaseId(lease.id);
     digest.number(sequence);
     feedResult(digest, result);
     digest.finish();
+    this.#hash.add(digest.a, digest.b);
+    session.keep(sequence, result, digest);
   }
 }
 

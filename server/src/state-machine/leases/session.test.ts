@@ -175,9 +175,9 @@ describe("acknowledging results", () => {
 
   it("acknowledging takes at most one step per retained result, however large the sequence jump", () => {
     const session = new Session();
-    for (const sequence of [3, 1, 2, 2 ** 50]) session.results.set(sequence, done);
+    for (const sequence of [3, 1, 2, 2 ** 50]) session.keep(sequence, done, { a: sequence, b: 0 });
     const forgotten: number[] = [];
-    session.acknowledge(2 ** 50, (sequence) => forgotten.push(sequence));
+    session.acknowledge(2 ** 50, ({ hashA }) => forgotten.push(hashA));
     expect(forgotten.sort()).toEqual([1, 2, 3]);
     expect([...session.results.keys()]).toEqual([2 ** 50]);
     expect(session.lowestPending).toBe(2 ** 50);

@@ -1,13 +1,22 @@
+import type { Digest } from "../hash.js";
 import { SESSION_RESULTS_MAX } from "../limits.js";
 import { isWithdrawn } from "../mutation-withdrawal.js";
 import type { Result } from "../results/result.js";
 import { resultBytes } from "../results/result-bytes.js";
 import type { SessionImage } from "../state-image.js";
 
+/** A retained result, with what it added to the hash and the size, so that forgetting it need not read it. */
+export interface KeptResult {
+  readonly result: Result;
+  readonly bytes: number;
+  readonly hashA: number;
+  readonly hashB: number;
+}
+
 /** A session's deduplication state: the results of the mutations that its client may still retry or query. */
 export class Session {
   /** Results of mutations by sequence; all at or above `lowestPending`. */
-  readonly results = new Map<number, Result>();
+  readonly results = new Map<number, KeptResult>();
   #lowestPending = 1;
   #highestExecuted = 0;
   // Invariant: the sum of resultBytes over the results kept.
@@ -45,19 +54,20 @@ export class Session {
   }
 
   /** Stores the result of the mutation with this sequence number. */
-  keep(sequence: number, result: Result): void {
-    this.results.set(sequence, result);
+  keep(sequence: number, result: Result, digest: Pick<Digest, "a" | "b">): void {
+    const bytes = resultBytes(result);
+    this.results.set(sequence, { result, bytes, hashA: digest.a, hashB: digest.b });
     this.#added ??= [];
     this.#added.push(sequence);
     if (sequence > this.#highestExecuted && !isWithdrawn(result)) this.#highestExecuted = sequence;
-    this.#resultBytes += resultBytes(result);
+    this.#resultBytes += bytes;
   }
 
   /**
    * Advances the lowest pending sequence number and drops the results below it, calling `forget` for each.
    * The cost is linear in the distance advanced or the number of stored results, whichever is smaller.
    */
-  acknowledge(lowestPending: number, forget: (sequence: number, result: Result) => void): void {
+  acknowledge(lowestPending: number, forget: (kept: KeptResult) => void): void {
     const from = this.#lowestPending;
     if (lowestPending <= from) return;
     this.#lowestPending = lowestPending;
@@ -76,10 +86,9 @@ export class Session {
     }
   }
 
-  /** Restores a saved session. */
-  restore(lowestPending: number, results: Iterable<readonly [number, Result]>): void {
+  /** Completes the restore of a saved session, whose results have been kept again. */
+  restored(lowestPending: number): void {
     this.#lowestPending = lowestPending;
-    for (const [sequence, result] of results) this.keep(sequence, result);
     this.#added = undefined;
   }
 
@@ -90,7 +99,7 @@ export class Session {
   takeDelta(): SessionImage {
     const results: (readonly [number, Result])[] = [];
     for (const sequence of this.#added ?? []) {
-      const result = this.results.get(sequence);
+      const result = this.results.get(sequence)?.result;
       if (result !== undefined) results.push([sequence, result]);
     }
     this.#added = undefined;
@@ -98,9 +107,9 @@ export class Session {
     return { lowestPending: this.#lowestPending, results, ...(olderResults > 0 && { olderResults }) };
   }
 
-  #forget(sequence: number, result: Result, forget: (sequence: number, result: Result) => void): void {
-    forget(sequence, result);
+  #forget(sequence: number, kept: KeptResult, forget: (kept: KeptResult) => void): void {
+    forget(kept);
     this.results.delete(sequence);
-    this.#resultBytes -= resultBytes(result);
+    this.#resultBytes -= kept.bytes;
   }
 }

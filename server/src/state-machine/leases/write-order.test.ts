@@ -49,6 +49,7 @@ it("applies the unordered writes of older clients in log order", () => {
 
 it("a restored session still rejects a write that arrives after a later one", () => {
   const session = new Session();
-  session.restore(1, [[3, { kind: "done", revision: 1 }]]);
+  session.keep(3, { kind: "done", revision: 1 }, { a: 0, b: 0 });
+  session.restored(1);
   expect([isOvertaken(session, 2), isOvertaken(session, 4)]).toEqual([true, false]);
 });

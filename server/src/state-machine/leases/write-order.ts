@@ -20,7 +20,7 @@ export function isOvertaken(session: Session, sequence: number): boolean {
  */
 export function checkPredecessor(session: Session, predecessor: number): ErrorResult | undefined {
   if (predecessor < session.lowestPending) return undefined;
-  const result = session.results.get(predecessor);
+  const result = session.results.get(predecessor)?.result;
   // A mutation cancelled by an outcome query did not wait for its own predecessor, so it does not prove that
   // earlier mutations were executed.
   if (result !== undefined && !isWithdrawn(result)) return undefined;
