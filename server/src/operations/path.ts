@@ -3,7 +3,8 @@ import { operationBounds } from "./bounds.js";
 import { BYTE_KEYS, keyOfName, nameOfBytes } from "./byte-keys.js";
 import { RequestError } from "./errors.js";
 
-const ASCII_PATH = /^(?:\/[!-.0-~][ -.0-~]*)+$/;
+/** The usual path, which is valid apart from its size: printable ASCII, and no segment begins with a dot. */
+const PLAIN_PATH = /^(?:\/[!-\-0-~][ -.0-~]*)+$/;
 
 /**
  * Validates a path, or a name that begins with "etcd:", and converts it to a key. A valid path is absolute,
@@ -23,10 +24,10 @@ export function keyOf(path: string): Key {
       path,
     );
   }
-  const ascii = ASCII_PATH.test(path);
-  if (!ascii || path.includes("/.")) checkSegments(path);
+  const isPlain = PLAIN_PATH.test(path);
+  if (!isPlain) checkSegments(path);
   checkDepth(path);
-  if (ascii) return path;
+  if (isPlain) return path;
   const bytes = Buffer.from(path, "utf8");
   if (bytes.length > operationBounds.pathBytesMax) {
     throw invalid(
@@ -83,7 +84,7 @@ const SHORT_PATH = 2 * operationBounds.pathDepthMax;
 
 /** The path of a key or, if it is not a valid path, its "etcd:" name, which requests also accept. */
 export function pathOf(key: Key): string {
-  if (key.length <= SHORT_PATH && ASCII_PATH.test(key) && !key.includes("/.")) return key;
+  if (key.length <= SHORT_PATH && PLAIN_PATH.test(key)) return key;
   if (key.length > operationBounds.pathBytesMax) return nameOfBytes(key);
   const text = Buffer.from(key, "latin1").toString("utf8");
   return isPathOf(text, key) ? text : nameOfBytes(key);

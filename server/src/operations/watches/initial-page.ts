@@ -23,9 +23,9 @@ export function initialPage(
   if (at === 0) return { entries: [], next: undefined };
   const page = readBounded(machine, rangeOf(spec, at, from), bounds.watchReplyBytesMax);
   if (page.kind === "error") return page;
-  const entries = page.entries.flatMap(({ key, entry }) =>
-    entry !== undefined && isWatched(spec, key) ? [entry] : [],
-  );
+  const entries = page.entries
+    .map(({ key, entry }) => (isWatched(spec, key) ? entry : undefined))
+    .filter((entry) => entry !== undefined);
   const last = page.entries.at(-1);
   return { entries, next: last === undefined || !page.more ? undefined : `${last.key}\0` };
 }
@@ -40,7 +40,7 @@ function endOf(spec: WatchSpec): Key | undefined {
   return spec.recursive ? `${spec.key}0` : undefined;
 }
 
-/** Other keys may sort between a key and its subtree, such as "/a-b" between "/a" and "/a/b". */
+/** Whether a key of the range is watched. Other keys may sort between a key and its subtree, such as "/a-b" between "/a" and "/a/b". */
 function isWatched(spec: WatchSpec, key: Key): boolean {
-  return spec.kind === "range" || key === spec.key || key.startsWith(`${spec.key}/`);
+  return spec.kind === "range" || key.length === spec.key.length || key[spec.key.length] === "/";
 }
