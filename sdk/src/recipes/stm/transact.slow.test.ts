@@ -114,6 +114,18 @@ describe("transact", () => {
     expect(gets).toHaveLength(2);
   });
 
+  it("transact() reads again after a long pause, instead of committing on an outdated state", async () => {
+    using _longest = vi.spyOn(Math, "random").mockReturnValue(0.99);
+    const reads: number[] = [];
+    await client.transact(async (tx) => {
+      await tx.get("/n");
+      reads.push(node.operations.filter(({ operation }) => operation.case === "get").length);
+      if (reads.length <= 2) await other.put("/n", "x");
+      tx.put("/n", "y");
+    });
+    expect(reads).toEqual([1, 1, 2]);
+  });
+
   it("detects a conflict when a key that was read as missing is created", async () => {
     const found = await client.transact(async (tx) => {
       const entry = await tx.get("/new");

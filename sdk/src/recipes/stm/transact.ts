@@ -105,7 +105,10 @@ export async function transact<Result>(
         if (await place.queueFor(changedKey(outcome, spec))) {
           snapshot = place.inheritedSnapshot;
           if (snapshot !== undefined) pauseMs = 0;
-        } else snapshot = snapshotOf(outcome, spec);
+        } else if (pauseMs <= tookMs) {
+          // After a longer pause, another client has probably committed, and a read costs less than a conflict.
+          snapshot = snapshotOf(outcome, spec);
+        }
       } catch (error) {
         tx.end();
         if (!tx.compacted) throw error;
