@@ -1,7 +1,7 @@
 // The public API. Everything else is internal.
 export { type ErrorDefinition, errorDefinitions } from "@quorate/proto";
 export type { LoadCounts } from "#common/load-counts";
-export type { ConfigVersion } from "#common/recipes/config-state";
+export type { ConfigVersion } from "#common/recipes/config-versions";
 export type { QueueCount } from "#common/recipes/queue-count";
 export { wholeStore } from "./arguments/whole-store.js";
 export type {

@@ -42,7 +42,10 @@ it.each([1, 590, 5_000])(
         else store.set(path, { text, modRevision });
       }
       values.unshift(values.length);
-      const { revision, versions } = read();
+      const {
+        revision,
+        versions: [...versions],
+      } = read();
       expect([revision, versions[0]?.revision]).toEqual([modRevision, modRevision]);
       expect(versions.map(({ documents }) => documents.a)).toEqual(values.slice(0, 20));
       expect(new Set(versions.map((each) => each.revision)).size).toBe(versions.length);

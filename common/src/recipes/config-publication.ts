@@ -40,25 +40,23 @@ export function publication(
     paths.document(name),
     documentText(value),
   ]);
-  writes.push([paths.successor(stored.nextNumber), kept]);
-  const [last] = stored.versions;
+  const nextNumber = stored.versions.numberAfter(stored.revision);
+  writes.push([paths.successor(nextNumber), kept]);
+  const last = stored.versions.newest;
   const isValid = stored.documents.size > 0 && stored.issues.length === 0;
   // A copy writes documents and versions at the same revision, whether or not they are equal.
   const isSaved =
     last?.revision === stored.revision &&
     [...stored.documents].every(
-      ([name, { value }]) => documentText(value) === documentText(last.documents[name]),
+      ([name, { value }]) => JSON.stringify(value) === JSON.stringify(last.documents[name]),
     );
   const keepsPresent = isValid && !isSaved;
   if (keepsPresent) {
-    writes.push([paths.version(stored.nextNumber), stateText(valuesAfter(stored), undefined)]);
+    writes.push([paths.version(nextNumber), stateText(valuesAfter(stored), undefined)]);
   }
   // Delete the oldest versions to make room.
   const added = keepsPresent ? 2 : 1;
-  for (const { revision } of stored.versions.slice(versionsMax - added)) {
-    const path = stored.versionPaths.get(revision);
-    if (path !== undefined) writes.push([path, undefined]);
-  }
+  for (const path of stored.versions.pathsBeyond(versionsMax - added)) writes.push([path, undefined]);
   return { expected: unchanged(paths, stored, names), writes };
 }
 
@@ -83,12 +81,12 @@ export function schemaChange(
  */
 function unchanged(
   paths: ConfigPaths,
-  { documents, nextNumber, schema }: StoredState,
+  { documents, revision, versions, schema }: StoredState,
   names: Iterable<string>,
 ): ConfigTransaction["expected"] {
   return [
     ...Array.from(names, (name) => [paths.document(name), documents.get(name)?.modRevision ?? 0] as const),
-    [paths.successor(nextNumber), 0],
+    [paths.successor(versions.numberAfter(revision)), 0],
     [paths.schema, schema?.modRevision ?? 0],
   ];
 }

@@ -1,28 +1,6 @@
 import type { SchemaIssue } from "./config-schema.js";
-import { type ConfigPaths, documentNamePattern } from "./configurations.js";
-
-/** A key of a configuration's subtree. */
-export interface ConfigEntry {
-  readonly path: string;
-  readonly modRevision: number;
-  readonly timeMs?: number | undefined;
-  readonly user?: string | undefined;
-  text(): string;
-  /** Throws if the value is not JSON. */
-  json(): unknown;
-}
-
-/** A retained version of a configuration, with every document as it was published. */
-export interface ConfigVersion {
-  readonly revision: number;
-  /** The note given when it was published. */
-  readonly note: string | undefined;
-  /** When it was published, or else restored or imported; see `Entry.timeMs`. */
-  readonly timeMs: number | undefined;
-  /** Who did so; empty if unknown. */
-  readonly user: string;
-  readonly documents: Readonly<Record<string, unknown>>;
-}
+import { type ConfigVersion, StoredVersions } from "./config-versions.js";
+import type { ConfigEntry, ConfigPaths } from "./configurations.js";
 
 /** A document as it is stored. */
 export interface StoredDocument {
@@ -37,11 +15,6 @@ export interface StoredState {
   readonly revision: number;
   /** The time and the author of that change. */
   readonly lastChange: Pick<ConfigVersion, "timeMs" | "user">;
-  /**
-   * The number in the key of the next version: `revision`, unless versions that were copied from another
-   * cluster have higher numbers. The keys are therefore always in the order of publication.
-   */
-  readonly nextNumber: number;
   readonly documents: ReadonlyMap<string, StoredDocument>;
   /** The issues of documents that are not valid JSON. */
   readonly issues: readonly SchemaIssue[];
@@ -50,10 +23,7 @@ export interface StoredState {
    * so they block no publication.
    */
   readonly textKeys: readonly string[];
-  /** The retained versions, newest first. They are parsed on first use, since each holds all documents. */
-  readonly versions: readonly ConfigVersion[];
-  /** The path of each retained version, by revision. */
-  readonly versionPaths: ReadonlyMap<number, string>;
+  readonly versions: StoredVersions;
   /** The schema that published documents must satisfy. */
   readonly schema: StoredSchema | undefined;
 }
@@ -64,84 +34,40 @@ export interface StoredSchema {
   readonly modRevision: number;
 }
 
-/** Reads the entries of the subtree, and ignores those that are neither documents nor versions. */
-export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly ConfigEntry[]): StoredState {
+/**
+ * Reads the entries of the subtree, and ignores those that are neither documents nor versions. A reader that
+ * passes the same `parsed` for each state parses only the documents that have changed.
+ */
+export function readStoredState(
+  paths: Readonly<ConfigPaths>,
+  entries: readonly ConfigEntry[],
+  parsed = new WeakMap<ConfigEntry, unknown>(),
+): StoredState {
   const documents = new Map<string, StoredDocument>();
   const issues: SchemaIssue[] = [];
-  const versionEntries = new Map<string, ConfigEntry>();
   let revision = 0;
   let schema: StoredSchema | undefined;
-  const revisions = paths.versionRevisions(entries);
   for (const entry of entries) {
     const { path, modRevision } = entry;
+    if (path === paths.schema) schema = { text: entry.text(), modRevision };
     const name = paths.documentAt(path);
-    if (revisions.has(path)) versionEntries.set(path, entry);
-    else if (path === paths.schema) schema = { text: entry.text(), modRevision };
-    else if (name !== undefined) {
-      documents.set(name, { value: jsonOf(name, entry, issues), modRevision });
-      revision = Math.max(revision, modRevision);
+    if (name === undefined) continue;
+    try {
+      if (!parsed.has(entry)) parsed.set(entry, entry.json());
+    } catch (error) {
+      issues.push({ document: name, path: [], message: String(error) });
     }
+    documents.set(name, { value: parsed.get(entry), modRevision });
+    revision = Math.max(revision, modRevision);
   }
+  const versions = new StoredVersions(paths, entries);
   // A version is newer than all documents if its publication has only deleted some.
-  for (const entry of versionEntries.values()) {
-    if (entry.modRevision > revision && versionOf(entry, 0) !== undefined) revision = entry.modRevision;
-  }
-  const versionPaths = new Map(revisions.entries().map(([path, each]) => [each, path]));
-  let parsed: readonly ConfigVersion[] | undefined;
-  const versions = (): readonly ConfigVersion[] => {
-    parsed ??= [...revisions].flatMap(([path, each]) => versionOf(versionEntries.get(path), each) ?? []);
-    return parsed;
-  };
-  const [newest = ""] = revisions.keys();
-  const nextNumber = Math.max(revision, (paths.versionNumber(newest) ?? -1) + 1);
+  revision = versions.lastWrittenAfter(revision) ?? revision;
   const textKeys = issues.flatMap(({ document }) =>
-    document in (versions()[0]?.documents ?? {}) ? [] : document,
+    document in (versions.newest?.documents ?? {}) ? [] : document,
   );
   const { timeMs, user = "" } = entries.find(({ modRevision }) => modRevision === revision) ?? {};
-  const lastChange = { timeMs, user };
-  return {
-    revision,
-    lastChange,
-    nextNumber,
-    documents,
-    issues,
-    textKeys,
-    get versions() {
-      return versions();
-    },
-    versionPaths,
-    schema,
-  };
-}
-
-function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): unknown {
-  try {
-    return entry.json();
-  } catch (error) {
-    issues.push({ document, path: [], message: String(error) });
-    return undefined;
-  }
-}
-
-/** Parses a stored version. Returns undefined if the entry is not a version. */
-function versionOf(entry: ConfigEntry | undefined, revision: number): ConfigVersion | undefined {
-  if (entry === undefined) return undefined;
-  try {
-    const stored = entry.json();
-    if (!isStoredVersion(stored)) return undefined;
-    const documents = Object.entries(stored.documents).filter(([name]) => documentNamePattern.test(name));
-    const { timeMs, user = "" } = entry;
-    return { revision, note: stored.note, timeMs, user, documents: Object.fromEntries(documents) };
-  } catch {
-    // Ignore a malformed version, which was written manually and cannot be used for a rollback.
-    return undefined;
-  }
-}
-
-function isStoredVersion(value: unknown): value is Pick<ConfigVersion, "note" | "documents"> {
-  if (typeof value !== "object" || value === null || !("documents" in value)) return false;
-  const { documents } = value;
-  return typeof documents === "object" && documents !== null && !Array.isArray(documents);
+  return { revision, lastChange: { timeMs, user }, documents, issues, textKeys, versions, schema };
 }
 
 /**

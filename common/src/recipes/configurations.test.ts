@@ -9,7 +9,7 @@ function revisionsAt(modRevisions: readonly number[]): (number | undefined)[] {
   const entries = versions.map((path, at) => ({ path, modRevision: modRevisions[at] ?? 0 }));
   const revisions = paths.versionRevisions([...entries, { path: "/c/document", modRevision: 1 }].reverse());
   expect(revisions.size).toBe(versions.length);
-  return versions.map((path) => revisions.get(path));
+  return entries.map((entry) => revisions.get(entry));
 }
 
 it("takes a configuration version's revision from its mod revision if published, or from its key if saved later", () => {

@@ -19,6 +19,17 @@ export const configBounds = {
 /** A document's name: valid as a part of a path, and never `__proto__`. */
 export const documentNamePattern = /^[a-zA-Z0-9][\w-]{0,63}$/;
 
+/** A key of a configuration's subtree. */
+export interface ConfigEntry {
+  readonly path: string;
+  readonly modRevision: number;
+  readonly timeMs?: number | undefined;
+  readonly user?: string | undefined;
+  text(): string;
+  /** Throws if the value is not JSON. */
+  json(): unknown;
+}
+
 const successorPrefix = "after-";
 
 /** The paths of a configuration's keys. */
@@ -69,32 +80,32 @@ export class ConfigPaths {
   }
 
   /**
-   * Maps the path of each version among the entries to a distinct revision, newest version first.
+   * Maps each version among the entries to a distinct revision, newest version first.
    *
    * A published version's revision is normally its entry's mod revision. A restore or an import rewrites the
    * entries, possibly all at one revision. The original revision is then recovered from the key of the next
    * version, which names its predecessor. It only identifies the version: this cluster may not have reached
    * it.
    */
-  versionRevisions(
-    entries: readonly { readonly path: string; readonly modRevision: number }[],
-  ): ReadonlyMap<string, number> {
-    const versions = entries.flatMap(({ path, modRevision }) => {
-      const number = this.versionNumber(path);
+  versionRevisions<Entry extends { readonly path: string; readonly modRevision: number }>(
+    entries: readonly Entry[],
+  ): ReadonlyMap<Entry, number> {
+    const versions = entries.flatMap((entry) => {
+      const number = this.versionNumber(entry.path);
       return number === undefined
         ? []
-        : { path, modRevision, number, isPublished: path === this.successor(number) };
+        : { entry, number, isPublished: entry.path === this.successor(number) };
     });
     versions.sort((a, b) => b.number - a.number || Number(b.isPublished) - Number(a.isPublished));
-    const revisions = new Map<string, number>();
+    const revisions = new Map<Entry, number>();
     const taken = new Set<number>();
-    for (const [at, { path, modRevision, number, isPublished }] of versions.entries()) {
-      const next = versions[at - 1]?.number ?? modRevision;
-      const candidates = isPublished ? [Math.min(modRevision, next), next] : [number];
+    for (const [at, { entry, number, isPublished }] of versions.entries()) {
+      const next = versions[at - 1]?.number ?? entry.modRevision;
+      const candidates = isPublished ? [Math.min(entry.modRevision, next), next] : [number];
       let revision = candidates.find((each) => !taken.has(each)) ?? number + 1;
       while (taken.has(revision)) revision += 1;
       taken.add(revision);
-      revisions.set(path, revision);
+      revisions.set(entry, revision);
     }
     return revisions;
   }

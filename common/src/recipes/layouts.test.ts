@@ -48,6 +48,7 @@ it.each(["/", "/c"])("distinguishes the documents and versions of the configurat
   const paths = new ConfigPaths(directory);
   const keys = [paths.document("d"), paths.version(5), paths.successor(5), paths.schema];
   expect(keys.map((key) => paths.documentAt(key))).toEqual(["d", undefined, undefined, undefined]);
-  const revisions = paths.versionRevisions(keys.map((path) => ({ path, modRevision: 9 })));
-  expect(keys.map((key) => revisions.get(key))).toEqual([undefined, 5, 9, undefined]);
+  const entries = keys.map((path) => ({ path, modRevision: 9 }));
+  const revisions = paths.versionRevisions(entries);
+  expect(entries.map((entry) => revisions.get(entry))).toEqual([undefined, 5, 9, undefined]);
 });

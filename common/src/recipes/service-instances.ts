@@ -77,9 +77,14 @@ function fieldsOf(text: string): { readonly [Field in keyof InstanceDetails]?: u
 
 function textsOf(value: unknown): Readonly<Record<string, string>> {
   if (typeof value !== "object" || value === null) return {};
+  if (hasOnlyTexts(value)) return value;
   return Object.fromEntries(
     Object.entries(value).filter((field): field is [string, string] => typeof field[1] === "string"),
   );
+}
+
+function hasOnlyTexts(value: object): value is Record<string, string> {
+  return !Array.isArray(value) && Object.values(value).every((field) => typeof field === "string");
 }
 
 function numberFrom(value: unknown, otherwise: number): number {

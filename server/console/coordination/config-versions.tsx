@@ -36,11 +36,9 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
     });
     const entries = nodes.flatMap(({ entry }) => entry ?? []);
     const revisions = paths.versionRevisions(
-      entries.map(({ path, modRevision }) => ({ path, modRevision: numberOf(modRevision) })),
+      entries.map((entry) => ({ path: entry.path, modRevision: numberOf(entry.modRevision), entry })),
     );
-    return [...revisions].flatMap(([key, revision]) =>
-      entries.flatMap((entry) => (entry.path === key ? versionOf(entry, revision) : [])),
-    );
+    return [...revisions].flatMap(([{ entry }, revision]) => versionOf(entry, revision));
   }, [path, state]);
   const { value } = versions;
   const [selected, setSelected] = useState<string | undefined>();

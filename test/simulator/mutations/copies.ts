@@ -36,7 +36,7 @@ export const copyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/config/config-reader.ts",
-        find: "validated(this.#schemas, values, stored.issues)",
+        find: "validated(this.#schemas, values, stored.issues, this.#accepted)",
         replace: "validated(this.#schemas, values)",
       },
     ],

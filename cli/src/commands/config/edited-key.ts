@@ -35,7 +35,7 @@ export async function publishEdited(
     const listed = await Promise.all([path, paths.versions].map((each) => listEntries(client, each, {})));
     const { documents, versions } = readStoredState(paths, listed.flat());
     // Only a key that is JSON, or that has been published, is known to be a document.
-    const isText = documents.get(name)?.value === undefined && versions[0]?.documents[name] === undefined;
+    const isText = documents.get(name)?.value === undefined && versions.newest?.documents[name] === undefined;
     if (isText) return void terminal.error(`note: ${key} is not JSON, so it is written as by \`put\``);
   }
   const edited = parseEdited(key, textIn(value, key));

@@ -1,7 +1,7 @@
 import diff from "microdiff";
 import { valuesAfter } from "#common/recipes/config-publication";
 import { keptValues, readStoredState, type StoredState, type Values } from "#common/recipes/config-state";
-import { ConfigPaths } from "#common/recipes/configurations";
+import { type ConfigEntry, ConfigPaths } from "#common/recipes/configurations";
 import type { ReaderSnapshot } from "#common/recipes/reader-snapshots";
 import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
 import { onAbort } from "../../process/abort-listeners.js";
@@ -10,7 +10,7 @@ import { notifyAll } from "../../process/notify-all.js";
 import { warn } from "../../process/warning.js";
 import type { Cache } from "../cache/cache.js";
 import { Freshness } from "../cache/freshness.js";
-import { type Documents, issuesShown, type Schemas, validated } from "./schemas.js";
+import { type Accepted, type Documents, issuesShown, type Schemas, validated } from "./schemas.js";
 
 /** A valid state of a configuration: all of its documents as they were at one revision. */
 export interface ConfigState<Of extends Schemas> {
@@ -34,6 +34,9 @@ export class ConfigReader<Of extends Schemas> {
   readonly #path: string;
   readonly #paths: ConfigPaths;
   readonly #schemas: Of;
+  /** With these two, a document is parsed and validated only when it has changed. */
+  readonly #parsed = new WeakMap<ConfigEntry, unknown>();
+  readonly #accepted: Accepted = new Map();
   /** The values that stand in for the documents that a new history lacks. */
   #kept: Values = new Map();
   #current: ReadState<Of> | undefined;
@@ -92,6 +95,7 @@ export class ConfigReader<Of extends Schemas> {
     };
   }
 
+  /** Parsed anew, so that it shares nothing with the documents that the application has. */
   get stored(): StoredState {
     return readStoredState(this.#paths, this.#cache.entries());
   }
@@ -111,7 +115,8 @@ export class ConfigReader<Of extends Schemas> {
   async #readStates(): Promise<void> {
     while (this.#behind && !this.#cache.signal.aborted) {
       this.#behind = false;
-      await doneOrAborted(this.#readState(this.stored, this.#cache.history), this.#cache.signal);
+      const stored = readStoredState(this.#paths, this.#cache.entries(), this.#parsed);
+      await doneOrAborted(this.#readState(stored, this.#cache.history), this.#cache.signal);
     }
     this.#catchingUp = undefined;
   }
@@ -122,7 +127,7 @@ export class ConfigReader<Of extends Schemas> {
     const isEmptyNewHistory = this.#kept.size > 0 && stored.documents.size === 0;
     if (isEmptyNewHistory) return;
     const values = new Map([...this.#kept, ...valuesAfter(stored)]);
-    const { documents, issues } = await validated(this.#schemas, values, stored.issues);
+    const { documents, issues } = await validated(this.#schemas, values, stored.issues, this.#accepted);
     if (issues === undefined) {
       this.#acceptValid(stored, { documents, revision: stored.revision, history, values });
       return;
@@ -201,7 +206,7 @@ export class ConfigReader<Of extends Schemas> {
       const isMissing = !stored.documents.has(name) && !this.#kept.has(name);
       const hasDefault = documents[name] !== undefined;
       if (!isMissing || !hasDefault) continue;
-      const [last] = stored.versions;
+      const last = stored.versions.newest;
       const isDeletionIntended = last !== undefined && !Object.hasOwn(last.documents, name);
       if (isDeletionIntended) continue;
       warn("QUORATE_DOCUMENT_DELETED", `${this.#path}: the key of ${name} was deleted; its default applies`);

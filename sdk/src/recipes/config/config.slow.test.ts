@@ -11,6 +11,7 @@ import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 import { InvalidDocument, TooLarge } from "../../errors/quorate-error.js";
 import { CompareFailed } from "../../kv/compare-failed.js";
+import { Entry } from "../../kv/entry.js";
 import type { Schemas } from "./schemas.js";
 
 steadyClock();
@@ -48,6 +49,33 @@ async function published() {
 }
 
 describe("a configuration", () => {
+  it("costs a reader one parsing and one validation for a change of one document", async () => {
+    const { config: publisher } = await published();
+    const checked = vi.fn(() => true);
+    const reader = await (await open()).config("/c", {
+      limits: v.pipe(schemas.limits, v.check(checked)),
+      database: v.pipe(schemas.database, v.check(checked)),
+    });
+    const { database } = reader.documents;
+    await publisher.publish({ limits: { requests: 6 } });
+    await publisher.close();
+    await eventually(() => reader.documents.limits.requests === 6);
+    checked.mockClear();
+    using parsed = vi.spyOn(Entry.prototype, "json");
+    await (await open()).put("/c/limits", JSON.stringify({ requests: 7 }));
+    await eventually(() => reader.documents.limits.requests === 7);
+    expect([parsed.mock.calls.length, checked.mock.calls.length]).toEqual([1, 1]);
+    expect(reader.documents.database).toBe(database);
+  });
+
+  it("does not publish what the application has changed in a document that it read", async () => {
+    const { client } = await published();
+    const config = await client.config("/c", { limits: v.any(), database: v.any() });
+    config.documents.database.url = "modified";
+    await config.publish({ limits: { requests: 6 } });
+    expect(config.versions()[0].documents.database).toEqual(first.database);
+  });
+
   it("a config exposes typed schema output and follows changes", async () => {
     const { config, client } = await published();
     const url: string = config.documents.database.url;

@@ -8,7 +8,8 @@ import {
   valuesAfter,
 } from "#common/recipes/config-publication";
 import { compileSchema } from "#common/recipes/config-schema";
-import type { ConfigVersion, StoredState } from "#common/recipes/config-state";
+import type { StoredState } from "#common/recipes/config-state";
+import type { ConfigVersion } from "#common/recipes/config-versions";
 import { ConfigPaths } from "#common/recipes/configurations";
 import { snapshotText } from "#common/recipes/reader-snapshots";
 import type { ErrorBoundary } from "../../errors/error-boundary.js";
@@ -246,11 +247,12 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   versions(...args: []): ConfigVersion[] {
     configCalls.versions(...args);
     const stored = this.#stored;
-    const { revision, versions } = stored;
+    const { revision } = stored;
+    const versions = [...stored.versions];
     const documents = Object.fromEntries(valuesAfter(stored));
     const [last] = versions;
     // A direct delete does not raise the revision, and a copy writes documents and versions at the same one.
-    if (last?.revision === revision && diff(last.documents, documents).length === 0) return [...versions];
+    if (last?.revision === revision && diff(last.documents, documents).length === 0) return versions;
     return [{ revision, note: undefined, ...stored.lastChange, documents }, ...versions];
   }
 

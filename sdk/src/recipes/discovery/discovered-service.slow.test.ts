@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { scriptedCluster } from "../../../test-support/scripted-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
+import { Entry } from "../../kv/entry.js";
 import type { DiscoveredService } from "./discovered-service.js";
 
 steadyClock();
@@ -37,6 +38,16 @@ describe("a discovered service", () => {
     await server.close();
     await seen(orders, () => orders.instances.length === 0);
     expect(orders.pick()).toBeUndefined();
+  });
+
+  it("decodes one instance for a change of one", async () => {
+    const client = await open(await startNode());
+    for (const id of ["a", "b"]) await client.put(`${service}/${id}`, `${id}:80`);
+    await using orders = await client.discover(service);
+    using decoded = vi.spyOn(Entry.prototype, "text");
+    await client.put(`${service}/a`, "a:81");
+    await seen(orders, () => orders.instances[0].address === "a:81");
+    expect(decoded).toHaveBeenCalledOnce();
   });
 
   it("keepLastMs retains expired instances while none is up, but never one that left", async () => {

@@ -1,7 +1,6 @@
 import { type ReaderSnapshot, snapshotText } from "#common/recipes/reader-snapshots";
 import { parseInstance } from "#common/recipes/service-instances";
 import { InvalidArgument } from "../../errors/quorate-error.js";
-import type { Entry } from "../../kv/entry.js";
 import { Handle } from "../../process/handle.js";
 import { notifyAll } from "../../process/notify-all.js";
 import { pauseUnlessAborted } from "../../process/retry.js";
@@ -215,7 +214,10 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * for a fallback that the application has not seen.
    */
   #reload(areInUse: boolean): void {
-    const found = this.#cache.entries().flatMap((entry) => this.#instanceIn(entry) ?? []);
+    const found = this.#cache
+      .entries()
+      .map((entry) => (this.#isInstance(entry.path) ? instanceFrom(entry) : undefined))
+      .filter((instance) => instance !== undefined);
     const isNew = !this.#freshness.continues(this.#history);
     this.#isInSync =
       !isNew || (this.#freshness.isLoaded && (found.length > 0 || this.#instances.items.length === 0));
@@ -230,9 +232,11 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   }
 
   #apply({ path, entry, previous }: CacheChange): void {
+    if (!this.#isInstance(path)) return;
+    const id = idOf(path);
     // A new create revision means that the instance has restarted.
-    if (entry?.createRevision !== previous?.createRevision) this.#ejections.forget(idOf(path));
-    const [before, after] = [this.#instanceIn(previous), this.#instanceIn(entry)];
+    if (entry?.createRevision !== previous?.createRevision) this.#ejections.forget(id);
+    const [before, after] = [this.#instances.get(id), entry && instanceFrom(entry)];
     if (before !== undefined) this.#lost.forget(before);
     if (after !== undefined) this.#add(after);
     else if (before !== undefined) this.#remove(before, entry === undefined && previous?.lease !== 0);
@@ -267,7 +271,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   }
 
   /** Only keys directly below the service are instances. */
-  #instanceIn(entry: Entry | undefined): ServiceInstance | undefined {
-    return entry?.path.lastIndexOf("/") === this.#service.length ? instanceFrom(entry) : undefined;
+  #isInstance(path: string): boolean {
+    return path.lastIndexOf("/") === this.#service.length;
   }
 }

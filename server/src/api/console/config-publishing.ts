@@ -10,8 +10,13 @@ import {
   valuesAfter,
 } from "@quorate/common/recipes/config-publication";
 import { parseEdited } from "@quorate/common/recipes/config-rules";
-import { type ConfigEntry, readStoredState, type StoredState } from "@quorate/common/recipes/config-state";
-import { ConfigPaths, configBounds, documentNamePattern } from "@quorate/common/recipes/configurations";
+import { readStoredState, type StoredState } from "@quorate/common/recipes/config-state";
+import {
+  type ConfigEntry,
+  ConfigPaths,
+  configBounds,
+  documentNamePattern,
+} from "@quorate/common/recipes/configurations";
 import { KVService } from "@quorate/proto";
 import { RequestError } from "../../operations/errors.js";
 import { checkConfig } from "./config-check.js";
@@ -59,7 +64,7 @@ export async function publishConfig(request: JsonObject, reader: Reader): Promis
   if (request.rollbackTo !== undefined) {
     if (stored.revision > numberIn(request.ifRevision, "ifRevision")) return CONFLICT;
     const revision = numberIn(request.rollbackTo, "rollbackTo");
-    const version = stored.versions.find((each) => each.revision === revision);
+    const version = [...stored.versions].find((each) => each.revision === revision);
     if (version === undefined) throw invalid(`version ${revision} of ${path} is no longer kept`);
     change = rollbackChange(stored, version.documents);
     note ??= `rolled back to revision ${revision}`;
